@@ -135,7 +135,9 @@ export const limits = {
   incidentBytesMax: 16 * 1024 * 1024,
   /** The incidents that the list of the whole broker has by default. */
   incidentsListed: 20,
-  /** The queues with only a few retries that the list of causes searches for a sick worker. */
+  /**
+   * The queues with only a few retries that the list of causes searches for an unhealthy worker.
+   */
   suspectsSearched: 10,
   /**
    * The failed messages of one partition whose errors are read to count causes. More are sampled.

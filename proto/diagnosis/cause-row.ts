@@ -11,7 +11,7 @@ import type { Effect, Harm } from './effects.ts';
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import type { Incident } from './incidents.ts';
-import type { Expiry, NodeProblem, Sickness } from './node-problems.ts';
+import type { Expiry, HealthProblem, NodeProblem } from './node-problems.ts';
 import type { WaitFinding } from './wait-findings.ts';
 
 /** One finding about a queue or subscription. */
@@ -240,10 +240,10 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
    */
   lacks?(facts: Shown<Found, Visible>): 'copies' | 'disk' | 'speed' | undefined;
   /**
-   * Whether a sick node that delays the queue would explain the finding. The verdict then names
-   * that node instead.
+   * Whether an unhealthy node that delays the queue would explain the finding. The verdict then
+   * names that node instead.
    */
-  mayFollowFrom?(sickness: Sickness, facts: Found): boolean;
+  mayFollowFrom?(problem: HealthProblem, facts: Found): boolean;
 }
 
 /** Checks a row's words and advice against the facts that its rule finds. */

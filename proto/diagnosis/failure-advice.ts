@@ -61,14 +61,14 @@ export function adviseOnFailures(state: State, asked: Asked): Advice {
   }
 
   const key = failureKey(state, count, failure?.isEstimate);
-  if (!failure?.succeedsAgain || sickWorkers(failure).length > 0) {
+  if (!failure?.succeedsAgain || unhealthyWorkers(failure).length > 0) {
     return { ...mend, look, repair: { command, isSafe: false }, key };
   }
   const text = 'Messages like these now succeed.';
   return { look, text, repair: { command, isSafe: true, isForScripts: true }, key, keyNote: text };
 }
 
-const sickWorkers = (failure: FailureCause | undefined): string[] =>
+const unhealthyWorkers = (failure: FailureCause | undefined): string[] =>
   failure?.workers.filter(({ isFailing }) => isFailing).map(({ name }) => name) ?? [];
 
 /** Advises on dead letters that have moved to the queue `target`. */
@@ -95,9 +95,9 @@ function adviseOnMoved(target: string, asked: Asked): Pick<Advice, 'look' | 'rep
 
 function toMend(asked: Asked): string {
   const { facts, failure } = asked;
-  const sick = sickWorkers(failure);
-  if (sick.length > 0) {
-    return `Stop or repair ${sick.join(' and ')}.`;
+  const unhealthy = unhealthyWorkers(failure);
+  if (unhealthy.length > 0) {
+    return `Stop or repair ${unhealthy.join(' and ')}.`;
   }
   if (failure?.workers.length) {
     return 'Check that the remaining workers can run such messages.';
@@ -122,7 +122,7 @@ function firstLook(state: State, asked: Asked): Command {
   if (shared) {
     return own('browse', '--state', state, '--search', shared.search);
   }
-  if (sickWorkers(failure).length > 0) {
+  if (unhealthyWorkers(failure).length > 0) {
     return own('consumers', '--workers');
   }
   return own('browse', '--state', state, ...searchOfError(asked));

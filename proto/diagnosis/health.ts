@@ -8,7 +8,7 @@ import type { Changes } from './changes.ts';
 import { type Contact, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
 import type { LeaseTrend } from './lease-growth.ts';
 import { type LimitSymptoms, mergeLimits } from './limits-reached.ts';
-import type { Sickness } from './node-problems.ts';
+import type { HealthProblem } from './node-problems.ts';
 import type { Tries } from './tries.ts';
 
 /**
@@ -20,8 +20,8 @@ export interface Symptoms extends LimitSymptoms {
   noLeader?: { readonly partition: number; readonly elected?: string };
   lacksCopies?: { readonly partition: number; readonly since: number };
   diskFull?: { readonly since: number };
-  /** A sick node for which the partition's sends and acks wait. */
-  sickness?: Sickness;
+  /** An unhealthy node for which the partition's sends and acks wait. */
+  sickness?: HealthProblem;
   full?: Fullness & { readonly since?: number | undefined };
   /**
    * The full quota of the owner, or of the owner of a subscription's topic. The asked node adds it.

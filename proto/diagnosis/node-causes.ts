@@ -8,7 +8,7 @@ import { type ClusterHealth, type Facts, type NodeRow, nodeRow, shownFacts } fro
 import { diskFullRow, diskLowRow } from './disk-causes.ts';
 import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiries.ts';
-import { byCommonNode, sickNodesOf, unsteadyNodes } from './node-problems.ts';
+import { byCommonNode, unhealthyNodesOf, unsteadyNodes } from './node-problems.ts';
 import {
   lackOf,
   noLeaderRow,
@@ -16,7 +16,7 @@ import {
   replicasMissingRow,
   tooFewReplicasRow,
 } from './replica-causes.ts';
-import { checkNodes, sicknessRows } from './sick-nodes.ts';
+import { checkNodes, healthProblemRows } from './sick-nodes.ts';
 import { partitionsWords, stalledReplicaRow } from './stalled-replicas.ts';
 import { wayOutOf } from './ways-out.ts';
 import { countWords } from './words.ts';
@@ -88,7 +88,7 @@ function brokenLinks(cluster: ClusterHealth) {
     ({ inSync }) => !reached.some(({ name }) => inSync.includes(name)),
   );
   return byCommonNode(links).map((link) => {
-    const led = stranded.filter(({ leader }) => sickNodesOf(link).includes(leader));
+    const led = stranded.filter(({ leader }) => unhealthyNodesOf(link).includes(leader));
     return { ...link, stranded: listText(led.map(({ partition }) => partition)) || undefined };
   });
 }
@@ -188,7 +188,7 @@ export const nodeRows: readonly NodeRow[] = [
   }),
   noLeaderRow,
   tooFewReplicasRow,
-  ...sicknessRows,
+  ...healthProblemRows,
   nodeRow({
     cause: 'node_overloaded',
     harm: 'lost',
@@ -405,7 +405,7 @@ export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
 }
 
 const nodesIn = (facts: Facts): string[] =>
-  facts.node === undefined ? [] : sickNodesOf(facts as { node: string });
+  facts.node === undefined ? [] : unhealthyNodesOf(facts as { node: string });
 
 /**
  * Whether a cause keeps the replica on `node` from following its leader. A single link must lie

@@ -1,8 +1,8 @@
 // The problems of a node that still runs: its store, its clock, its pauses and its links.
 //
 // Each node finds its own problems, and sends them with its heartbeats. So every node knows all of
-// them, also while a sick node is silent. `sicknessesOf` turns these reports into the list that
-// causes, status and metrics share.
+// them, also while an unhealthy node is silent. `sicknessesOf` turns these reports into the list
+// that causes, status and metrics share.
 
 import { listWords } from '../text/list-words.ts';
 
@@ -48,7 +48,7 @@ export type NodeProblem = {
  * A problem with the node in which it lies. `peers` lists the other ends if several links of that
  * node fail.
  */
-export type Sickness = NodeProblem & { readonly node: string; readonly peers?: string };
+export type HealthProblem = NodeProblem & { readonly node: string; readonly peers?: string };
 
 /** A certificate or a token in use that expires soon, or has ended. */
 export interface Expiry {
@@ -68,12 +68,14 @@ export interface ReportingNode {
 }
 
 /** Lists the problems of all nodes. A link is listed once, although both of its ends report it. */
-export function sicknessesOf(nodes: readonly ReportingNode[]): Sickness[] {
+export function sicknessesOf(nodes: readonly ReportingNode[]): HealthProblem[] {
   const all = nodes.flatMap(({ name, problems = [] }) =>
     problems.map((problem) => ({ ...problem, node: name })),
   );
   const ofNodes = all.filter(({ peer }) => peer === undefined);
-  const ofPairs = all.filter((problem): problem is Sickness & Link => problem.peer !== undefined);
+  const ofPairs = all.filter(
+    (problem): problem is HealthProblem & Link => problem.peer !== undefined,
+  );
   const byKind = [...Map.groupBy(ofPairs, ({ kind }) => kind).values()];
   return [...ofNodes, ...byKind.flatMap((pairs) => byCommonNode(pairs))];
 }
@@ -112,10 +114,10 @@ export function byCommonNode<Found extends Link>(
 const touches = ({ node, peer }: Link, name: string): boolean => node === name || peer === name;
 
 /**
- * The nodes in which a sickness lies. If several links of one node fail, their other ends are
+ * The nodes in which a health problem lies. If several links of one node fail, their other ends are
  * innocent.
  */
-export const sickNodesOf = ({ node, peer, peers }: Omit<Sickness, 'kind'>): string[] =>
+export const unhealthyNodesOf = ({ node, peer, peers }: Omit<HealthProblem, 'kind'>): string[] =>
   peer === undefined || peers !== undefined ? [node] : [node, peer];
 
 /**
@@ -123,24 +125,24 @@ export const sickNodesOf = ({ node, peer, peers }: Omit<Sickness, 'kind'>): stri
  * a node is also cut off from time to time, and loses ZooKeeper. These are no causes of their own.
  */
 export function unsteadyNodes(nodes: readonly ReportingNode[]): string[] {
-  const isUnsteady = ({ kind, peers }: Sickness) =>
+  const isUnsteady = ({ kind, peers }: HealthProblem) =>
     kind === 'node_pauses' || (kind === 'link_flaps' && peers);
   return sicknessesOf(nodes)
     .filter(isUnsteady)
     .map(({ node }) => node);
 }
 
-/** Whether the sends and acks of a partition wait because of a sickness. */
+/** Whether the sends and acks of a partition wait because of a health problem. */
 export function isDelayedBy(
-  sickness: Sickness,
+  problem: HealthProblem,
   replicas: readonly string[],
   inSync: readonly string[],
 ): boolean {
-  const { kind, node, returnsInMs } = sickness;
+  const { kind, node, returnsInMs } = problem;
   if (kind === 'store_hung' || kind === 'store_slow') {
     return inSync.includes(node) && returnsInMs === undefined;
   }
   // Such a node leaves the in-sync set at each outage, but it soon returns.
   const isIntermittent = kind === 'node_pauses' || kind === 'link_flaps';
-  return isIntermittent && sickNodesOf(sickness).every((name) => replicas.includes(name));
+  return isIntermittent && unhealthyNodesOf(problem).every((name) => replicas.includes(name));
 }

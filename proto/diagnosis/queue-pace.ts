@@ -9,7 +9,7 @@ import { isLosing } from './failed-attempts.ts';
 import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
 import { growingHolder } from './lease-growth.ts';
 import { limitOf } from './limits-reached.ts';
-import { checkNodes, sicknessRowOf } from './sick-nodes.ts';
+import { checkNodes, healthProblemRowOf } from './sick-nodes.ts';
 import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 import {
   hasBacklog,
@@ -180,7 +180,7 @@ export const waitsForNode = queueRow({
   facts: { problem: 'public', node: 'public', peer: 'public', peers: 'public', ready: 'public' },
   countedBy: 'ready',
   sentence(facts) {
-    const reason = sicknessRowOf(facts.problem)?.title(facts) ?? `${facts.node} has a problem`;
+    const reason = healthProblemRowOf(facts.problem)?.title(facts) ?? `${facts.node} has a problem`;
     return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${countWords(facts.ready)} waiting.` : ''}`;
   },
   title: 'An unhealthy node delays sends and acks',
@@ -188,7 +188,7 @@ export const waitsForNode = queueRow({
     `Sends and acks are delayed by ${node}${ready ? `, with ${countWords(ready)} waiting` : ''}.`,
   effect: 'unavailable',
   advise: ({ facts }) =>
-    sicknessRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
+    healthProblemRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
   edge: 'in',
   lacks: () => 'speed',
 });

@@ -9,7 +9,7 @@ import { changeFacts } from './changes.ts';
 import { isConsumed } from './health.ts';
 import { isStopped, limitOf } from './limits-reached.ts';
 import { expiringRow } from './lost-messages.ts';
-import type { Sickness } from './node-problems.ts';
+import type { HealthProblem } from './node-problems.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
 import { fallingBehind, waitsForNode } from './queue-pace.ts';
 import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
@@ -27,7 +27,7 @@ import { onHoldRow } from './worker-holds.ts';
 const deadlockMs = 5_000;
 
 /** Only a store that hangs can keep a worker waiting for longer than its lease. */
-const hangs = ({ kind }: Sickness): boolean => kind === 'store_hung';
+const hangs = ({ kind }: HealthProblem): boolean => kind === 'store_hung';
 
 const keyWords = ({ key }: Facts): string => (key ? `Key "${key}"` : 'A key');
 
@@ -163,7 +163,7 @@ export const warningRows = [
     effect: 'late',
     role: 'shared',
     advise: adviseOnNoConsumers,
-    mayFollowFrom: (sickness, { leased }) => hangs(sickness) && leased !== undefined,
+    mayFollowFrom: (problem, { leased }) => hangs(problem) && leased !== undefined,
   }),
   queueRow({
     cause: 'deadlock',

@@ -2,7 +2,12 @@
 // and cause-row.ts explains a row.
 
 import { type Advice, type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
-import { type ProblemKind, type Sickness, sickNodesOf, sicknessesOf } from './node-problems.ts';
+import {
+  type HealthProblem,
+  type ProblemKind,
+  sicknessesOf,
+  unhealthyNodesOf,
+} from './node-problems.ts';
 import { runTimeWords } from './words.ts';
 
 /** Advice that begins with a look at the nodes. */
@@ -13,15 +18,15 @@ export const checkNodes = (text: string): Advice => ({
 });
 
 /** Finds the sicknesses of one kind, with the named figures as their facts. */
-function findAll<Figure extends keyof Sickness>(
+function findAll<Figure extends keyof HealthProblem>(
   kind: ProblemKind,
   cluster: ClusterHealth,
   figures: readonly Figure[],
 ) {
-  const found = sicknessesOf(cluster.nodes).filter((sickness) => sickness.kind === kind);
-  return found.map((sickness) => {
-    const facts = Object.fromEntries(figures.map((name) => [name, sickness[name]]));
-    return { node: sickness.node, ...(facts as Pick<Sickness, Figure>) };
+  const found = sicknessesOf(cluster.nodes).filter((problem) => problem.kind === kind);
+  return found.map((problem) => {
+    const facts = Object.fromEntries(figures.map((name) => [name, problem[name]]));
+    return { node: problem.node, ...(facts as Pick<HealthProblem, Figure>) };
   });
 }
 
@@ -29,7 +34,7 @@ function findAll<Figure extends keyof Sickness>(
  * Adds the fact `spare` if every partition would still accept sends, with two replicas, once the
  * node has stopped.
  */
-function withSpare<Found extends Omit<Sickness, 'kind'>>(
+function withSpare<Found extends Omit<HealthProblem, 'kind'>>(
   found: Found,
   cluster: ClusterHealth,
 ): Found & { spare?: string } {
@@ -41,7 +46,7 @@ function withSpare<Found extends Omit<Sickness, 'kind'>>(
     const left = others.filter(({ name }) => replicas.includes(name));
     // The replica at the other end of a failing link returns as soon as the node has stopped.
     const complete = left.filter(
-      ({ name }) => inSync.includes(name) || sickNodesOf(found).includes(name),
+      ({ name }) => inSync.includes(name) || unhealthyNodesOf(found).includes(name),
     );
     return (
       complete.length >= Math.max(2, minInSync) && left.some(({ name }) => inSync.includes(name))
@@ -66,14 +71,14 @@ function outageWords({
   outages,
   lostMs = 0,
   withinMs = 0,
-}: Pick<Sickness, (typeof outageFigures)[number]>): string {
+}: Pick<HealthProblem, (typeof outageFigures)[number]>): string {
   return `${outages} times within ${runTimeWords(withinMs)}, for ${runTimeWords(lostMs)} in total`;
 }
 
 /** A store keeps its id when it turns from slow to hung, and back. */
 const storeOf = (node: string): string => `store ${node}`;
 
-export const sicknessRows: readonly NodeRow[] = [
+export const healthProblemRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'store_hung',
     severity: 'failure',
@@ -213,6 +218,6 @@ export const sicknessRows: readonly NodeRow[] = [
 const skewWords = (ms: number): string =>
   runTimeWords(ms < 120_000 ? ms : Math.round(ms / 60_000) * 60_000);
 
-/** The row of a sickness. Undefined for a kind that only a newer node knows. */
-export const sicknessRowOf = (kind: string): NodeRow | undefined =>
-  sicknessRows.find((row) => row.cause === kind);
+/** The row of a health problem. Undefined for a kind that only a newer node knows. */
+export const healthProblemRowOf = (kind: string): NodeRow | undefined =>
+  healthProblemRows.find((row) => row.cause === kind);

@@ -50,7 +50,7 @@ test('a hot key limits a subscription only while no other partition has a backlo
   assert.is(beside(100), 'workers');
 });
 
-test('a sick node replaces the findings that may follow from it, and leaves the others', () => {
+test('an unhealthy node replaces the findings that may follow from it, and leaves the others', () => {
   const held = { consumer: 'ana', message: '1-1', since: -100_000 };
   const failing = (error: string) => ({
     tries: [{ failed: 5, acked: 5, isReturned: true, errors: [error] }],

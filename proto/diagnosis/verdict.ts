@@ -68,8 +68,8 @@ interface Finding {
 const isTrouble = ({ severity }: Finding): boolean => severity !== 'fine';
 
 /**
- * Applies the rule of a row. A finding that may follow from a sick node is left out, because it
- * would blame others.
+ * Applies the rule of a row. A finding that may follow from an unhealthy node is left out, because
+ * it would blame others.
  */
 function findingOf(row: QueueRow, health: Health): Finding | undefined {
   const found = row.find(health);

@@ -9,7 +9,7 @@ import {
   type FoundCause,
   findNodeCauses,
 } from '../../proto/diagnosis/node-causes.ts';
-import { sicknessRows } from '../../proto/diagnosis/sick-nodes.ts';
+import { healthProblemRows } from '../../proto/diagnosis/sick-nodes.ts';
 import type { Cluster } from '../client/client.ts';
 
 export interface Finding {
@@ -63,10 +63,10 @@ export function findingOf(found: FoundCause): Finding {
 }
 
 /** The causes that replace the state of a running node. */
-const rowsOfState = [divergedReplicaRow, diskFullRow, ...sicknessRows];
+const rowsOfState = [divergedReplicaRow, diskFullRow, ...healthProblemRows];
 
-/** The worst sickness of one node, if it has any. */
-export function sicknessOf(cluster: Cluster, name: string) {
+/** The worst health problem of one node, if it has any. */
+export function healthProblemOf(cluster: Cluster, name: string) {
   const found = causesIn(cluster).find(
     ({ row, nodes }) => rowsOfState.includes(row) && nodes.includes(name),
   );

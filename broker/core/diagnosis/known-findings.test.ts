@@ -51,9 +51,9 @@ test('a second culprit joins the first, and a look that names both replaces them
 });
 
 test('a look that has forgotten a sick worker does not accuse its messages', () => {
-  const sick = cause('a', [], ['mailer-3']);
-  const { merged } = mergeFindings({ causes: [cause('a', ['key:7'])] }, { causes: [sick] });
-  assert.equal(merged.causes, [sick]);
+  const unhealthy = cause('a', [], ['mailer-3']);
+  const { merged } = mergeFindings({ causes: [cause('a', ['key:7'])] }, { causes: [unhealthy] });
+  assert.equal(merged.causes, [unhealthy]);
 });
 
 test('an error that has stopped stays in the record only if it had a culprit', () => {

@@ -74,7 +74,8 @@ export const termsOfCause = ({ id, shared }: FailureCause): string[] =>
 
 export function knowsLessOfCause(fresh: FailureCause, recorded: FailureCause): boolean {
   const workersOf = ({ workers }: FailureCause) => workers.map(({ name }) => name);
-  // A sick worker clears its messages. A look that has forgotten the worker may accuse them.
+  // An unhealthy worker clears its messages. An inspection that has forgotten the worker may accuse
+  // them.
   return fresh.workers.length + recorded.workers.length > 0
     ? isLess(workersOf(fresh), workersOf(recorded))
     : isLess(termsOfCause(fresh), termsOfCause(recorded));

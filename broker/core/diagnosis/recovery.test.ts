@@ -4,7 +4,7 @@ import { finishAtOnce } from '../../../proto/steps.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { AttemptRecord } from './attempt-record.ts';
 import { mergeWorkers } from './merge-workers.ts';
-import { sickWorkers } from './sick-workers.ts';
+import { findUnhealthyWorkers } from './sick-workers.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 
 const hourMs = 3_600_000;
@@ -50,7 +50,7 @@ class Crew {
     const reports = this.#partitions.map((counts) =>
       counts.report(1, connected, this.now, 1 / this.#partitions.length),
     );
-    return finishAtOnce(sickWorkers(mergeWorkers(reports), this.now)).flatMap(
+    return finishAtOnce(findUnhealthyWorkers(mergeWorkers(reports), this.now)).flatMap(
       ({ workers }) => workers,
     );
   }
@@ -73,11 +73,11 @@ class Crew {
 }
 
 const outage = () => 'db is down';
-const sickThird = (worker: number) => worker === 3 && outage();
+const unhealthyThird = (worker: number) => worker === 3 && outage();
 
 function recoveredCrew(): Crew {
   const crew = new Crew();
-  crew.work(15, sickThird);
+  crew.work(15, unhealthyThird);
   assert.is(crew.failing, 'web-3:1');
   crew.work(40);
   return crew;
@@ -90,18 +90,18 @@ test('a failure with another error does not accuse a recovered worker again', ()
 });
 
 test('a recovered worker is not named for a short outage, or for one more failure, with its old error', () => {
-  for (const errorOf of [outage, sickThird]) {
+  for (const errorOf of [outage, unhealthyThird]) {
     const crew = recoveredCrew();
     crew.work(1, errorOf);
     assert.equal(crew.named, []);
   }
 });
 
-test('an outage that has ended does not hide a sick worker, and is not in its counts', () => {
+test('an outage that has ended does not hide an unhealthy worker, and is not in its counts', () => {
   const crew = new Crew();
   crew.work(500, outage);
   crew.work(20);
-  crew.work(100, sickThird);
+  crew.work(100, unhealthyThird);
   assert.equal(
     crew.named.map(({ sentence }) => sentence),
     [
@@ -110,19 +110,19 @@ test('an outage that has ended does not hide a sick worker, and is not in its co
   );
 });
 
-test('an old outage of processes that have ended does not hide a sick worker', () => {
+test('an old outage of processes that have ended does not hide an unhealthy worker', () => {
   const crew = new Crew();
   crew.work(500, outage);
   crew.now += hourMs;
   crew.pid = 2;
-  crew.work(100, sickThird);
+  crew.work(100, unhealthyThird);
   assert.is(crew.failing, 'web-3:2');
 });
 
 test('a worker that fails every job is named even if it gets only one job in an hour', () => {
   const crew = new Crew();
   for (let hour = 0; hour < 20; hour++) {
-    crew.work(1, sickThird);
+    crew.work(1, unhealthyThird);
     crew.now += hourMs;
   }
   assert.is(crew.failing, 'web-3:1');
@@ -131,7 +131,7 @@ test('a worker that fails every job is named even if it gets only one job in an 
 test('a worker that fails half of its jobs is named even if it gets only one job in an hour', () => {
   const crew = new Crew();
   for (let hour = 0; hour < 60; hour++) {
-    crew.work(1, (worker) => hour % 2 === 1 && sickThird(worker));
+    crew.work(1, (worker) => hour % 2 === 1 && unhealthyThird(worker));
     crew.now += hourMs;
   }
   assert.is(crew.failing, 'web-3:1');
@@ -140,7 +140,7 @@ test('a worker that fails half of its jobs is named even if it gets only one job
 test('a worker that fails in bursts is named, and is failing also between two bursts', () => {
   const crew = new Crew();
   for (let burst = 0; burst < 10; burst++) {
-    crew.work(5, sickThird);
+    crew.work(5, unhealthyThird);
     crew.work(25);
   }
   assert.is(crew.failing, 'web-3:1');
@@ -151,14 +151,14 @@ test('a worker that fails in bursts is named, and is failing also between two bu
 test('a worker that stays broken after an outage of all is named', () => {
   const crew = new Crew();
   crew.work(500, outage);
-  crew.work(80, sickThird);
+  crew.work(80, unhealthyThird);
   assert.is(crew.failing, 'web-3:1');
 });
 
 test('a worker that fails few jobs has recovered after a quarter of an hour of good work', () => {
   const crew = new Crew();
   for (let failure = 0; failure < 30; failure++) {
-    crew.work(1, sickThird);
+    crew.work(1, unhealthyThird);
     crew.work(15);
   }
   crew.work(30);
@@ -169,29 +169,29 @@ test('a worker that fails few jobs has recovered after a quarter of an hour of g
 
 test('an earlier stray failure does not delay the recovery of a worker', () => {
   const crew = new Crew();
-  crew.work(1, sickThird);
+  crew.work(1, unhealthyThird);
   crew.work(19);
-  crew.work(100, sickThird);
+  crew.work(100, unhealthyThird);
   crew.work(30);
   assert.is(crew.failing, '');
 });
 
-test('a worker that was sick three times and is repaired does not hide the next culprit', () => {
+test('a worker that was unhealthy three times and is repaired does not hide the next culprit', () => {
   const crew = new Crew();
   for (let episode = 0; episode < 3; episode++) {
     crew.work(75, (worker) => worker === 1 && outage());
     crew.work(75);
   }
-  crew.work(60, sickThird);
+  crew.work(60, unhealthyThird);
   assert.is(crew.failing, 'web-3:1');
 });
 
 test('one failure days after a repair does not bring back the old failures, also in an idle queue', () => {
   const crew = new Crew();
-  crew.work(100, sickThird);
+  crew.work(100, unhealthyThird);
   crew.work(5);
   crew.now += 72 * hourMs;
-  crew.work(1, sickThird);
+  crew.work(1, unhealthyThird);
   assert.equal(crew.named, []);
 });
 
@@ -200,7 +200,7 @@ test('an acked batch does not erase the failed batches of a worker', () => {
   crew.batch = 30;
   for (let n = 0; n < 30; n++) {
     crew.work(1);
-    crew.work(1, sickThird);
+    crew.work(1, unhealthyThird);
   }
   assert.is(crew.failing, 'web-3:1');
 });
@@ -214,7 +214,7 @@ for (const [partitions, rate] of [
   test(`in ${partitions} partitions, a worker that fails ${100 * rate} % of its jobs is failing until its repair`, () => {
     const correct = shareOf(10, (random) => {
       const crew = new Crew(partitions, random);
-      crew.work(500, (worker) => random() < rate && sickThird(worker));
+      crew.work(500, (worker) => random() < rate && unhealthyThird(worker));
       const before = crew.failing;
       crew.work(rate === 1 ? 60 : 400);
       return before === 'web-3:1' && crew.failing === '';

@@ -6,7 +6,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { AttemptRecord } from './attempt-record.ts';
 import { mergeWorkers } from './merge-workers.ts';
-import { sickWorkers } from './sick-workers.ts';
+import { findUnhealthyWorkers } from './sick-workers.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 
 /** One delivery to a worker. `fails` decides the end of each of its messages. */
@@ -25,7 +25,7 @@ const leaseOf = (process: string, more: Partial<Lease> = {}): Lease =>
 /**
  * Counts `count` deliveries, one each 10 ms. `connected` are the processes that wait afterwards.
  */
-function sickAfter(
+function unhealthyAfter(
   count: number,
   deliver: (n: number) => Delivery,
   connected: readonly string[] = [],
@@ -49,13 +49,13 @@ function sickAfter(
     connected.map((process) => leaseOf(process)),
     10 * count,
   );
-  return finishAtOnce(sickWorkers(mergeWorkers([report]), 10 * count)).flatMap(
+  return finishAtOnce(findUnhealthyWorkers(mergeWorkers([report]), 10 * count)).flatMap(
     ({ workers }) => workers,
   );
 }
 
-const namesOf = (sick: readonly SickWorker[]): string =>
-  sick
+const namesOf = (unhealthy: readonly SickWorker[]): string =>
+  unhealthy
     .map(({ name }) => name)
     .sort()
     .join();
@@ -64,18 +64,18 @@ const always = (fails: boolean) => () => fails;
 test('at least 95 % of the workers with 20 failures or more are named, also among healthy ones on their host', () => {
   const found = shareOf(200, (random) => {
     const workers = between(random, 2, 8);
-    const sickRate = random() < 0.5 ? 1 : 0.6;
+    const unhealthyRate = random() < 0.5 ? 1 : 0.6;
     const usualRate = random() < 0.5 ? 0 : 0.02;
     const size = random() < 0.7 ? 1 : 5;
-    const sick = sickAfter(40 * workers, () => {
+    const unhealthy = unhealthyAfter(40 * workers, () => {
       const pid = between(random, 1, workers);
       return {
         process: `web:${pid}`,
         size,
-        fails: () => random() < (pid === 1 ? sickRate : usualRate),
+        fails: () => random() < (pid === 1 ? unhealthyRate : usualRate),
       };
     });
-    return namesOf(sick) === 'web:1';
+    return namesOf(unhealthy) === 'web:1';
   });
   assert.ok(found >= 0.95, `${found}`);
 });
@@ -132,43 +132,46 @@ const innocentWorkers: Record<string, (random: Random) => (n: number) => Deliver
 
 for (const [name, make] of Object.entries(innocentWorkers)) {
   test(`at most 1 % of the queues have an accused worker after ${name}`, () => {
-    const accused = shareOf(200, (random) => sickAfter(300, make(random)).length > 0);
+    const accused = shareOf(200, (random) => unhealthyAfter(300, make(random)).length > 0);
     assert.ok(accused <= 0.01, `${accused}`);
   });
 }
 
-test('a sick worker is described with both counts, and keeps the name that its program chose', () => {
+test('an unhealthy worker is described with both counts, and keeps the name that its program chose', () => {
   const deliver = (n: number) => ({ process: `web-${n % 4}:7`, fails: always(n % 4 === 3) });
-  const [sick] = sickAfter(400, deliver);
+  const [unhealthy] = unhealthyAfter(400, deliver);
   const sentence =
     'All 100 failed attempts were on web-3:7. The other 3 workers failed none of 297 jobs in the last 3s.';
-  assert.equal([sick!.sentence, sick!.isFailing], [sentence, true]);
+  assert.equal([unhealthy!.sentence, unhealthy!.isFailing], [sentence, true]);
   assert.is(
-    namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: `mailer-${n % 4}` }))),
+    namesOf(unhealthyAfter(400, (n) => ({ ...deliver(n), consumer: `mailer-${n % 4}` }))),
     'mailer-3',
   );
   assert.is(
-    namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: 'mailer' }))),
+    namesOf(unhealthyAfter(400, (n) => ({ ...deliver(n), consumer: 'mailer' }))),
     'mailer (web-3:7)',
   );
 });
 
-test('two sick workers are both named', () => {
+test('two unhealthy workers are both named', () => {
   assert.is(
-    namesOf(sickAfter(400, (n) => ({ process: `h${n % 5}:1`, fails: always(n % 5 < 2) }))),
+    namesOf(unhealthyAfter(400, (n) => ({ process: `h${n % 5}:1`, fails: always(n % 5 < 2) }))),
     'h0:1,h1:1',
   );
 });
 
-const pods = (n: number, sickName: (pod: number) => string) => {
+const pods = (n: number, unhealthyName: (pod: number) => string) => {
   const pod = n % 9;
-  return { process: `${pod < 7 ? sickName(pod) : `api-5c8b2-${pod}`}:1`, fails: always(pod < 7) };
+  return {
+    process: `${pod < 7 ? unhealthyName(pod) : `api-5c8b2-${pod}`}:1`,
+    fails: always(pod < 7),
+  };
 };
 
-test('seven sick pods of nine are named by the start of their names', () => {
-  const sick = sickAfter(90, (n) => pods(n, (pod) => `api-7d9f4-${pod}`));
+test('seven unhealthy pods of nine are named by the start of their names', () => {
+  const unhealthy = unhealthyAfter(90, (n) => pods(n, (pod) => `api-7d9f4-${pod}`));
   assert.equal(
-    sick.map(({ sentence }) => sentence.split(' in the last')[0]),
+    unhealthy.map(({ sentence }) => sentence.split(' in the last')[0]),
     [
       'All 70 failed attempts were on api-7d9f4-…, in 7 processes. The other 2 workers failed none of 20 jobs',
     ],
@@ -176,30 +179,33 @@ test('seven sick pods of nine are named by the start of their names', () => {
 });
 
 test('the start of a name is not accused if healthy workers have it too', () => {
-  const sick = sickAfter(180, (n) => pods(n, (pod) => `api-5c8b2-${pod}`));
-  assert.is(namesOf(sick), 'api-5c8b2-0:1, api-5c8b2-1:1, api-5c8b2-2:1 and 4 more');
+  const unhealthy = unhealthyAfter(180, (n) => pods(n, (pod) => `api-5c8b2-${pod}`));
+  assert.is(namesOf(unhealthy), 'api-5c8b2-0:1, api-5c8b2-1:1, api-5c8b2-2:1 and 4 more');
 });
 
-test('any number of sick workers is found, and no healthy one with them', () => {
+test('any number of unhealthy workers is found, and no healthy one with them', () => {
   const correct = shareOf(100, (random) => {
     const workers = between(random, 3, 20);
-    const sickCount = between(random, 1, workers - 1);
-    const sick = sickAfter(40 * workers, () => {
+    const unhealthyCount = between(random, 1, workers - 1);
+    const unhealthy = unhealthyAfter(40 * workers, () => {
       const host = between(random, 1, workers);
-      return { process: `h${host}:1`, fails: () => random() < (host <= sickCount ? 0.9 : 0.02) };
+      return {
+        process: `h${host}:1`,
+        fails: () => random() < (host <= unhealthyCount ? 0.9 : 0.02),
+      };
     });
-    return sumOf(sick, ({ processes }) => processes) === sickCount;
+    return sumOf(unhealthy, ({ processes }) => processes) === unhealthyCount;
   });
   assert.ok(correct >= 0.95, `${correct}`);
 });
 
 test('a worker is named in a queue so busy that the record is a sample, and the sentence says so', () => {
-  const sick = sickAfter(20_000, (n) => ({
+  const unhealthy = unhealthyAfter(20_000, (n) => ({
     process: `web:${n % 50}`,
     fails: always(n % 500 === 7),
   }));
   assert.match(
-    sick[0]!.sentence,
+    unhealthy[0]!.sentence,
     /^\d+ of \d+ sampled failed attempts were on web:7\. .* none of [\d,]+ sampled jobs/,
   );
 });
@@ -210,38 +216,38 @@ test('a crash loop is one culprit, also beside healthy workers on its host', () 
       process: n % 4 ? healthy : `web-3:${100 + n}`,
       fails: always(n % 4 === 0),
     });
-    const sick = sickAfter(100, deliver, [healthy]);
-    assert.is(sick.length, 1);
+    const unhealthy = unhealthyAfter(100, deliver, [healthy]);
+    assert.is(unhealthy.length, 1);
     assert.match(
-      sick[0]!.sentence,
+      unhealthy[0]!.sentence,
       'All 25 failed attempts were on web-3, in 25 processes. The other worker failed none of 75 jobs in the last',
     );
   }
 });
 
 test('a worker that has recovered or left is no longer failing', () => {
-  const recovered = sickAfter(400, (n) => ({
+  const recovered = unhealthyAfter(400, (n) => ({
     process: `web:${n % 2}`,
     fails: always(n < 100 && n % 2 === 0),
   }));
-  const left = sickAfter(800, (n) => ({
+  const left = unhealthyAfter(800, (n) => ({
     process: `web:${n < 100 ? n % 2 : 1}`,
     fails: always(n < 100 && n % 2 === 0),
   }));
-  for (const sick of [recovered, left]) {
+  for (const unhealthy of [recovered, left]) {
     assert.equal(
-      sick.map(({ name, isFailing }) => [name, isFailing]),
+      unhealthy.map(({ name, isFailing }) => [name, isFailing]),
       [['web:0', false]],
     );
   }
 });
 
-test('a worker that was sick is not blamed for a later outage with the same error', () => {
+test('a worker that was unhealthy is not blamed for a later outage with the same error', () => {
   const deliver = (n: number) => ({
     process: `web:${n % 4}`,
     fails: always(n >= 100 || n % 4 === 0),
   });
-  assert.equal(sickAfter(400, deliver), []);
+  assert.equal(unhealthyAfter(400, deliver), []);
 });
 
 test.run();

@@ -17,9 +17,10 @@ import { type IsFailure, suspectWorkers } from './suspect-workers.ts';
 import { coverOf, type Pool, poolsOf } from './worker-pools.ts';
 
 /**
- * The sick workers of one cause. Causes that follow from one fault have the same list of workers.
+ * The unhealthy workers of one cause. Causes that follow from one problem have the same list of
+ * workers.
  */
-export interface Sickness {
+export interface WorkerProblem {
   readonly id: string;
   readonly error: string;
   readonly workers: readonly SickWorker[];
@@ -27,12 +28,12 @@ export interface Sickness {
 
 /** The workers that have most failures of an incident, and all trials since it began. */
 interface Finding {
-  readonly sick: ReadonlySet<Worker>;
+  readonly unhealthy: ReadonlySet<Worker>;
   readonly trials: readonly Trial[];
   readonly isFailure: IsFailure;
 }
 
-/** More sick workers without a common name are described together. */
+/** More unhealthy workers without a common name are described together. */
 const namedMax = 3;
 /** A process in a crash loop is expected back for this long. */
 const restartMs = 60_000;
@@ -42,7 +43,7 @@ const restartMs = 60_000;
  */
 const quiet = { ms: 15 * 60_000, acks: 20 };
 
-export function* sickWorkers(record: MergedWorkers, now: number): Steps<Sickness[]> {
+export function* findUnhealthyWorkers(record: MergedWorkers, now: number): Steps<WorkerProblem[]> {
   const failures = record.trials.filter(
     ({ cause }) => cause !== undefined && record.causes.has(cause),
   );
@@ -70,7 +71,7 @@ export function* sickWorkers(record: MergedWorkers, now: number): Steps<Sickness
   if (overall) {
     const workers = describe(overall, record, pools, now);
     const isExplained = ({ worker, endedAt }: Trial) =>
-      overall.sick.has(worker) && endedAt >= overall.trials[0]!.endedAt;
+      overall.unhealthy.has(worker) && endedAt >= overall.trials[0]!.endedAt;
     for (const [id, trials] of rest) {
       if (trials.every(isExplained)) {
         found.set(id, workers);
@@ -99,8 +100,8 @@ function find(
     const rounds = record.rounds.map((round) =>
       round.filter((trial) => isCounted(trial) && !trial.isRepeat),
     );
-    const sick = suspectWorkers(rounds, isFailure, pools, chanceMax);
-    return sick && { sick, trials: record.trials.filter(isCounted), isFailure };
+    const unhealthy = suspectWorkers(rounds, isFailure, pools, chanceMax);
+    return unhealthy && { unhealthy, trials: record.trials.filter(isCounted), isFailure };
   };
   const incident = incidentIn(withoutHealthyAcks(record.trials, isFailure), isFailure);
   const found = incident && findAmong(({ endedAt }) => endedAt >= incident.since);
@@ -109,7 +110,7 @@ function find(
   }
   // The test omits a time in which every attempt failed. If the others have recovered since, the
   // counts begin there.
-  const ofOthers = found.trials.filter(({ worker }) => !found.sick.has(worker));
+  const ofOthers = found.trials.filter(({ worker }) => !found.unhealthy.has(worker));
   const pausedAt = incidentIn(ofOthers, isFailure)?.pausedAt ?? Number.POSITIVE_INFINITY;
   const firstAck = ofOthers.find(({ endedAt }) => endedAt > pausedAt);
   const later = firstAck && findAmong(({ endedAt }) => endedAt >= firstAck.endedAt);
@@ -117,7 +118,7 @@ function find(
 }
 
 /**
- * Omits the acks of workers that hardly failed. They say nothing about when a sick worker
+ * Omits the acks of workers that hardly failed. They say nothing about when an unhealthy worker
  * recovered.
  */
 function withoutHealthyAcks(trials: readonly Trial[], isFailure: IsFailure): Trial[] {
@@ -127,9 +128,11 @@ function withoutHealthyAcks(trials: readonly Trial[], isFailure: IsFailure): Tri
   );
 }
 
-function hasMostFailures({ sick, trials, isFailure }: Finding): boolean {
+function hasMostFailures({ unhealthy, trials, isFailure }: Finding): boolean {
   const failures = trials.filter(isFailure);
-  return 2 * messagesIn(failures.filter(({ worker }) => sick.has(worker))) > messagesIn(failures);
+  return (
+    2 * messagesIn(failures.filter(({ worker }) => unhealthy.has(worker))) > messagesIn(failures)
+  );
 }
 
 function describe(
@@ -138,12 +141,12 @@ function describe(
   pools: readonly Pool<Worker>[],
   now: number,
 ): SickWorker[] {
-  const { sick, trials, isFailure } = finding;
+  const { unhealthy, trials, isFailure } = finding;
   const countsOf = (some: readonly Trial[]) => ({
     failures: messagesIn(some.filter(isFailure)),
     attempts: messagesIn(some),
   });
-  const healthy = trials.filter(({ worker }) => !sick.has(worker));
+  const healthy = trials.filter(({ worker }) => !unhealthy.has(worker));
   const others = {
     workers: new Set(healthy.map(({ worker }) => worker)).size,
     ...countsOf(healthy),
@@ -154,7 +157,7 @@ function describe(
     ms: now - since,
     isSample: since <= record.droppedUntil,
   };
-  return namesOf(sick, pools).map(({ name, members }) => {
+  return namesOf(unhealthy, pools).map(({ name, members }) => {
     const own = trials.filter(({ worker }) => members.has(worker));
     const facts = {
       name,
@@ -164,18 +167,21 @@ function describe(
       since: instantOf(since),
       isFailing: isStillFailing(finding, members, now),
     };
-    return { ...facts, sentence: sickText(facts, counted) };
+    return { ...facts, sentence: unhealthyText(facts, counted) };
   });
 }
 
-function namesOf(sick: ReadonlySet<Worker>, pools: readonly Pool<Worker>[]): Pool<Worker>[] {
-  const cover = coverOf(sick, pools);
+function namesOf(unhealthy: ReadonlySet<Worker>, pools: readonly Pool<Worker>[]): Pool<Worker>[] {
+  const cover = coverOf(unhealthy, pools);
   if (cover.length <= namedMax) {
     return cover;
   }
   const first = cover.slice(0, namedMax).map(({ name }) => name);
   return [
-    { name: `${first.join(', ')} and ${countWords(cover.length - namedMax)} more`, members: sick },
+    {
+      name: `${first.join(', ')} and ${countWords(cover.length - namedMax)} more`,
+      members: unhealthy,
+    },
   ];
 }
 
@@ -195,7 +201,7 @@ function isStillFailing(
 }
 
 /** `counted` has the failures of all workers, and the time that the counts cover. */
-function sickText(
+function unhealthyText(
   { name, processes, failures, others }: Omit<SickWorker, 'sentence'>,
   counted: { readonly failures: number; readonly ms: number; readonly isSample: boolean },
 ): string {

@@ -6,7 +6,7 @@ import { finishAtOnce } from '../../../proto/steps.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { AttemptRecord } from './attempt-record.ts';
 import { mergeWorkers } from './merge-workers.ts';
-import { sickWorkers } from './sick-workers.ts';
+import { findUnhealthyWorkers } from './sick-workers.ts';
 import { withCauses } from './with-causes.ts';
 
 const trait = { search: 'json.tenant:acme', failed: 9, acked: 0, sentence: '' };
@@ -46,7 +46,7 @@ class Queue {
     const reasons = withCauses(
       [reason],
       { dead, retrying: [] },
-      finishAtOnce(sickWorkers(record, this.#turn)),
+      finishAtOnce(findUnhealthyWorkers(record, this.#turn)),
       record,
     );
     return reasons.at(-1)!.causes![0]!;
@@ -75,7 +75,7 @@ test('a lucky retry is no evidence while most attempts are refused', () => {
   assert.is(queue.cause('HTTP 429').succeedsAgain, false);
 });
 
-test('a sick worker explains all errors that only it has, and their traits are not accused', () => {
+test('an unhealthy worker explains all errors that only it has, and their traits are not accused', () => {
   const errorOf = (turn: number) =>
     turn % 3 === 0 && `cannot open /data/${'x'.repeat(1 + ((turn / 3) % 20))}`;
   const queue = new Queue().run(180, errorOf);

@@ -7,7 +7,7 @@ import type { CausesByState } from './compare-failures.ts';
 import type { MergedWorkers } from './merge-workers.ts';
 import { succeedsAgain } from './recovery.ts';
 import type { FailedState } from './shared-traits.ts';
-import type { Sickness } from './sick-workers.ts';
+import type { WorkerProblem } from './sick-workers.ts';
 
 /**
  * The id that the record of attempts has for a cause. A dead letter calls a last nack without an
@@ -16,29 +16,29 @@ import type { Sickness } from './sick-workers.ts';
 const recordedId = ({ id, error }: FailureCause): string =>
   error === 'attempts_exhausted' ? causeIdOf('nacked') : id;
 
-const explains = (sickness: Sickness, cause: FailureCause): boolean =>
-  recordedId(cause) === sickness.id;
+const explains = (problem: WorkerProblem, cause: FailureCause): boolean =>
+  recordedId(cause) === problem.id;
 
-const isFailing = ({ workers }: Pick<Sickness, 'workers'>): boolean =>
+const isFailing = ({ workers }: Pick<WorkerProblem, 'workers'>): boolean =>
   workers.some((worker) => worker.isFailing);
 
-/** Adds the sick workers to a cause, and the evidence that its messages would succeed now. */
+/** Adds the unhealthy workers to a cause, and the evidence that its messages would succeed now. */
 export function withAttempts(
   cause: FailureCause,
   state: FailedState,
-  sick: readonly Sickness[],
+  unhealthy: readonly WorkerProblem[],
   record: MergedWorkers,
 ): FailureCause {
-  const sickness = sick.find((one) => explains(one, cause));
+  const problem = unhealthy.find((one) => explains(one, cause));
   const hasSucceeded = succeedsAgain(record, recordedId(cause), state);
-  if (sickness === undefined) {
+  if (problem === undefined) {
     return { ...cause, succeedsAgain: hasSucceeded };
   }
 
   // A worker that lacks something fails the messages that need it. These messages are not at fault.
   const { note: _note, ...rest } = cause;
-  const { workers } = sickness;
-  return { ...rest, shared: [], workers, succeedsAgain: hasSucceeded && !isFailing(sickness) };
+  const { workers } = problem;
+  return { ...rest, shared: [], workers, succeedsAgain: hasSucceeded && !isFailing(problem) };
 }
 
 /** Says in a cause's sentence where its dead letters are now. */
@@ -55,22 +55,22 @@ export function withTarget(cause: FailureCause, { facts: { deadTo } }: Reason): 
 }
 
 /**
- * Adds the causes to the reasons `failing` and `dead_letters`. A sick worker is a reason even if no
- * message waits, because the other workers may take its messages at once.
+ * Adds the causes to the reasons `failing` and `dead_letters`. An unhealthy worker is a reason even
+ * if no message waits, because the other workers may take its messages at once.
  */
 export function withCauses(
   reasons: readonly Reason[],
   found: CausesByState,
-  sick: readonly Sickness[],
+  unhealthy: readonly WorkerProblem[],
   record: MergedWorkers,
 ): Reason[] {
   const causesOf = (state: FailedState) =>
-    found[state].map((cause) => withAttempts(cause, state, sick, record));
+    found[state].map((cause) => withAttempts(cause, state, unhealthy, record));
   const listed = [...found.dead, ...found.retrying];
   const faults = [
-    ...Map.groupBy(sick.filter(isFailing), ({ workers }) => workers[0]!.name).values(),
+    ...Map.groupBy(unhealthy.filter(isFailing), ({ workers }) => workers[0]!.name).values(),
   ];
-  const isListed = (sickness: Sickness) => listed.some((cause) => explains(sickness, cause));
+  const isListed = (problem: WorkerProblem) => listed.some((cause) => explains(problem, cause));
   const unlisted = faults.filter((same) => !same.some(isListed)).map(([commonest]) => commonest!);
   const retrying = [...causesOf('retrying'), ...unlisted.map(causeWithoutMessages)];
   const all = reasons.map((reason) => {
@@ -110,7 +110,7 @@ function unlistedError({ facts }: Reason, listed: readonly FailureCause[]): Fail
   return listed.some((cause) => explains(unlisted, cause)) ? [] : [causeWithoutMessages(unlisted)];
 }
 
-const causeWithoutMessages = ({ id, error, workers }: Sickness): FailureCause => ({
+const causeWithoutMessages = ({ id, error, workers }: WorkerProblem): FailureCause => ({
   id,
   error,
   count: 0,

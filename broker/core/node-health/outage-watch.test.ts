@@ -71,13 +71,13 @@ class World {
     this.watches
       .get(name)!
       .look(heard, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
-    for (const sickness of this.sicknessesAt(name)) {
-      this.accused.add(sickness);
+    for (const problem of this.sicknessesAt(name)) {
+      this.accused.add(problem);
     }
   }
 }
 
-/** Fails unless every node knows exactly this sickness at each moment of a minute. */
+/** Fails unless every node knows exactly this health problem at each moment of a minute. */
 function expectSteady(world: World, wanted: string): void {
   for (let ms = 0; ms < 60_000; ms += 500) {
     world.run(500);

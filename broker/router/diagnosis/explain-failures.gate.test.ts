@@ -72,7 +72,7 @@ function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = '
     /**
      * Lets four processes take turns. The last one fails each job, which is ready again at once.
      */
-    async workWithSickWorker() {
+    async workWithUnhealthyWorker() {
       for (let turn = 0; ; turn++) {
         clock.tick(1);
         const [{ lease = '' } = {}] = await take(1, `web-${turn % 4}:7`);
@@ -279,12 +279,12 @@ test("a subscription's failures are compared with its own successes in all parti
     assert.ok(compared.acked >= 38 && compared.acked <= 40, `${compared.acked}`);
   }));
 
-test('a sick worker is a cause even if the others have finished its messages', () =>
+test('an unhealthy worker is a cause even if the others have finished its messages', () =>
   withRuntime(async (rig) => {
-    const { send, workWithSickWorker, why } = tools(rig);
+    const { send, workWithUnhealthyWorker, why } = tools(rig);
     await rig.router.createQueue(ann, 'q', {});
     await send(60);
-    await workWithSickWorker();
+    await workWithUnhealthyWorker();
     const reasons = await why();
     assert.equal(
       reasons.map(({ sentence }) => sentence),
@@ -308,12 +308,12 @@ test('a sick worker is a cause even if the others have finished its messages', (
     assert.equal([name, failures, hasLeft], ['web-3:7', 19, true]);
   }));
 
-test('a sick worker is still named, but is no trouble, if the owner allows its failures', () =>
+test('an unhealthy worker is still named, but is no trouble, if the owner allows its failures', () =>
   withRuntime(async (rig) => {
-    const { send, workWithSickWorker, why } = tools(rig);
+    const { send, workWithUnhealthyWorker, why } = tools(rig);
     await rig.router.createQueue(ann, 'q', { allowFailuresPercent: 50 });
     await send(60);
-    await workWithSickWorker();
+    await workWithUnhealthyWorker();
     const { severity, causes } = (await why()).find(({ cause }) => cause === 'failing')!;
     assert.equal([causes![0]!.workers[0]!.name, severity], ['web-3:7', 'fine']);
   }));
@@ -329,13 +329,13 @@ test('an SQS worker that gives a first attempt back may be stopping, so that is 
 
 test('only readers learn values, errors, processes and their counts', () =>
   withRuntime(async (rig) => {
-    const { send, work, workWithSickWorker, take, why } = tools(rig);
+    const { send, work, workWithUnhealthyWorker, take, why } = tools(rig);
     const { queues } = rig.router;
     await rig.router.createQueue(ann, 'q', { leaseMs: 1_000 });
     await send(90);
     await work(rejectYen);
     await send(60);
-    await workWithSickWorker();
+    await workWithUnhealthyWorker();
     await send(1);
     await take(1, 'web-9:1');
     rig.clock.tick(3_000);

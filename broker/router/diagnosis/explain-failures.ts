@@ -12,7 +12,7 @@ import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { compareFailures } from '../../core/diagnosis/compare-failures.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
-import { sickWorkers } from '../../core/diagnosis/sick-workers.ts';
+import { findUnhealthyWorkers } from '../../core/diagnosis/sick-workers.ts';
 import { withCauses } from '../../core/diagnosis/with-causes.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
@@ -39,23 +39,27 @@ export async function explainFailures(
   record: GroupRecord,
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
-  const { workers, sick } = await askForAttempts(survey, record);
+  const { workers, unhealthy } = await askForAttempts(survey, record);
   const hasFailures =
-    sick.length > 0 || reasons.some(({ cause }) => cause === 'failing' || cause === 'dead_letters');
+    unhealthy.length > 0 ||
+    reasons.some(({ cause }) => cause === 'failing' || cause === 'dead_letters');
   const samples = hasFailures ? await gatherSamples(survey, record) : [];
   if (survey.missing.size > 0) {
     return reasons;
   }
 
-  // A sick worker adds a reason below the share that the table warns of. The owner may allow that.
+  // An unhealthy worker adds a reason below the share that the table warns of. The owner may allow
+  // that.
   const severity = record.options.allowFailuresPercent ? 'fine' : 'failure';
   const causes = await survey.pace.finish(compareFailures(samples));
-  return withCauses(reasons, causes, sick, workers)
+  return withCauses(reasons, causes, unhealthy, workers)
     .map((reason): Reason => ({ ...reason, severity: reason.severity ?? severity }))
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** Fetches the recent attempts from the leaders' memory, and finds the sick workers in them. */
+/**
+ * Fetches the recent attempts from the leaders' memory, and finds the unhealthy workers in them.
+ */
 export async function askForAttempts(survey: LeaderSurvey, record: GroupRecord) {
   const { ports, runtime } = survey.catalog;
   const own = ports.ofRecord(record);
@@ -63,8 +67,8 @@ export async function askForAttempts(survey: LeaderSurvey, record: GroupRecord) 
   const reports = await Promise.all(own.map((port) => askIfDefined(survey, port, query)));
 
   const workers = mergeWorkers(reports.filter((report) => report !== undefined));
-  const sick = await survey.pace.finish(sickWorkers(workers, runtime.now));
-  return { workers, sick };
+  const unhealthy = await survey.pace.finish(findUnhealthyWorkers(workers, runtime.now));
+  return { workers, unhealthy };
 }
 
 /** Asks a partition, which may not know a new group yet. */

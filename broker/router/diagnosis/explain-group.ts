@@ -167,7 +167,7 @@ async function withRecordedCauses(
     if (!attempts || !recorded.has(cause.id)) {
       return cause;
     }
-    const present = withAttempts(cause, stateOf(reason), attempts.sick, attempts.workers);
+    const present = withAttempts(cause, stateOf(reason), attempts.unhealthy, attempts.workers);
     const isWorkerForgotten = cause.workers.length > 0 && present.workers === cause.workers;
     return isWorkerForgotten ? cause : present;
   };

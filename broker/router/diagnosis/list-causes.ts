@@ -37,8 +37,8 @@ import { type NodeCause, nodeCauses } from './node-causes.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
 
 /**
- * A working queue or subscription with a few retries. They may all come from one sick worker among
- * many.
+ * A working queue or subscription with a few retries. They may all come from one unhealthy worker
+ * among many.
  */
 interface Suspect extends Judged {
   readonly failedPerSecond: number;
@@ -71,11 +71,11 @@ export async function listCauses(
     clients.causes(actor),
   ]);
   // The leaders may have waited until their store counted as hung.
-  const hasSickness = [...parts.values()].some((own) =>
+  const hasHealthProblem = [...parts.values()].some((own) =>
     own.some(({ symptoms }) => symptoms?.sickness),
   );
   const cluster =
-    hasSickness && earlier.nodes.every(({ problems }) => !problems)
+    hasHealthProblem && earlier.nodes.every(({ problems }) => !problems)
       ? await describeCluster()
       : earlier;
   const sorter = new ProblemSorter(survey, actor, cluster);
@@ -215,8 +215,8 @@ class ProblemSorter {
       isLeaderless ? cause === 'no_leader' : cause !== 'keeping_up',
     );
     const isFailing = reasons.some(({ cause }) => cause === 'failing');
-    // The workers that call a sick node fail more often than the others, through no fault of their
-    // own.
+    // The workers that call an unhealthy node fail more often than the others, through no fault of
+    // their own.
     const isDelayed = reasons.some(({ cause }) => cause === 'sick_node');
     const isSuspect =
       !isLeaderless &&
@@ -238,8 +238,8 @@ class ProblemSorter {
   }
 
   /**
-   * Adds the groups that `add` has put aside. Those with the most failures are first searched for a
-   * sick worker.
+   * Adds the groups that `add` has put aside. Those with the most failures are first searched for
+   * an unhealthy worker.
    */
   async addSuspects(): Promise<void> {
     const suspects = this.#suspects.sort((a, b) => b.failedPerSecond - a.failedPerSecond);
@@ -275,8 +275,8 @@ class ProblemSorter {
       if (reason.cause === 'falling_behind' && lacksConsumers) {
         continue;
       }
-      // A sick node delays most queues. Only those that fall behind are listed under it, and each
-      // of them once.
+      // An unhealthy node delays most queues. Only those that fall behind are listed under it, and
+      // each of them once.
       if (reason.cause === 'sick_node' && (reason.facts.ready === undefined || isRefusing)) {
         continue;
       }

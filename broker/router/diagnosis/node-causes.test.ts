@@ -82,7 +82,7 @@ test('a store that stalls again and again is named with its stalls', () => {
   );
 });
 
-test('stopping a sick node is advised only if the others can serve without it', () => {
+test('stopping an unhealthy node is advised only if the others can serve without it', () => {
   const advisesStop = (...given: Parameters<typeof causesOf>) =>
     causesOf(...given).some(({ subject }) => subject.advice.includes('stop n3'));
   assert.ok(advisesStop({ n3: pausing }));

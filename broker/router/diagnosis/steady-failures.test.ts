@@ -160,7 +160,7 @@ scenario('an old dead letter does not hide a steady failure with its error', {},
   assert.equal(await q.troubles(), failing);
 });
 
-scenario('a sick worker among many is listed, although few attempts fail', {}, async (q) => {
+scenario('an unhealthy worker among many is listed, although few attempts fail', {}, async (q) => {
   await q.work(120, 12);
   assert.equal(await q.troubles(), [[], ['EROFS failure'], []]);
 });

@@ -1,7 +1,7 @@
 import {
+  type HealthProblem,
   isDelayedBy,
   type NodeProblem,
-  type Sickness,
   sicknessesOf,
 } from '../../../proto/diagnosis/node-problems.ts';
 import { OutageWatch, type PeerHealth } from '../../core/node-health/outage-watch.ts';
@@ -36,7 +36,7 @@ interface WatchedNode {
  */
 export class NodeHealth {
   /** The problems of the whole cluster at the last check. */
-  sicknesses: readonly Sickness[] = [];
+  sicknesses: readonly HealthProblem[] = [];
   readonly #node: WatchedNode;
   readonly #tools: HealthTools;
   readonly #lookMs: number;
@@ -108,13 +108,13 @@ export class NodeHealth {
     return silent.filter((peer) => !this.#isIntermittent(peer));
   }
 
-  /** The sickness for which the sends and acks of a partition wait, if there is one. */
-  delaying(record: PartitionRecord | undefined): Sickness | undefined {
+  /** The health problem for which the sends and acks of a partition wait, if there is one. */
+  delaying(record: PartitionRecord | undefined): HealthProblem | undefined {
     if (record === undefined || this.sicknesses.length === 0) {
       return undefined;
     }
     const inSync = record.inSync.map(({ node }) => node);
-    return this.sicknesses.find((sickness) => isDelayedBy(sickness, record.replicas, inSync));
+    return this.sicknesses.find((problem) => isDelayedBy(problem, record.replicas, inSync));
   }
 
   get #isStoreHung(): boolean {

@@ -1,4 +1,4 @@
-import type { Sickness } from '../../../proto/diagnosis/node-problems.ts';
+import type { HealthProblem } from '../../../proto/diagnosis/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
@@ -53,8 +53,8 @@ export interface QuerySource {
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly hooks: Pick<NodeHooks, 'webhookSymptoms'>;
-  /** A sick node for which the partition's sends and acks wait. */
-  readonly sickness?: Sickness | undefined;
+  /** An unhealthy node for which the partition's sends and acks wait. */
+  readonly sickness?: HealthProblem | undefined;
   readonly now: number;
   /** The latest date that has certainly passed. */
   readonly earliest: number;

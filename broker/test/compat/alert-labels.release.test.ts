@@ -46,7 +46,7 @@ const releasedLabels = {
 const nodeInfo = (node: string) => `chasqui_node_info{node="${node}"} 1`;
 const trouble = (cause: string, node: string) =>
   `chasqui_broker_trouble{cause="${cause}",node="${node}"} 1`;
-const sickNode = (problem: string) =>
+const unhealthyNode = (problem: string) =>
   `chasqui_sick_nodes{node="n1",problem="${problem}",peer="n2"} 1`;
 const queueTrouble = (cause: string) =>
   `chasqui_queue_trouble{kind="queue",name="orders",cause="${cause}"} 1`;
@@ -73,7 +73,7 @@ const everyTrouble = (scrapes: number) => [
   trouble('node_overloaded', 'n1'),
   trouble('client_id_shared', ''),
   ...['no_consumers', 'failing', 'full', 'dedup_full', 'dead_letters'].map(queueTrouble),
-  ...['link_flaps', 'clock_wrong', 'clocks_differ'].map(sickNode),
+  ...['link_flaps', 'clock_wrong', 'clocks_differ'].map(unhealthyNode),
 ];
 
 /** Runs `body` with a Prometheus that scrapes one target for each page of metrics. */
@@ -113,7 +113,7 @@ test('every alert of a release still has its labels', async () => {
 
     // The alert about a slow disk is silent while a store hangs.
     await untilSeen('ChasquiDiskIsSlow', 'ChasquiDropsLogLines');
-    laterTrouble = ['store_hung', 'store_slow', 'node_pauses'].map(sickNode);
+    laterTrouble = ['store_hung', 'store_slow', 'node_pauses'].map(unhealthyNode);
     await untilSeen('ChasquiStoreHangs', 'ChasquiStoreIsSlow', 'ChasquiNodeKeepsPausing');
     dropTargets();
     await untilSeen(...Object.keys(releasedLabels));

@@ -48,7 +48,7 @@ async function failOver(rig: ClusterRig, scene: Scene, queue: string): Promise<v
 }
 
 /** Only the leader's memory knows which worker made an attempt. */
-const sickWorker: Incident = {
+const unhealthyWorker: Incident = {
   name: 'a broken worker',
   async stage(scene) {
     const crew = await Crew.start(scene, 5, (_job, worker) => worker === 'web-3' && 'EROFS');
@@ -68,7 +68,7 @@ const restarts = [
   [burst, 'SIGTERM'],
   [slowKind, 'SIGKILL'],
   [twoFloods, 'SIGTERM'],
-  [sickWorker, 'SIGKILL'],
+  [unhealthyWorker, 'SIGKILL'],
 ] as const;
 
 for (const [incident, signal] of restarts) {

@@ -1,5 +1,5 @@
-// The incidents of sick nodes, and a healthy cluster. table.ts explains the table. These rows share
-// one cluster.
+// The incidents of unhealthy nodes, and a healthy cluster. table.ts explains the table. These rows
+// share one cluster.
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -24,8 +24,8 @@ import {
   cutAmongFive,
   LengthyJobs,
   type Machines,
+  type NodeHealthIncident,
   periodMs,
-  type SickIncident,
 } from './sick-nodes.ts';
 import { row } from './table.ts';
 
@@ -88,7 +88,7 @@ async function problemsIn(cluster: FaultCluster): Promise<string[]> {
 
 /** Asks one node, and fails unless `why` and the status name the cause, and nothing else. */
 async function expectNamed(
-  { title, details, advice, line }: SickIncident,
+  { title, details, advice, line }: NodeHealthIncident,
   node: string,
 ): Promise<void> {
   askAt(node);
@@ -119,7 +119,7 @@ async function expectNamed(
  * chance restarts that.
  */
 async function expectNamedEverywhere(
-  incident: SickIncident,
+  incident: NodeHealthIncident,
   nodes: readonly string[],
 ): Promise<void> {
   const isSteady = async () => {
@@ -179,7 +179,11 @@ function keepSending({ client }: Scene): () => Promise<unknown> {
   };
 }
 
-async function check(incident: SickIncident, scene: Scene, machines: Machines): Promise<void> {
+async function check(
+  incident: NodeHealthIncident,
+  scene: Scene,
+  machines: Machines,
+): Promise<void> {
   const { cluster } = machines;
   const stopSending = keepSending(scene);
   const repair = await incident.begin(machines, scene);

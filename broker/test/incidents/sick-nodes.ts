@@ -14,7 +14,7 @@ export interface Machines {
   readonly clock: FakeClock;
 }
 
-export interface SickIncident {
+export interface NodeHealthIncident {
   readonly name: string;
   /** Patterns for the title of the only cause, and for the text below it. */
   readonly title: string;
@@ -70,7 +70,7 @@ export class LengthyJobs {
 
 const missingReplicas = '\\d+ partitions are missing a replica because of this\\.';
 
-const slowStore: SickIncident = {
+const slowStore: NodeHealthIncident = {
   name: 'a slow store',
   title: 'The store of n3 is slow',
   details: new RegExp(
@@ -85,7 +85,7 @@ const slowStore: SickIncident = {
   },
 };
 
-const hungStore: SickIncident = {
+const hungStore: NodeHealthIncident = {
   name: 'a hung store',
   title: 'The store of n3 hangs',
   details: new RegExp(`It has not responded for \\S+\\.\\s+${missingReplicas}`),
@@ -98,7 +98,7 @@ const hungStore: SickIncident = {
   },
 };
 
-const wrongClock: SickIncident = {
+const wrongClock: NodeHealthIncident = {
   name: 'a wrong clock',
   title: 'The clock of n2 is wrong',
   details: /It is 1h ahead of the other nodes\./,
@@ -123,7 +123,7 @@ const wrongClock: SickIncident = {
   },
 };
 
-const pauses: SickIncident = {
+const pauses: NodeHealthIncident = {
   name: 'a node that pauses for 2 s of every 6',
   title: 'n3 keeps pausing',
   details: /Its process stood still \d+ times within \S+, for \S+ in total\./,
@@ -140,7 +140,7 @@ const pauses: SickIncident = {
   },
 };
 
-const flappingLink: SickIncident = {
+const flappingLink: NodeHealthIncident = {
   name: 'a link that is down for 3 s of every 6',
   title: 'The link between n1 and n3 comes and goes',
   details: /It was down \d+ times within \S+, for \S+ in total\./,
@@ -157,7 +157,7 @@ export const amongThree = [wrongClock, pauses, flappingLink, slowStore, hungStor
  * A leader that is not the controller loses both of its followers, but still reaches most nodes. It
  * must be replaced, and be named.
  */
-export const cutAmongFive: SickIncident = {
+export const cutAmongFive: NodeHealthIncident = {
   name: 'a cut among five nodes',
   title: 'The links from n\\d to n\\d and n\\d are broken',
   details: /missing a replica because of this/,

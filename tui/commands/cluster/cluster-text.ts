@@ -2,7 +2,7 @@ import { countOpenMoves, plannedReplicas } from '../../../proto/catch-up.ts';
 import { nodesByZone } from '../../../proto/diagnosis/zone-risks.ts';
 import { listText } from '../../../proto/text/list-words.ts';
 import type { Cluster } from '../../client/client.ts';
-import { sicknessOf } from '../../operations/cluster-findings.ts';
+import { healthProblemOf } from '../../operations/cluster-findings.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
 import {
   keptReplicasText,
@@ -89,15 +89,15 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
   const { address, version, startedAt, live, stopped, cutOff, draining, leads, replicas } = node;
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
   const drains = draining ? ', drains' : '';
-  const sickness = sicknessOf(cluster, node.name)?.state;
+  const healthProblem = healthProblemOf(cluster, node.name)?.state;
   const trouble =
-    (node.intermittent && `${sickness ?? 'running'}: it is not responding at the moment`) ||
-    (cutOff && sickness === 'diverged' && 'it serves no clients') ||
+    (node.intermittent && `${healthProblem ?? 'running'}: it is not responding at the moment`) ||
+    (cutOff && healthProblem === 'diverged' && 'it serves no clients') ||
     (cutOff && 'cut off: it runs, but apart from the cluster') ||
     (node.waiting && 'waiting: it runs, but has not joined the cluster') ||
     (stopped && 'stopped: it was shut down on purpose') ||
     (!live && 'down: it does not respond');
-  const prefix = sickness === undefined || node.intermittent ? '' : `${sickness}; `;
+  const prefix = healthProblem === undefined || node.intermittent ? '' : `${healthProblem}; `;
   if (trouble) {
     return `${prefix}${trouble}, ${load}${drains}`;
   }

@@ -75,7 +75,7 @@ function shapeOf(cluster: ClusterReport): string {
       .map(progressText);
     return [leader, leaderEpoch, states, progress, target];
   });
-  // The measurements of a sick node change all the time too.
+  // The measurements of an unhealthy node change all the time too.
   const members = nodes.map(({ problems: _, ...node }) => node);
   const problems = findings?.map(({ kind, short, text }) => (kind === 'node' ? short : text));
   return JSON.stringify([

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isStalled } from '../../../proto/catch-up.ts';
-import { sicknessOf } from '../../operations/cluster-findings.ts';
+import { healthProblemOf } from '../../operations/cluster-findings.ts';
 import {
   type ClusterReport,
   clusterReport,
@@ -123,8 +123,8 @@ function reasonOf(
     return `it runs, but has not joined. ${waiting}`;
   }
 
-  const sickness = sicknessOf(cluster, name);
-  if (sickness?.cause === 'replica_diverged') {
+  const healthProblem = healthProblemOf(cluster, name);
+  if (healthProblem?.cause === 'replica_diverged') {
     return 'it has confirmed messages that a leader lacks. Run chasqui why.';
   }
   if (cutOff) {
@@ -136,11 +136,11 @@ function reasonOf(
   if (!live) {
     return 'it is down.';
   }
-  if (sickness?.cause === 'disk_full') {
+  if (healthProblem?.cause === 'disk_full') {
     return 'its disk is full.';
   }
-  if (sickness !== undefined) {
-    return `it is unhealthy (${sickness.state}). Run chasqui why.`;
+  if (healthProblem !== undefined) {
+    return `it is unhealthy (${healthProblem.state}). Run chasqui why.`;
   }
   const replicas = cluster.partitions.flatMap((partition) => partition.replicas);
   return replicas.some(({ node, catchUp }) => node === name && isStalled(catchUp))

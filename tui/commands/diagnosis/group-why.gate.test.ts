@@ -71,7 +71,7 @@ test('a hostile value is escaped on the terminal, and its suggested command stil
     assert.is((await run(wordsOf(out.split('\n')[2]!))).rows.length, 30);
   }));
 
-test('why names a sick worker, and the list of workers shows its failures', () =>
+test('why names an unhealthy worker, and the list of workers shows its failures', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');
     await using chasqui = await connect({ context: 'ana' });

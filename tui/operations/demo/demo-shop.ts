@@ -8,7 +8,7 @@ import type { connectDevices } from './demo-devices.ts';
 export type Faults = Record<'currency' | 'worker', number>;
 
 export const flooder = 'Megacorp';
-export const sickWorker = 'mailer-3';
+export const unhealthyWorker = 'mailer-3';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
 const currencies = ['EUR', 'JPY', 'USD'] as const;
@@ -115,7 +115,7 @@ export const sinks: readonly Sink[] = [
   { kind: 'queue', name: 'demo.orders', consumer: 'checkout', workMs: 60, check: rejectYen },
   { kind: 'queue', name: 'demo.mail', consumer: 'mailer-1', workMs: 200 },
   { kind: 'queue', name: 'demo.mail', consumer: 'mailer-2', workMs: 200 },
-  { kind: 'queue', name: 'demo.mail', consumer: sickWorker, workMs: 200, check: failOnDisk },
+  { kind: 'queue', name: 'demo.mail', consumer: unhealthyWorker, workMs: 200, check: failOnDisk },
   { kind: 'queue', name: 'demo.thumbnails', consumer: 'resizer', workMs: 250 },
   { kind: 'queue', name: 'demo.payments', consumer: 'billing', workMs: 60 },
   { kind: 'queue', name: 'demo.accounts', consumer: 'ledger', workMs: 60 },

@@ -4,7 +4,7 @@
 import { severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { type Faults, flooder, picture, sickWorker } from './demo-shop.ts';
+import { type Faults, flooder, picture, unhealthyWorker } from './demo-shop.ts';
 import { pause } from './pause.ts';
 
 /** One line of the story. */
@@ -107,7 +107,7 @@ const chapters: readonly Chapter[] = [
   }),
   failure('demo.mail', 'worker', {
     begun: 'One of three mail workers has a broken disk. A new one is on its way.',
-    curable: `Mails failed on ${sickWorker}, which has a new disk now.`,
+    curable: `Mails failed on ${unhealthyWorker}, which has a new disk now.`,
     over: 'All mails are sent.',
   }),
 ];

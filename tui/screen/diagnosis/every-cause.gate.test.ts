@@ -80,7 +80,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
       `O has no field for ${cause}`,
     );
   }
-  // A queue that waits for a sick node gets the advice of that node's cause.
+  // A queue that waits for an unhealthy node gets the advice of that node's cause.
   const documented = referenceRow(cause === 'sick_node' ? reason.facts.problem : cause);
   const usual = cause === 'dead_not_moved' ? generalAdvice(cause).text : text;
   assert.ok(documented.endsWith(`| ${usual} |`), `the reference page lacks "${usual}"`);

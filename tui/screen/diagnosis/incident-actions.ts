@@ -39,7 +39,7 @@ export function readReport(screen: Screen, row: IncidentRow): IncidentReport {
     return reportOn(row, group, []);
   }
 
-  // Only a comparison finds the failures of one sick worker, and the live verdict is newer.
+  // Only a comparison finds the failures of one unhealthy worker, and the live verdict is newer.
   const named = groupNameOf(group);
   const compared = readComparison(screen, named).value ?? [];
   const live = readCompared(screen, named, readGroup(screen, group)?.value?.why ?? []);

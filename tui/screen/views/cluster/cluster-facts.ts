@@ -1,7 +1,7 @@
 // Describes nodes and partitions in words.
 
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { sicknessOf } from '../../../operations/cluster-findings.ts';
+import { healthProblemOf } from '../../../operations/cluster-findings.ts';
 import { moveOf, progressText, routeText } from '../../../operations/move-progress.ts';
 import {
   isMissing,
@@ -19,12 +19,12 @@ export const longName = ({ partition }: Pick<Partition, 'partition'>): string =>
 
 export function nodeState(cluster: Cluster, node: ClusterNode) {
   const { partitions } = cluster;
-  const sickness = sicknessOf(cluster, node.name);
-  if (sickness?.isSevere) {
-    return { text: `✖ ${sickness.state}`, token: 'danger' } as const;
+  const healthProblem = healthProblemOf(cluster, node.name);
+  if (healthProblem?.isSevere) {
+    return { text: `✖ ${healthProblem.state}`, token: 'danger' } as const;
   }
-  if (sickness) {
-    return { text: `! ${sickness.state}`, token: 'warn' } as const;
+  if (healthProblem) {
+    return { text: `! ${healthProblem.state}`, token: 'warn' } as const;
   }
   if (node.waiting) {
     return { text: '✖ waiting', token: 'danger' } as const;
@@ -71,7 +71,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
   };
   return {
     State: nodeState(cluster, node).text,
-    Problem: sicknessOf(cluster, name)?.text,
+    Problem: healthProblemOf(cluster, name)?.text,
     Address: address,
     Advertised: node.advertised,
     Zone: node.zone,

@@ -167,14 +167,18 @@ export function namesText(names: readonly string[], noun: string, width: number)
  * The receivers of a queue or subscription. Without their names, a worker that polls is not counted
  * between its calls.
  */
-export function receiverLabel(group: ListedGroup, { names, sick }: Workers, width: number): Span {
+export function receiverLabel(
+  group: ListedGroup,
+  { names, unhealthy }: Workers,
+  width: number,
+): Span {
   const { options, consumers, rates } = group;
   if (options.webhook) {
     return span(fitting([webhookText(options.webhook), 'webhook'], width));
   }
-  if (sick) {
-    const { sign, token } = lookOf(sick.reason);
-    return span(`${sign} ${truncateName(sick.name, width - 2)}`, token);
+  if (unhealthy) {
+    const { sign, token } = lookOf(unhealthy.reason);
+    return span(`${sign} ${truncateName(unhealthy.name, width - 2)}`, token);
   }
   if (names.length > 0) {
     return span(namesText(names, 'consumer', width));

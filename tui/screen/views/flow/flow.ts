@@ -285,7 +285,7 @@ function laneActions(screen: Screen, { group, name }: Lane): Action[] {
 
 /** The troubles of a lane in whole sentences, for the rows that the map does not need. */
 function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
-  const { sick } = lane.workers;
+  const { unhealthy } = lane.workers;
   const lines = troublesOf(lane).flatMap((reason) => {
     const compared = readCompared(
       screen,
@@ -295,9 +295,12 @@ function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
     const text = reasonText(reason, compared);
     return signedLines(lookOf(reason), `${lane.name}: ${text}`, width);
   });
-  return sick?.sentence === undefined
+  return unhealthy?.sentence === undefined
     ? lines
-    : [...lines, ...signedLines(lookOf(sick.reason), `${lane.name}: ${sick.sentence}`, width)];
+    : [
+        ...lines,
+        ...signedLines(lookOf(unhealthy.reason), `${lane.name}: ${unhealthy.sentence}`, width),
+      ];
 }
 
 /** Counts the things that are not on the map. */

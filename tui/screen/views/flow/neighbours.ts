@@ -26,12 +26,12 @@ export interface Neighbours {
 }
 
 /**
- * The names of the active workers. `sick` is one that hangs, or that fails far more often than the
- * others.
+ * The names of the active workers. `unhealthy` is one that hangs, or that fails far more often than
+ * the others.
  */
 export interface Workers {
   readonly names: readonly string[];
-  readonly sick?:
+  readonly unhealthy?:
     | { readonly name: string; readonly reason: Reason; readonly sentence?: string }
     | undefined;
 }
@@ -128,13 +128,13 @@ function readWorkers(screen: Screen, group: ListedGroup): Workers {
     const workers = (reason.causes ?? []).flatMap((cause) => cause.workers);
     const failing = workers.find(({ isFailing }) => isFailing);
     if (failing) {
-      return { names, sick: { ...failing, reason } };
+      return { names, unhealthy: { ...failing, reason } };
     }
   }
 
   const reason = troublesIn(why).find(({ cause }) => cause === 'held_too_long');
   const holder = reason?.facts.worker ?? reason?.facts.consumer;
-  return { names, sick: reason && { name: String(holder), reason } };
+  return { names, unhealthy: reason && { name: String(holder), reason } };
 }
 
 /** Reads the user and the MQTT client of each of a topic's latest messages. */

@@ -21,7 +21,7 @@ import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { keepCharts } from './runtime/charts/keep-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
-import { queueFigures } from './runtime/figures/queue-figures.ts';
+import { queueStats } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { processCpuMs } from './runtime/queries/work-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/admission.ts';
@@ -640,7 +640,7 @@ function createMetrics(settings: NodeSettings, runtime: () => NodeRuntime): Node
   const max = settings.queueMetrics ?? limits.queueMetricsDefault;
   return new NodeMetrics(
     settings.node,
-    () => runtime().figures,
-    (query) => queueFigures(runtime(), max, query),
+    () => runtime().stats,
+    (query) => queueStats(runtime(), max, query),
   );
 }

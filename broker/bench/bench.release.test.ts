@@ -18,7 +18,7 @@ const test = testUnless(
   existsSync('/proc/self/schedstat') ? undefined : 'no /proc/PID/task/TID/schedstat here',
 );
 
-/** A scale that runs every line of a benchmark, but is far too small for real figures. */
+/** A scale that runs every line of a benchmark, but is far too small for real results. */
 const tinyScale: Scale = {
   seconds: 0.05,
   rounds: 1,
@@ -37,8 +37,8 @@ for (const question of [send, receive]) {
     const result = await question.run(tinyScale);
     assert.ok(result.rows.length > 0);
     for (const { work, perSecond, clientMicros, nodeMicros } of result.rows) {
-      const figures = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
-      assert.ok(Math.min(...figures) > 0, `${work}: ${figures}`);
+      const stats = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
+      assert.ok(Math.min(...stats) > 0, `${work}: ${stats}`);
     }
     for (const { what, value } of result.findings) {
       assert.ok(Number.isFinite(value), `${what}: ${value}`);
@@ -57,7 +57,7 @@ test('the benchmark steady fills every row for Chasqui', async () => {
   }
 });
 
-test('the benchmark distance has a figure in every row, and names the stores that it leaves out', async () => {
+test('the benchmark distance has a value in every row, and names the stores that it leaves out', async () => {
   // Each start of a node takes seconds, so one database stands for all.
   const only = /^(a worker|an open).*Chasqui|^(?!an open).*PostgreSQL$|INSERT, MariaDB$/;
   const { table, remarks } = await distance.run({ ...tinyScale, only });

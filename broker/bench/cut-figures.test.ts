@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Progress } from '../test/faults/programs/progress.ts';
-import { type CutFigures, judgeCut } from './cut-figures.ts';
+import { type CutStats, judgeCut } from './cut-figures.ts';
 
 /** Judges a cut of 20 s in which a worker succeeds each second, except between two times. */
-function judge([from, to]: [number, number], changes: Partial<CutFigures> = {}, row = {}) {
+function judge([from, to]: [number, number], changes: Partial<CutStats> = {}, row = {}) {
   const worker = new Progress('workers', 'a worker');
   for (let second = 0; second < 20; second++) {
     if (second <= from || second >= to) {

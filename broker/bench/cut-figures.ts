@@ -8,7 +8,7 @@ export const pauseMs = 1_500;
 const aimMs = { afterLeaders: 5_000, afterCut: 15_000 };
 
 /** The observations during one cut. */
-export interface CutFigures {
+export interface CutStats {
   readonly period: Period;
   readonly progress: readonly Progress[];
   readonly elections: number;
@@ -34,9 +34,9 @@ export const cutLegend = [
 /** Formats the row of one cut. Its remarks name each aim that it missed. */
 export function judgeCut(
   { title, keepsLeaders }: Pick<CutRow, 'title' | 'keepsLeaders'>,
-  figures: CutFigures,
+  stats: CutStats,
 ) {
-  const { period, progress, elections, newLeadersAt, tokenMs, tokenNode, remark } = figures;
+  const { period, progress, elections, newLeadersAt, tokenMs, tokenNode, remark } = stats;
   const deadline = Math.min(
     period.from + aimMs.afterCut,
     (newLeadersAt ?? period.to) + aimMs.afterLeaders,

@@ -90,12 +90,12 @@ async function run(scale: Scale): Promise<BenchResult> {
       atMost: 5,
     },
     { what: 'until all have a record', value: ((await recorded) - lateAt) / 1_000, unit: 's' },
-    ...figuresOf(records, late.length, lateAt),
+    ...findingsOf(records, late.length, lateAt),
   ];
   return { rows: [], findings, durability: node.durability };
 }
 
-function figuresOf(records: readonly Incident[], queues: number, lateAt: number): Finding[] {
+function findingsOf(records: readonly Incident[], queues: number, lateAt: number): Finding[] {
   const examined = records.filter(({ findings }) => findings);
   if (records.length < queues || examined.length === 0) {
     throw new Error(

@@ -16,7 +16,7 @@ import {
 import { RevokedToken, revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
 import { missingNetworkNamespaces } from '../test/rig/network-namespaces.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../test/rig/wait-until.ts';
-import { type CutFigures, cutHeadings, cutLegend, judgeCut, pauseMs } from './cut-figures.ts';
+import { type CutStats, cutHeadings, cutLegend, judgeCut, pauseMs } from './cut-figures.ts';
 import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import type { BenchResult, Scale } from './question.ts';
@@ -174,7 +174,7 @@ async function targetOf(
   return { cluster, network: cluster.network!, node, peers, token: resources.token, ...queues };
 }
 
-async function measureCut(bed: Bed, row: CutRow, scale: Scale): Promise<CutFigures> {
+async function measureCut(bed: Bed, row: CutRow, scale: Scale): Promise<CutStats> {
   const { cluster, resources, led } = bed;
   await settle(bed);
   const target = await targetOf(bed, row.role, scale);

@@ -7,7 +7,7 @@ import { findProgram } from './rivals/rival.ts';
 import type { Contender } from './steady/contenders.ts';
 import { singleNodes } from './steady.bench.ts';
 
-/** Runs one workload, and returns its figures by their titles. */
+/** Runs one workload, and returns its results by their titles. */
 type Workload = (broker: Contender, share: number, scale: Scale) => Promise<Record<string, string>>;
 
 const shares = { 'a tenth': 0.1, 'a quarter': 0.25 };
@@ -34,14 +34,14 @@ const workloads: Readonly<Record<string, Workload>> = {
   },
 
   async crowd(broker, share) {
-    const figures = await crowd(broker, share);
-    if (figures === undefined) {
+    const stats = await crowd(broker, share);
+    if (stats === undefined) {
       return {};
     }
     return {
-      'all 100 workers are served after': secondsText(figures.startSeconds, reachSecondsMax),
-      'the same after a crash': secondsText(figures.restartSeconds, reachSecondsMax),
-      'workers that ended': whole(figures.endedWorkers),
+      'all 100 workers are served after': secondsText(stats.startSeconds, reachSecondsMax),
+      'the same after a crash': secondsText(stats.restartSeconds, reachSecondsMax),
+      'workers that ended': whole(stats.endedWorkers),
     };
   },
 };
@@ -68,8 +68,8 @@ export const overload: Question = {
         const broker = { name, ...(await start(stack)) };
         durability ??= broker.durability;
 
-        for (const [figure, text] of Object.entries(await run(broker, share, scale))) {
-          const row = `${title}: ${figure}`;
+        for (const [label, text] of Object.entries(await run(broker, share, scale))) {
+          const row = `${title}: ${label}`;
           rows.set(row, { ...rows.get(row), [name]: text });
         }
       }

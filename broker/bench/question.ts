@@ -1,4 +1,4 @@
-/** The size of a bench run: tiny in tests, full for published figures. */
+/** The size of a bench run: tiny in tests, full for published results. */
 export interface Scale {
   /** The duration of each measurement. */
   readonly seconds: number;
@@ -54,7 +54,7 @@ export interface Row {
 
 type Unit = '/s' | '×' | 'ms' | 's' | 'KB' | '%' | '% of a core';
 
-/** A published figure, or one that explains it. `atLeast` and `atMost` are its target. */
+/** A published number, or one that explains it. `atLeast` and `atMost` are its target. */
 export interface Finding {
   readonly what: string;
   readonly value: number;
@@ -66,9 +66,9 @@ export interface Finding {
 export interface BenchResult {
   readonly rows: readonly Row[];
   readonly findings: readonly Finding[];
-  /** A table of other figures than rates. Its first line has the headings. */
+  /** A table of other values than rates. Its first line has the headings. */
   readonly table?: readonly (readonly string[])[];
-  /** Sentences that a reader of the figures must know. */
+  /** Sentences that a reader of the results must know. */
   readonly remarks?: readonly string[];
   /** The durability settings that the node reports. */
   readonly durability: Readonly<Record<string, string>>;

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { reportConditions } from './report.ts';
 
-test('figures of a store that may lose what it has confirmed say so', () => {
+test('results of a store that may lose what it has confirmed say so', () => {
   const sound = reportConditions({ store: 'postgres', fsync: 'on' }, 'ext4');
   assert.match(sound, 'durability: store=postgres fsync=on fileSystem=ext4');
   assert.not.match(sound, 'WEAK');

@@ -35,7 +35,7 @@ export function reportResult(
   return `${lines.join('\n')}\n`;
 }
 
-/** Formats the hardware and the durability settings that all figures depend on. */
+/** Formats the hardware and the durability settings that all results depend on. */
 export function reportConditions(
   { weak, ...durability }: Readonly<Record<string, string>>,
   fileSystem: string,
@@ -67,16 +67,16 @@ function aligned(cells: readonly (readonly string[])[]): string[] {
 }
 
 function findingLine({ what, value, unit, atLeast, atMost }: Finding): string {
-  const figure = unit === '/s' ? `${whole(value)}/s` : `${short(value)} ${unit}`;
+  const valueText = unit === '/s' ? `${whole(value)}/s` : `${short(value)} ${unit}`;
   if (atLeast === undefined && atMost === undefined) {
-    return `  ${what}: ${figure}`;
+    return `  ${what}: ${valueText}`;
   }
   const aim =
     atLeast === undefined
       ? `≤ ${atMost!.toLocaleString('en')}`
       : `≥ ${atLeast.toLocaleString('en')}`;
   const isMet = value >= (atLeast ?? value) && value <= (atMost ?? value);
-  return `  ${what}: ${figure} (aim ${aim}: ${isMet ? 'met' : 'missed'})`;
+  return `  ${what}: ${valueText} (aim ${aim}: ${isMet ? 'met' : 'missed'})`;
 }
 
 export function whole(value: number): string {

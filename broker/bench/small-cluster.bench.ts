@@ -40,26 +40,26 @@ const titles = {
   p99: 'p99 of a send, ms',
 };
 
-type Figures = Partial<Record<keyof typeof titles, string>>;
+type Stats = Partial<Record<keyof typeof titles, string>>;
 
 export const smallCluster: Question = {
   name: 'small-cluster',
   asks: 'Three nodes with a tenth of a core each, at 10 messages per second (needs ZooKeeper)',
   async run(scale) {
-    const sides = [{ name: 'Chasqui', Process: BenchProcess, figures: {} as Figures }];
+    const sides = [{ name: 'Chasqui', Process: BenchProcess, stats: {} as Stats }];
     for (const directory of scale.against ?? []) {
       const { BenchProcess: Process } = await loadStarter(directory);
-      sides.push({ name: nameOfCheckout(directory), Process, figures: {} });
+      sides.push({ name: nameOfCheckout(directory), Process, stats: {} });
     }
 
     const remarks = [
       `One sender and one worker ran for ${scale.seconds} s, with this commit's SDK.`,
     ];
     await withBenchZooKeeper(async (ensemble) => {
-      for (const [index, { name, Process, figures }] of sides.entries()) {
+      for (const [index, { name, Process, stats }] of sides.entries()) {
         scale.note(`${name}: the cluster starts`);
         const settings = clusterSettings(ensemble, `small${index}n`);
-        await measureCluster(Process, settings, scale, figures).catch((error: Error) =>
+        await measureCluster(Process, settings, scale, stats).catch((error: Error) =>
           remarks.push(`${name} did not finish: ${error.message}`),
         );
       }
@@ -67,19 +67,19 @@ export const smallCluster: Question = {
 
     const lines = Object.entries(titles).map(([key, title]) => [
       title,
-      ...sides.map(({ figures }) => figures[key as keyof Figures] ?? 'unknown'),
+      ...sides.map(({ stats }) => stats[key as keyof Stats] ?? 'unknown'),
     ]);
     const table = [['', ...sides.map(({ name }) => name)], ...lines];
     return { rows: [], findings: [], table, remarks, durability: { store: 'sqlite' } };
   },
 };
 
-/** Runs a throttled cluster. It fills `figures` step by step, because the cluster may collapse. */
+/** Runs a throttled cluster. It fills `stats` step by step, because the cluster may collapse. */
 async function measureCluster(
   Process: typeof BenchProcess,
   settings: readonly Partial<NodeSettings>[],
   { seconds, note }: Scale,
-  figures: Figures,
+  stats: Stats,
 ): Promise<void> {
   using data = mkdtempDisposableSync(join(tmpdir(), 'chasqui-'));
   await using stack = new AsyncDisposableStack();
@@ -91,16 +91,16 @@ async function measureCluster(
   const client = stack.use(await waitUntil('a user is logged in', () => enter(urls), rarely));
   const isInSync = async () => (await client.cluster()).underReplicated === 0;
   await waitUntil('all replicas are in sync', isInSync, rarely);
-  figures.formed = whole((performance.now() - since) / 1_000);
+  stats.formed = whole((performance.now() - since) / 1_000);
 
   const firstElections = await countElections(client);
-  figures.firstElections = whole(firstElections);
+  stats.firstElections = whole(firstElections);
   await createQueues(client, [queue]);
-  figures.rest = short(await percentAtRest(nodes));
+  stats.rest = short(await percentAtRest(nodes));
 
   note(`sending for ${seconds} s`);
-  Object.assign(figures, await sendSteadily(client, seconds));
-  figures.elections = whole((await countElections(client)) - firstElections);
+  Object.assign(stats, await sendSteadily(client, seconds));
+  stats.elections = whole((await countElections(client)) - firstElections);
 }
 
 function startThrottled(node: BenchProcess, stack: AsyncDisposableStack): Promise<void> {
@@ -134,7 +134,7 @@ async function percentAtRest(nodes: readonly BenchProcess[]): Promise<number> {
 }
 
 /** Sends at a fixed rate beside a worker, however late the responses are. */
-async function sendSteadily(client: Chasqui, seconds: number): Promise<Figures> {
+async function sendSteadily(client: Chasqui, seconds: number): Promise<Stats> {
   const jobs = client.queue(queue);
   const stop = new AbortController();
   const working = jobs.work(() => {}, { concurrency: 20, signal: stop.signal });

@@ -11,7 +11,7 @@ import {
   rabbitMq,
   type StartContender,
 } from './steady/contenders.ts';
-import { Figures } from './steady/figures.ts';
+import { ResultTable } from './steady/figures.ts';
 import { measureRates } from './steady/rate-rows.ts';
 
 /** A broker to start. A rival needs the `program` of its server. */
@@ -80,16 +80,16 @@ export async function compareSteady(
       contenders.push({ name, ...(await start(stack)) });
     }
   }
-  const figures = new Figures(scale.only);
-  await measureRates(contenders, scale, figures);
+  const results = new ResultTable(scale.only);
+  await measureRates(contenders, scale, results);
   if (hasBacklog) {
     remarks.push(
       `The backlog has ${whole(scale.backlog)} messages. The sends beside it go to another queue.`,
     );
     for (const broker of contenders) {
-      await new BacklogRows(broker, scale, figures).measure();
+      await new BacklogRows(broker, scale, results).measure();
     }
   }
-  const table = figures.table(contenders.map(({ name }) => name));
+  const table = results.table(contenders.map(({ name }) => name));
   return { rows: [], findings: [], table, remarks, durability: contenders[0]!.durability! };
 }

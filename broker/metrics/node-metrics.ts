@@ -2,11 +2,11 @@ import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type * as Prometheus from '@prometheus-io/client';
 import type {
-  QueueFigures,
   QueueMetricsQuery,
-  TroubleFigures,
+  QueueStats,
+  TroubleStats,
 } from '../runtime/figures/queue-figures.ts';
-import type { NodeFigures } from '../runtime/node-runtime.ts';
+import type { NodeStats } from '../runtime/node-runtime.ts';
 import type { ExpiryWatch } from '../runtime/time/expiry-watch.ts';
 import { Histogram } from './histogram.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
@@ -48,25 +48,22 @@ function createMetrics<T extends Table>(table: T, registry: Prometheus.Registry)
   return Object.fromEntries(entries);
 }
 
-interface WebhookFigures {
+interface WebhookStats {
   readonly states: object;
   readonly requests: object;
   readonly load: { readonly connections: number; readonly max: number; readonly waiting: number };
 }
 
-interface HealthFigures {
+interface HealthStats {
   readonly logOutput: { readonly droppedLines: number };
   readonly expiries: Pick<ExpiryWatch, 'earliestEnds' | 'expiringTokens'>;
 }
 
-interface ExaminerFigures {
+interface ExaminerStats {
   readonly failures: { readonly count: number };
   readonly surveyAgeMs: number;
   readonly brokerTrouble: readonly Readonly<Record<'cause' | 'node', string>>[];
-  queueTrouble(
-    listed: readonly QueueFigures[],
-    caller: QueueMetricsQuery['caller'],
-  ): TroubleFigures[];
+  queueTrouble(listed: readonly QueueStats[], caller: QueueMetricsQuery['caller']): TroubleStats[];
 }
 
 const delayResolutionMs = 20;
@@ -75,22 +72,22 @@ const delayResolutionMs = 20;
 export class NodeMetrics {
   readonly mqtt = new MqttCounts();
   /** The node's webhooks. Undefined until the node serves. */
-  webhooks: WebhookFigures | undefined;
+  webhooks: WebhookStats | undefined;
   /** The node's examiner. Undefined until the node serves. */
-  examiner: ExaminerFigures | undefined;
+  examiner: ExaminerStats | undefined;
   /** The quotas of users. Undefined until the node serves. */
   quotas: { readonly fullCounts: object } | undefined;
   /**
    * The node's log output, and its watch over certificates and tokens. Undefined until the node is
    * assembled.
    */
-  health: HealthFigures | undefined;
+  health: HealthStats | undefined;
   readonly #registry = new MetricRegistry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
   readonly #writeSeconds = this.#metrics.chasqui_journal_write_seconds.of();
   readonly #writeBytes = this.#metrics.chasqui_journal_write_bytes.of();
-  readonly #figures: () => NodeFigures;
-  readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>;
+  readonly #stats: () => NodeStats;
+  readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueStats[]>;
   /**
    * Measures the event loop's delay. It starts with the first scrape, because measuring keeps
    * waking an idle process.
@@ -99,10 +96,10 @@ export class NodeMetrics {
 
   constructor(
     node: string,
-    figures: () => NodeFigures,
-    queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>,
+    stats: () => NodeStats,
+    queues: (query: QueueMetricsQuery) => Promise<readonly QueueStats[]>,
   ) {
-    this.#figures = figures;
+    this.#stats = stats;
     this.#queues = queues;
     this.#metrics.chasqui_node_info.set({ node }, 1);
   }
@@ -133,9 +130,9 @@ export class NodeMetrics {
     const trouble = listed.length > 0 ? this.examiner?.queueTrouble(listed, query.caller) : [];
     const queues = await queueMetricsText(listed, trouble);
 
-    const figures = this.#figures();
-    this.#updateNode(figures);
-    this.#updateMqtt(figures);
+    const stats = this.#stats();
+    this.#updateNode(stats);
+    this.#updateMqtt(stats);
     if (this.health !== undefined) {
       this.#updateHealth(this.health);
     }
@@ -153,45 +150,45 @@ export class NodeMetrics {
     this.#delay?.disable();
   }
 
-  #updateNode(figures: NodeFigures): void {
+  #updateNode(stats: NodeStats): void {
     const metrics = this.#metrics;
-    const { messages, journal, storage } = figures;
-    metrics.chasqui_ready.set(Number(figures.isReady));
-    metrics.chasqui_coordinator_reachable.set(Number(figures.isCoordinatorReachable));
-    const up = figures.coordinatorServers.filter(({ isUp }) => isUp).length;
+    const { messages, journal, storage } = stats;
+    metrics.chasqui_ready.set(Number(stats.isReady));
+    metrics.chasqui_coordinator_reachable.set(Number(stats.isCoordinatorReachable));
+    const up = stats.coordinatorServers.filter(({ isUp }) => isUp).length;
     setByLabel(metrics.chasqui_coordinator_servers, 'state', {
       up,
-      down: figures.coordinatorServers.length - up,
+      down: stats.coordinatorServers.length - up,
     });
-    metrics.chasqui_broken_links.set(figures.brokenLinks);
+    metrics.chasqui_broken_links.set(stats.brokenLinks);
     metrics.chasqui_sick_nodes.reset();
-    for (const { node, kind, peer = '', peers = peer } of figures.sicknesses) {
+    for (const { node, kind, peer = '', peers = peer } of stats.sicknesses) {
       metrics.chasqui_sick_nodes.set({ node, problem: kind, peer: peers }, 1);
     }
     setByLabel(metrics.chasqui_partitions, 'role', {
-      leader: figures.led,
-      follower: figures.followed,
+      leader: stats.led,
+      follower: stats.followed,
     });
-    metrics.chasqui_partitions_lacking_copies.set(figures.underReplicated);
-    setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);
+    metrics.chasqui_partitions_lacking_copies.set(stats.underReplicated);
+    setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', stats.refusingSends);
     setByLabel(metrics.chasqui_quotas_full, 'stored', this.quotas?.fullCounts ?? {});
     setByLabel(metrics.chasqui_messages, 'state', messages);
-    setTotal(metrics.chasqui_messages_accepted_total, figures.accepted);
-    setTotal(metrics.chasqui_duplicates_ignored_total, figures.duplicates);
-    setTotal(metrics.chasqui_messages_delivered_total, figures.delivered);
-    setTotal(metrics.chasqui_messages_redelivered_total, figures.redelivered);
-    setTotal(metrics.chasqui_messages_acked_total, figures.acked);
-    setByLabel(metrics.chasqui_messages_failed_total, 'outcome', figures.failures);
-    setTotal(metrics.chasqui_dedup_ids_forgotten_total, figures.forgottenIds);
-    setTotal(metrics.chasqui_history_early_trims_total, figures.earlyTrims);
-    setTotal(metrics.chasqui_schedule_runs_sent_total, figures.scheduleRuns.sent);
-    setByLabel(metrics.chasqui_schedule_runs_skipped_total, 'reason', figures.scheduleRuns.skipped);
+    setTotal(metrics.chasqui_messages_accepted_total, stats.accepted);
+    setTotal(metrics.chasqui_duplicates_ignored_total, stats.duplicates);
+    setTotal(metrics.chasqui_messages_delivered_total, stats.delivered);
+    setTotal(metrics.chasqui_messages_redelivered_total, stats.redelivered);
+    setTotal(metrics.chasqui_messages_acked_total, stats.acked);
+    setByLabel(metrics.chasqui_messages_failed_total, 'outcome', stats.failures);
+    setTotal(metrics.chasqui_dedup_ids_forgotten_total, stats.forgottenIds);
+    setTotal(metrics.chasqui_history_early_trims_total, stats.earlyTrims);
+    setTotal(metrics.chasqui_schedule_runs_sent_total, stats.scheduleRuns.sent);
+    setByLabel(metrics.chasqui_schedule_runs_skipped_total, 'reason', stats.scheduleRuns.skipped);
     setByLabel(metrics.chasqui_webhooks, 'state', this.webhooks?.states ?? {});
     setByLabel(metrics.chasqui_webhook_requests_total, 'outcome', this.webhooks?.requests ?? {});
     setIfKnown(metrics.chasqui_webhook_connections, this.webhooks?.load.connections);
     setIfKnown(metrics.chasqui_webhook_connections_max, this.webhooks?.load.max);
     setIfKnown(metrics.chasqui_webhooks_waiting, this.webhooks?.load.waiting);
-    const { packedBytes, ...entries } = figures.fold;
+    const { packedBytes, ...entries } = stats.fold;
     setByLabel(metrics.chasqui_fold_entries, 'kind', entries);
     metrics.chasqui_fold_bytes.set(packedBytes);
     setTotal(metrics.chasqui_journal_bytes_total, journal.handedInBytes);
@@ -201,7 +198,7 @@ export class NodeMetrics {
     setIfKnown(metrics.chasqui_storage_free_bytes, storage.freeBytes);
   }
 
-  #updateMqtt({ sessionDrops }: NodeFigures): void {
+  #updateMqtt({ sessionDrops }: NodeStats): void {
     const metrics = this.#metrics;
     const counts = this.mqtt;
     metrics.chasqui_mqtt_connections.set(counts.connections);
@@ -217,7 +214,7 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_mqtt_connections_closed_total, 'reason', counts.closed);
   }
 
-  #updateHealth({ logOutput, expiries }: HealthFigures): void {
+  #updateHealth({ logOutput, expiries }: HealthStats): void {
     const { certificates, tokens } = expiries.earliestEnds;
     setByLabel(this.#metrics.chasqui_certificate_expiry_time_seconds, 'use', certificates);
     setByLabel(this.#metrics.chasqui_token_expiry_time_seconds, 'use', tokens);
@@ -225,7 +222,7 @@ export class NodeMetrics {
     setTotal(this.#metrics.chasqui_log_lines_dropped_total, logOutput.droppedLines);
   }
 
-  #updateExaminer({ failures, surveyAgeMs, brokerTrouble }: ExaminerFigures): void {
+  #updateExaminer({ failures, surveyAgeMs, brokerTrouble }: ExaminerStats): void {
     const metrics = this.#metrics;
     setTotal(metrics.chasqui_examiner_failures_total, failures.count);
     metrics.chasqui_examiner_survey_age_seconds.set(surveyAgeMs / 1000);
@@ -284,8 +281,8 @@ function setByLabel(metric: Counter | Gauge, label: string, values: object): voi
  * different queues.
  */
 export async function queueMetricsText(
-  queues: readonly QueueFigures[],
-  trouble: readonly TroubleFigures[] = [],
+  queues: readonly QueueStats[],
+  trouble: readonly TroubleStats[] = [],
 ): Promise<string> {
   if (queues.length === 0) {
     return '';

@@ -23,7 +23,7 @@ import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
 import { largestPart } from './figures/largest-part.ts';
-import { partitionFigures, refusingSends } from './figures/node-figures.ts';
+import { partitionStats, refusingSends } from './figures/node-figures.ts';
 import { handlePeerCall } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
@@ -83,7 +83,7 @@ export interface RuntimeOptions extends NodeBasics {
 }
 
 /** A snapshot of a node's metrics. */
-export type NodeFigures = NodeRuntime['figures'];
+export type NodeStats = NodeRuntime['stats'];
 
 /** The lifecycle of a node over one store: start, timers, shutdown and failure. */
 export class NodeRuntime {
@@ -253,9 +253,9 @@ export class NodeRuntime {
     });
   }
 
-  get figures() {
+  get stats() {
     return {
-      ...partitionFigures(this.#hosted, this.membership.replicationFactor),
+      ...partitionStats(this.#hosted, this.membership.replicationFactor),
       isReady: this.#state === 'serving' && !this.reach.isCutOff && !this.isStoreAway,
       brokenLinks: this.reach.brokenLinks.length,
       sicknesses: this.health.sicknesses,

@@ -163,8 +163,9 @@ export interface Asked<Known = Facts> {
   own(verb: string, ...rest: string[]): Command;
 }
 
-/** The figures of a queue that every caller sees, so that a sentence may use them. */
-export interface Figures extends Pick<Health, 'now' | 'counts' | 'rates' | 'options' | 'paused'> {
+/** The stats of a queue that every caller sees, so that a sentence may use them. */
+export interface PublicQueueStats
+  extends Pick<Health, 'now' | 'counts' | 'rates' | 'options' | 'paused'> {
   /** The time since the cause began, if that is known. */
   readonly ageMs: number | undefined;
 }
@@ -208,8 +209,8 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   isAside?(health: Health): boolean;
   /** The fact that counts the messages which the cause concerns. */
   readonly countedBy?: keyof Found & string;
-  sentence(facts: Shown<Found, Visible>, queue: Figures): string;
-  details?(facts: Shown<Found, Visible>, queue: Figures): string[];
+  sentence(facts: Shown<Found, Visible>, queue: PublicQueueStats): string;
+  details?(facts: Shown<Found, Visible>, queue: PublicQueueStats): string[];
   /** Whether the first sentence of the details names the culprit. */
   namesCulprit?(facts: Shown<Found, Visible>): boolean;
   /** The cause in a few words, without counts. */

@@ -23,7 +23,7 @@ function reasonWith(changes: Partial<Changes>) {
   return { cause: 'falling_behind', since: null, sentence: '', facts, details: [lineFor(changes)] };
 }
 
-test('a figure is as before only if its two values agree', () => {
+test('a metric is as before only if its two values agree', () => {
   assert.is(lineFor({}), 'Arrivals, run time and workers are as before.');
   assert.is(
     lineFor({ arrivalsAfter: 3, workersAfter: 8 }),

@@ -1,16 +1,16 @@
-// Says what changed in a queue that is late. A figure is "as before" only if its two values agree.
+// Says what changed in a queue that is late. A metric is "as before" only if its two values agree.
 import { listWords } from '../text/list-words.ts';
 import { type Changes, changesIn, isRunTimeKnown, ratesAgree, runTimesAgree } from './changes.ts';
 import { ageWords, countWords, msOf, rateWords, runTimeWords } from './words.ts';
 
 type Facts = Readonly<Record<string, unknown>>;
 
-/** One figure in words. `change` is set if it has changed for the worse, beyond chance. */
-interface Figure {
+/** One metric in words. `change` is set if it has changed for the worse, beyond chance. */
+interface MetricText {
   readonly name: 'arrivals' | 'run time' | 'workers';
   readonly change: string | undefined;
   readonly agrees: boolean;
-  /** Both values, for a figure that has no such change and does not agree. */
+  /** Both values, for a metric that has no such change and does not agree. */
   readonly both: string;
 }
 
@@ -25,17 +25,17 @@ export function changeLines(facts: Facts, now: number, isOverdue = false): strin
   }
 
   const ago = (at: string) => `${ageWords(now - msOf(at))} ago`;
-  const figures = [
+  const metrics = [
     arrivalsOf(changes, ago),
     runTimeOf(changes, ago, isOverdue),
     workersOf(changes, ago),
   ];
-  const changed = figures.flatMap(({ change }) => change ?? []);
-  const others = figures.filter(({ change }) => change === undefined);
+  const changed = metrics.flatMap(({ change }) => change ?? []);
+  const others = metrics.filter(({ change }) => change === undefined);
   return [[...changed, ...othersText(others, changes)].join(' ')];
 }
 
-function othersText(others: readonly Figure[], { backlogBefore }: Changes): string[] {
+function othersText(others: readonly MetricText[], { backlogBefore }: Changes): string[] {
   if (backlogBefore !== undefined) {
     const backlog = `${countWords(backlogBefore)} messages were waiting before that`;
     return [`${backlog}, so the usual numbers are not known.`];
@@ -52,7 +52,7 @@ function othersText(others: readonly Figure[], { backlogBefore }: Changes): stri
 
 type Ago = (at: string) => string;
 
-function arrivalsOf(changes: Changes, ago: Ago): Figure {
+function arrivalsOf(changes: Changes, ago: Ago): MetricText {
   const { arrivalsBefore, arrivalsAfter, arrivalsRoseAt: at } = changes;
   const before = slowRateWords(arrivalsBefore);
   const after = slowRateWords(arrivalsAfter);
@@ -72,7 +72,7 @@ function burstText({ burstMessages = 0, burstMs = 0, burstAt }: Changes): string
   );
 }
 
-function runTimeOf(changes: Changes, ago: Ago, isOverdue: boolean): Figure {
+function runTimeOf(changes: Changes, ago: Ago, isOverdue: boolean): MetricText {
   const { runMsBefore, runMsAfter, runTimeRoseAt: at } = changes;
   const before = runTimeWords(runMsBefore);
   const after = runTimeWords(runMsAfter);
@@ -87,7 +87,10 @@ function runTimeOf(changes: Changes, ago: Ago, isOverdue: boolean): Figure {
   };
 }
 
-function workersOf({ workersBefore, workersAfter, workersFellAt: at }: Changes, ago: Ago): Figure {
+function workersOf(
+  { workersBefore, workersAfter, workersFellAt: at }: Changes,
+  ago: Ago,
+): MetricText {
   if (workersAfter === undefined) {
     return {
       name: 'workers',

@@ -2,7 +2,7 @@
 
 /**
  * Arrivals, run time and workers, before and after the trouble began. The date (RFC 3339) of a
- * figure is set only for a change.
+ * metric is set only for a change.
  */
 export type Changes = {
   /** The start of the trouble. Release 0.5.0 does not tell it. */
@@ -22,10 +22,10 @@ export type Changes = {
   /** The jobs that have ended since the trouble began. Release 0.5.0 does not tell them. */
   readonly jobsAfter?: number | undefined;
   readonly workersBefore: number;
-  /** Absent if the figures come from a record, and the new leader has seen no job yet. */
+  /** Absent if the metrics come from a record, and the new leader has seen no job yet. */
   readonly workersAfter?: number | undefined;
   readonly workersFellAt?: string | undefined;
-  /** Set if so many messages were ready before the change. The figures may then not be usual. */
+  /** Set if so many messages were ready before the change. The metrics may then not be usual. */
   readonly backlogBefore?: number | undefined;
 };
 
@@ -40,7 +40,7 @@ export function changesIn(facts: Readonly<Record<string, unknown>>): Changes | u
   return facts.arrivalsBefore === undefined ? undefined : (facts as Changes);
 }
 
-/** Two figures agree if they differ by less than this factor. */
+/** Two metrics agree if they differ by less than this factor. */
 const agreeingFactor = 1.25;
 /** A time below this is mostly the network's. It is added to each time before times are divided. */
 export const noiseMs = 5;

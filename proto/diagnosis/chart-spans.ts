@@ -9,7 +9,7 @@ export const chartSpans = {
 export type ChartSpan = keyof typeof chartSpans;
 export const spanNames = Object.keys(chartSpans) as ChartSpan[];
 
-/** The figures of each step of chart data. */
+/** The metrics of each step of chart data. */
 export const measures = ['backlog', 'in', 'done', 'failed'] as const;
 export type Measure = (typeof measures)[number];
 

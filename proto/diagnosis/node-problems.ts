@@ -15,7 +15,7 @@ export type ProblemKind =
   | 'clocks_differ';
 
 /**
- * A problem that a node has found in itself, or in one of its links. Each kind has its own figures.
+ * A problem that a node has found in itself, or in one of its links. Each kind has its own metrics.
  */
 export type NodeProblem = {
   /** A `ProblemKind`. Newer nodes may know more. */

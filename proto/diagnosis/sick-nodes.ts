@@ -17,16 +17,16 @@ export const checkNodes = (text: string): Advice => ({
   key: [4, 'shows the nodes'],
 });
 
-/** Finds the sicknesses of one kind, with the named figures as their facts. */
-function findAll<Figure extends keyof HealthProblem>(
+/** Finds the health problems of one kind, with the named metrics as their facts. */
+function findAll<Metric extends keyof HealthProblem>(
   kind: ProblemKind,
   cluster: ClusterHealth,
-  figures: readonly Figure[],
+  metrics: readonly Metric[],
 ) {
   const found = sicknessesOf(cluster.nodes).filter((problem) => problem.kind === kind);
   return found.map((problem) => {
-    const facts = Object.fromEntries(figures.map((name) => [name, problem[name]]));
-    return { node: problem.node, ...(facts as Pick<HealthProblem, Figure>) };
+    const facts = Object.fromEntries(metrics.map((name) => [name, problem[name]]));
+    return { node: problem.node, ...(facts as Pick<HealthProblem, Metric>) };
   });
 }
 
@@ -63,7 +63,7 @@ const stopAdvice = (spare: string | undefined): string =>
     ? ''
     : ` If that takes time, stop ${spare}: the other nodes are faster without it.`;
 
-const outageFigures = ['outages', 'lostMs', 'withinMs'] as const;
+const outageMetrics = ['outages', 'lostMs', 'withinMs'] as const;
 const seriesFacts = { outages: 'public', lostMs: 'public', withinMs: 'public' } as const;
 const outageFacts = { ...seriesFacts, spare: 'public' } as const;
 
@@ -71,7 +71,7 @@ function outageWords({
   outages,
   lostMs = 0,
   withinMs = 0,
-}: Pick<HealthProblem, (typeof outageFigures)[number]>): string {
+}: Pick<HealthProblem, (typeof outageMetrics)[number]>): string {
   return `${outages} times within ${runTimeWords(withinMs)}, for ${runTimeWords(lostMs)} in total`;
 }
 
@@ -99,7 +99,7 @@ export const healthProblemRows: readonly NodeRow[] = [
     severity: 'failure',
     meaning: "A node's process [freezes repeatedly](../troubleshooting.md#a-node-keeps-pausing).",
     find: (cluster) =>
-      findAll('node_pauses', cluster, outageFigures).map((found) => withSpare(found, cluster)),
+      findAll('node_pauses', cluster, outageMetrics).map((found) => withSpare(found, cluster)),
     facts: { node: 'public', ...outageFacts },
     title: ({ node }) => `${node} keeps pausing`,
     state: 'pausing',
@@ -116,7 +116,7 @@ export const healthProblemRows: readonly NodeRow[] = [
     meaning:
       'A link between two nodes [fails repeatedly](../troubleshooting.md#a-link-comes-and-goes).',
     find: (cluster) =>
-      findAll('link_flaps', cluster, ['peer', 'peers', ...outageFigures]).map((found) =>
+      findAll('link_flaps', cluster, ['peer', 'peers', ...outageMetrics]).map((found) =>
         withSpare(found, cluster),
       ),
     facts: { node: 'public', peer: 'public', peers: 'public', ...outageFacts },
@@ -141,7 +141,7 @@ export const healthProblemRows: readonly NodeRow[] = [
     meaning:
       "A node's [store](../troubleshooting.md#the-store-is-slow-or-away) is much slower than the others, stalls repeatedly, or has had write latency over 200 ms for 15 s.",
     find: (cluster) =>
-      findAll('store_slow', cluster, ['writeMs', 'othersMs', 'returnsInMs', ...outageFigures]),
+      findAll('store_slow', cluster, ['writeMs', 'othersMs', 'returnsInMs', ...outageMetrics]),
     facts: {
       node: 'public',
       writeMs: 'public',

@@ -5,7 +5,7 @@ import { allowedWait } from './allowances.ts';
 import {
   type Allowance,
   type Facts,
-  type Figures,
+  type PublicQueueStats,
   type QueueRow,
   type Reason,
   type Severity,
@@ -125,7 +125,7 @@ function reasonOf(finding: Finding, health: Health, mayRead: boolean): Reason {
  * Gives a finding the count of its comparison. That was read a moment later than the verdict, and
  * messages may have failed meanwhile. An estimate does not replace an exact count.
  */
-export function recounted(reason: Reason, queue: Figures): Reason {
+export function recounted(reason: Reason, queue: PublicQueueStats): Reason {
   const { causes: failures = [] } = reason;
   const row = rowOf(reason.cause)!;
   const sum = sumOf(failures, ({ count }) => count);

@@ -175,7 +175,7 @@ export const deletedWithTopicFeatureLevel = 9;
 export const lossCountFeatureLevel = 9;
 /** The feature level from which leaders examine incidents, and keep a record of them. */
 export const incidentsFeatureLevel = 9;
-/** The feature level from which the figures of a backlog are stored before it is late. */
+/** The feature level from which the stats of a backlog are stored before it is late. */
 export const backlogRecordFeatureLevel = 10;
 /** Every node lists the causes that lie in disks, replicas and zones. */
 export const clusterCausesFeatureLevel = 10;

@@ -131,7 +131,7 @@ test('after a resize the screen is as if it were drawn anew', () =>
   }));
 
 /**
- * Matches only once the charts have their figures. Until then they show a question mark, beside an
+ * Matches only once the charts have their numbers. Until then they show a question mark, beside an
  * empty chart.
  */
 const withHistory = ({ source }: RegExp) =>

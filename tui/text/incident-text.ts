@@ -24,7 +24,7 @@ function periodText({ since, until }: Incident): string {
   return isShort ? `at ${start}` : `from ${start} to ${minuteText(until)}`;
 }
 
-/** The worst figure of an incident. Undefined if none is known. */
+/** The worst value of an incident. Undefined if none is known. */
 function worstText({ worstWaitMs, worstFailedPercent }: Incident): string | undefined {
   if (worstWaitMs !== undefined) {
     return `by up to ${runTimeWords(worstWaitMs)}`;

@@ -1,7 +1,7 @@
 import type { Scale } from '../question.ts';
 import { short, whole } from '../report.ts';
 import { thisCheckout } from '../rivals/chasqui.ts';
-import { Figures } from '../steady/figures.ts';
+import { ResultTable } from '../steady/figures.ts';
 import type { Store } from './sides.ts';
 
 /** A cell of the table. */
@@ -12,16 +12,16 @@ export interface Cell {
 }
 
 /** A measured value. Ratios use `value`, and the table shows `text` if there is one. */
-export interface Figure {
+export interface Measurement {
   readonly unit: string;
   readonly value: number;
   readonly text?: string;
 }
 
-/** The figures of `distance`, with one column for each store. */
+/** The results of `distance`, with one column for each store. */
 export class Results {
   readonly #only: Scale['only'];
-  readonly #measured: (Cell & Figure)[] = [];
+  readonly #measured: (Cell & Measurement)[] = [];
 
   constructor({ only }: Scale) {
     this.#only = only;
@@ -32,19 +32,19 @@ export class Results {
     return this.#only?.test(`${title}, ${program}, ${store.name}`) !== false;
   }
 
-  add(cell: Cell, figures: readonly Figure[]): void {
-    this.#measured.push(...figures.map((figure) => ({ ...cell, ...figure })));
+  add(cell: Cell, measurements: readonly Measurement[]): void {
+    this.#measured.push(...measurements.map((measurement) => ({ ...cell, ...measurement })));
   }
 
   /** Returns the table. Below the programs of each title are the ratios of this checkout to them. */
   table(stores: readonly Store[]): string[][] {
-    const figures = new Figures(undefined);
+    const table = new ResultTable(undefined);
     const groups = Map.groupBy(this.#measured, ({ title, unit }) => `${title}: ${unit}`);
 
     for (const [heading, group] of groups) {
       for (const { program, store, value, text } of group) {
         const shown = text ?? (value < 100 ? short(value) : whole(value));
-        figures.set(`${heading}, ${program}`, store, shown);
+        table.set(`${heading}, ${program}`, store, shown);
       }
 
       const ours = group.filter(({ program }) => program === thisCheckout.name);
@@ -52,11 +52,11 @@ export class Results {
         const own = ours.find(({ store }) => store === theirs.store);
         if (own !== undefined) {
           const ratio = `${short(own.value / theirs.value)} ×`;
-          figures.set(`${heading}, ${own.program} : ${theirs.program}`, theirs.store, ratio);
+          table.set(`${heading}, ${own.program} : ${theirs.program}`, theirs.store, ratio);
         }
       }
     }
-    return figures.table(stores.map(({ name }) => name));
+    return table.table(stores.map(({ name }) => name));
   }
 }
 

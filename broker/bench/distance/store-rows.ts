@@ -1,7 +1,7 @@
 // The rows of `distance` in which a relay is between a program and its database.
 import type { Scale } from '../question.ts';
 import { startRelay } from './relay.ts';
-import { type Cell, type Figure, inOrderOf, type Results } from './results.ts';
+import { type Cell, inOrderOf, type Measurement, type Results } from './results.ts';
 import { type Database, type Program, type Server, type Store, startServer } from './sides.ts';
 import { type RelayedSide, type StoreWork, storeWorks, type Turn } from './store-works.ts';
 
@@ -95,16 +95,16 @@ async function plan(
 }
 
 async function takeTurns(group: readonly Planned[], rounds: number, results: Results) {
-  const figures = new Map<Cell, Figure[]>();
+  const measurements = new Map<Cell, Measurement[]>();
   for (let round = 0; round < rounds; round++) {
     for (const { cell, delayMs, side, turn } of inOrderOf(round, group)) {
       side.relay?.delay(delayMs);
-      figures.set(cell, await turn());
+      measurements.set(cell, await turn());
       side.relay?.delay(0);
     }
   }
 
-  for (const [cell, own] of figures) {
+  for (const [cell, own] of measurements) {
     results.add(cell, own);
   }
 }

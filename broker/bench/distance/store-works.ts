@@ -8,14 +8,14 @@ import { fallsBehind, latencyText } from '../steady/figures.ts';
 import { payload, sendAtRate, usualWorker, withWorker } from '../steady/load.ts';
 import { inFlight, keepSending } from '../traffic.ts';
 import type { Relay } from './relay.ts';
-import { type Figure, fewRounds } from './results.ts';
+import { fewRounds, type Measurement } from './results.ts';
 import { fill, type Program, type Side, sendAndWork } from './sides.ts';
 
 /** A side and the relay in front of its database. SQLite has none. */
 export type RelayedSide = Side & { readonly relay: Relay | undefined };
 
 /** Runs one turn. Returns the figures of all turns so far. */
-export type Turn = () => Promise<Figure[]>;
+export type Turn = () => Promise<Measurement[]>;
 
 export interface StoreWork {
   readonly title: string;
@@ -28,7 +28,7 @@ export interface StoreWork {
   prepare?(side: Side, scale: Scale): Promise<unknown>;
 }
 
-function latencyFigure(latency: Latency): Figure {
+function latencyMeasurement(latency: Latency): Measurement {
   return { unit: 'p50 / p99 ms', value: latency.percentiles().p50Ms!, text: latencyText(latency) };
 }
 
@@ -99,7 +99,7 @@ const fixedRate: StoreWork = {
     let hasKeptUp = true;
     return async () => {
       hasKeptUp &&= await sendAtFixedRate(calls, scale, latency);
-      return [{ ...latencyFigure(latency), ...(!hasKeptUp && { text: fallsBehind }) }];
+      return [{ ...latencyMeasurement(latency), ...(!hasKeptUp && { text: fallsBehind }) }];
     };
   },
   /** Fills the history, because a node prunes only then. */
@@ -143,7 +143,7 @@ const oneSend: StoreWork = {
     };
     return async () => {
       await keepSending(send, { inFlight: 1, seconds: scale.seconds / 16 });
-      return [latencyFigure(latency)];
+      return [latencyMeasurement(latency)];
     };
   },
   async prepare(side, scale) {

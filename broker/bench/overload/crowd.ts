@@ -6,7 +6,7 @@ import { loadSdk } from '../rivals/chasqui.ts';
 import type { Contender } from '../steady/contenders.ts';
 import { throttleAll } from './throttle.ts';
 
-export interface CrowdFigures {
+export interface CrowdStats {
   /** The time from the workers' start until a message had reached them all. */
   readonly startSeconds: number | undefined;
   /** The time from the end of the node's restart until a message had reached all workers. */
@@ -22,7 +22,7 @@ const publishEveryMs = 2_000;
 export const reachSecondsMax = 120;
 
 /** Runs the workload. Undefined for a broker other than Chasqui. */
-export async function crowd(broker: Contender, share: number): Promise<CrowdFigures | undefined> {
+export async function crowd(broker: Contender, share: number): Promise<CrowdStats | undefined> {
   if (broker.address.client !== 'chasqui') {
     return undefined;
   }

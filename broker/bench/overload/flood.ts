@@ -6,7 +6,7 @@ import { type Contender, connectTo } from '../steady/contenders.ts';
 import { textPayload } from '../traffic.ts';
 import { throttleAll } from './throttle.ts';
 
-export interface FloodFigures {
+export interface FloodStats {
   /** The jobs per second while the senders wait for the workers. */
   readonly capacity: number;
   /** The jobs per second in the second half of the flood. */
@@ -32,7 +32,7 @@ export async function flood(
   { address, processes }: Contender,
   share: number,
   seconds: number,
-): Promise<FloodFigures> {
+): Promise<FloodStats> {
   await using stack = new AsyncDisposableStack();
   const open = async (index: number) =>
     stack.use(await connectTo(address, `${queue}${index % queueCount}`));

@@ -7,7 +7,7 @@ import { textPayload } from '../traffic.ts';
 import { timeRecovery } from './flood.ts';
 import { throttleAll } from './throttle.ts';
 
-export interface SurgeFigures {
+export interface SurgeStats {
   /** The confirmed sends per second, once the first sends have had time to time out. */
   readonly confirmed: number;
   /** The jobs per second in the same time. */
@@ -24,10 +24,7 @@ const step = { sends: 20, ms: 100 };
 /** Half of the surge's length. It is the SDK's default timeout. */
 const halfSeconds = 30;
 
-export async function surge(
-  { address, processes }: Contender,
-  share: number,
-): Promise<SurgeFigures> {
+export async function surge({ address, processes }: Contender, share: number): Promise<SurgeStats> {
   await using stack = new AsyncDisposableStack();
   const open = async () => stack.use(await connectTo(address, queue));
   const counts = new Counts();

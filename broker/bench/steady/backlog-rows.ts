@@ -15,7 +15,7 @@ import { homeText, openScreen, program } from '../open-screen.ts';
 import type { Scale } from '../question.ts';
 import { short, whole } from '../report.ts';
 import { type Contender, connectTo } from './contenders.ts';
-import { type Figures, fallsBehind, latencyText } from './figures.ts';
+import { fallsBehind, latencyText, type ResultTable } from './figures.ts';
 import { sendAtRate, withWorker } from './load.ts';
 import type { OtherWork } from './other-program.ts';
 import { megabytesOf } from './rate-rows.ts';
@@ -33,19 +33,19 @@ const secondsSince = (since: number) => (performance.now() - since) / 1_000;
 export class BacklogRows {
   readonly #broker: Contender;
   readonly #scale: Scale;
-  readonly #figures: Figures;
+  readonly #results: ResultTable;
   #waiting = 0;
 
-  constructor(broker: Contender, scale: Scale, figures: Figures) {
+  constructor(broker: Contender, scale: Scale, results: ResultTable) {
     this.#broker = broker;
     this.#scale = scale;
-    this.#figures = figures;
+    this.#results = results;
   }
 
   async measure(): Promise<void> {
     const { address, directory } = this.#broker;
     const { seconds, backlog } = this.#scale;
-    if (!this.#figures.wants('backlog', this.#broker)) {
+    if (!this.#results.wants('backlog', this.#broker)) {
       return;
     }
     await this.#beside('at rest', () => pause(3_000 * seconds));
@@ -65,7 +65,7 @@ export class BacklogRows {
   }
 
   #set(title: string, text: string): void {
-    this.#figures.set(`backlog: ${title}`, this.#broker, text);
+    this.#results.set(`backlog: ${title}`, this.#broker, text);
     this.#scale.note(`${this.#broker.name}, ${title}: ${text}`);
   }
 

@@ -10,7 +10,7 @@ export function latencyText(latency: Latency): string {
 }
 
 /** The table of `steady`, with one column for each broker. */
-export class Figures {
+export class ResultTable {
   readonly #rows = new Map<string, Map<string, string>>();
   readonly #only: RegExp | undefined;
 

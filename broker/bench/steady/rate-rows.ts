@@ -8,7 +8,7 @@ import { short, whole } from '../report.ts';
 import type { Calls } from '../rivals/rival.ts';
 import { inFlight, keepSending } from '../traffic.ts';
 import { type Contender, connectTo } from './contenders.ts';
-import { type Figures, fallsBehind, latencyText } from './figures.ts';
+import { fallsBehind, latencyText, type ResultTable } from './figures.ts';
 import { payload, payloadOf, sendAtRate, withWorker } from './load.ts';
 
 /** Messages a second. */
@@ -22,7 +22,7 @@ interface Side extends Contender {
 interface Run {
   readonly sides: readonly Side[];
   readonly scale: Scale;
-  readonly figures: Figures;
+  readonly results: ResultTable;
 }
 
 /** The memory of a broker's processes. */
@@ -33,14 +33,14 @@ export function megabytesOf({ processes }: Contender): number {
 export async function measureRates(
   contenders: readonly Contender[],
   scale: Scale,
-  figures: Figures,
+  results: ResultTable,
 ): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const sides: Side[] = [];
   for (const one of contenders) {
     sides.push({ ...one, calls: stack.use(await connectTo(one.address, queue)) });
   }
-  const run = { sides, scale, figures };
+  const run = { sides, scale, results };
   for (const side of sides) {
     await warmUp(side, scale);
     await measureMemory(run, side);
@@ -70,10 +70,10 @@ async function warmUp({ name, address, calls }: Side, scale: Scale): Promise<voi
 }
 
 /** Measures memory and garbage in one long turn, because a node tidies up in a pause. */
-async function measureMemory({ scale, figures }: Run, side: Side): Promise<void> {
+async function measureMemory({ scale, results }: Run, side: Side): Promise<void> {
   const rate = `${whole(usualRate)}/s`;
   const title = `${rate}: memory, MB`;
-  if (!figures.wants(title, side)) {
+  if (!results.wants(title, side)) {
     return;
   }
 
@@ -85,12 +85,12 @@ async function measureMemory({ scale, figures }: Run, side: Side): Promise<void>
       sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()),
     );
   const garbage = await (side.garbage?.during(side.processes[0]!.pid, work) ?? work());
-  figures.set(title, side, whole(median(samples)));
+  results.set(title, side, whole(median(samples)));
 
   if (typeof garbage === 'object') {
     const oldBytes = garbage.oldBytes / (usualRate * seconds);
-    figures.set(`${rate}: full collections in ${seconds} s`, side, `${garbage.fullCollections}`);
-    figures.set(`${rate}: bytes into the old generation, per job`, side, whole(oldBytes));
+    results.set(`${rate}: full collections in ${seconds} s`, side, `${garbage.fullCollections}`);
+    results.set(`${rate}: bytes into the old generation, per job`, side, whole(oldBytes));
   }
 }
 
@@ -101,7 +101,7 @@ async function inTurns(
   rounds: number,
   turn: (side: Side) => Promise<void>,
 ): Promise<void> {
-  const sides = run.sides.filter((side) => run.figures.wants(title, side));
+  const sides = run.sides.filter((side) => run.results.wants(title, side));
   if (sides.length > 0) {
     run.scale.note(title);
   }
@@ -117,7 +117,7 @@ async function inTurns(
  * Measures the time until a send is confirmed. The percentiles are those of all rounds together.
  */
 async function measureLatency(run: Run, perSecond: number, syncMs: number): Promise<void> {
-  const { sides, scale, figures } = run;
+  const { sides, scale, results } = run;
   const title = `${whole(perSecond)}/s${syncMs > 0 ? `, syncs ${syncMs} ms slower` : ''}: p50 / p99 ms`;
   const latencies = new Map(sides.map((side) => [side, new Latency()]));
   await inTurns(run, title, scale.peerRounds, async (side) => {
@@ -130,7 +130,7 @@ async function measureLatency(run: Run, perSecond: number, syncMs: number): Prom
       const hasKeptUp = await withWorker(side.calls, (send) =>
         sendAtRate(send, perSecond, pause(scale.seconds * 1_000), latency),
       );
-      figures.set(title, side, hasKeptUp ? latencyText(latency) : fallsBehind);
+      results.set(title, side, hasKeptUp ? latencyText(latency) : fallsBehind);
       if (!hasKeptUp) {
         latencies.delete(side);
       }
@@ -141,7 +141,7 @@ async function measureLatency(run: Run, perSecond: number, syncMs: number): Prom
 }
 
 /** Measures all brokers at once, because they are nearly idle. */
-async function measureTrickle({ sides, scale, figures }: Run): Promise<void> {
+async function measureTrickle({ sides, scale, results }: Run): Promise<void> {
   const title = '10/s: % of a core';
   const perSecond = 10;
   const trickle = (side: Side, seconds: number) =>
@@ -157,9 +157,9 @@ async function measureTrickle({ sides, scale, figures }: Run): Promise<void> {
     const row = await measure(side, title, () =>
       trickle(side, seconds).then(() => ({ messages: perSecond * seconds })),
     );
-    figures.set(title, side, short(percentOf(row)));
+    results.set(title, side, short(percentOf(row)));
   };
-  await Promise.all(sides.filter((side) => figures.wants(title, side)).map(measureOne));
+  await Promise.all(sides.filter((side) => results.wants(title, side)).map(measureOne));
 }
 
 /** Lets a worker without a prefetch do `messages` waiting jobs. */
@@ -183,7 +183,7 @@ function measureSingleJobs(run: Run): Promise<void> {
     disk.delay(10);
     const { perSecond } = await measure(side, title, () => workOff(calls, messages, 1));
     disk.heal();
-    run.figures.set(title, side, whole(perSecond));
+    run.results.set(title, side, whole(perSecond));
   });
 }
 
@@ -196,7 +196,7 @@ function measureLargeJobs(run: Run, kibibytes: number): Promise<void> {
   return inTurns(run, title, 1, async (side) => {
     const sendAndWork = () =>
       withWorker(side.calls, (send) => keepSending(() => send(large), plan), worker);
-    run.figures.set(title, side, whole((await measure(side, title, sendAndWork)).perSecond));
+    run.results.set(title, side, whole((await measure(side, title, sendAndWork)).perSecond));
   });
 }
 
@@ -211,6 +211,6 @@ function measureLargeWorker(run: Run): Promise<void> {
 
     const { clientMicros } = await measure(side, title, () => workOff(side.calls, messages, 20));
     times.get(side)!.push(clientMicros / 1_000);
-    run.figures.set(title, side, short(median(times.get(side)!)));
+    run.results.set(title, side, short(median(times.get(side)!)));
   });
 }

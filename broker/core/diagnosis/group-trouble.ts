@@ -131,8 +131,8 @@ function incidentAfter(
 ): OpenIncident | undefined {
   const { health } = seen;
   const open = incidentOf(before, kind);
-  const figure = causes.length > 0 || kind === 'backlog' ? figureOf(kind, health) : undefined;
-  if (figure === undefined) {
+  const metric = causes.length > 0 || kind === 'backlog' ? metricOf(kind, health) : undefined;
+  if (metric === undefined) {
     return open && (seen.isUnsure || isLearning(open, seen)) ? open : undefined;
   }
 
@@ -143,7 +143,7 @@ function incidentAfter(
   problemMs[problem] = (problemMs[problem] ?? 0) + health.now - Math.max(since, before.at);
 
   const changes = kind === 'failing' ? undefined : health.symptoms.changes;
-  return { kind, since, worst: Math.max(open?.worst ?? 0, figure), problemMs, changes };
+  return { kind, since, worst: Math.max(open?.worst ?? 0, metric), problemMs, changes };
 }
 
 /** The first cause that says more than the kind. One that follows a backlog concerns single keys. */
@@ -154,10 +154,10 @@ function problemAmong(causes: readonly string[], kind: IncidentKind): string {
 }
 
 /**
- * The figure of a group's trouble: a wait in ms, a percentage of failed attempts, or a number of
+ * The metric of a group's trouble: a wait in ms, a percentage of failed attempts, or a number of
  * messages. It is 0 if it is unknown, and undefined if the group has no trouble of this kind.
  */
-export function figureOf(kind: IncidentKind, health: Health): number | undefined {
+export function metricOf(kind: IncidentKind, health: Health): number | undefined {
   const { symptoms, counts } = health;
   if (kind === 'failing') {
     const fails = isFailing(health) || isDying(health) || symptoms.webhookDown !== undefined;

@@ -12,9 +12,11 @@ import {
 } from '../groups/incident-records.ts';
 import { pauseMsMax } from './effect-starts.ts';
 import { type GroupTrouble, incidentKinds, incidentOf, problemOf } from './group-trouble.ts';
-import { encodeFigures } from './known-findings.ts';
+import { encodeStats } from './known-findings.ts';
 
-/** The worst figure is written again when it has grown by this factor, and at the end. */
+/**
+ * The worst value is stored again whenever it has grown by this factor, and when the incident ends.
+ */
 const worstStep = 1.25;
 /** The size of a record without its texts, in memory. */
 const recordBytes = 300;
@@ -47,7 +49,7 @@ function changeAfter(
   const known = open ?? (isResumed ? latest : undefined);
   if (known === undefined) {
     const since = Math.max(seen.since, (latest?.until ?? 0) + 1);
-    return { group, kind, since, worst: seen.worst, problem, figures: encodeFigures(seen.changes) };
+    return { group, kind, since, worst: seen.worst, problem, figures: encodeStats(seen.changes) };
   }
 
   // After a pause, a cause must outlast the earlier part of the incident to replace its cause.
@@ -62,7 +64,7 @@ function changeAfter(
     worst: Math.max(known.worst, seen.worst),
     ...(isNewProblem && { problem }),
     // The looks update the figures of the other kinds.
-    ...(kind === 'backlog' && { figures: encodeFigures(seen.changes, known) }),
+    ...(kind === 'backlog' && { figures: encodeStats(seen.changes, known) }),
   };
 }
 

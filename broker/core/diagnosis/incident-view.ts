@@ -9,7 +9,7 @@ import { culpritsIn, starvationIn } from '../../../proto/diagnosis/wait-findings
 import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/words.ts';
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
-import { type Findings, figuresIn, findingsIn, termsOfCause } from './known-findings.ts';
+import { type Findings, findingsIn, statsIn, termsOfCause } from './known-findings.ts';
 import { withWords } from './trait-words.ts';
 
 const namedWorkersMax = 3;
@@ -29,7 +29,7 @@ export function incidentView(incident: StoredIncident, mayRead: boolean): Incide
     ...(worst > 0 && (kind === 'late' ? { worstWaitMs: worst } : { worstFailedPercent: worst })),
     sentence: `${extentWords(incident)}${publicCause && `: ${publicCause}`}.`,
     ...(summary && { summary }),
-    facts: { ...figuresIn(incident) } as Incident['facts'],
+    facts: { ...statsIn(incident) } as Incident['facts'],
     ...found,
     ...(isErased && { isErased }),
   };
@@ -49,12 +49,12 @@ export function standsAlone({ problem }: StoredIncident): boolean {
 
 /** The cause of an incident in the words that every caller may see. */
 export function publicWords(incident: StoredIncident): string {
-  const figures = standsAlone(incident) ? undefined : figuresIn(incident);
+  const stats = standsAlone(incident) ? undefined : statsIn(incident);
   const causes = [
     titleWords(incident.problem),
-    figures?.arrivalsRoseAt && 'more arrivals',
-    figures?.runTimeRoseAt && 'slower jobs',
-    figures?.workersFellAt && 'fewer workers',
+    stats?.arrivalsRoseAt && 'more arrivals',
+    stats?.runTimeRoseAt && 'slower jobs',
+    stats?.workersFellAt && 'fewer workers',
   ];
   return listWords(causes.filter((words) => words !== undefined));
 }

@@ -17,8 +17,8 @@ export interface Findings {
 export const findingsIn = (incident: StoredIncident | undefined): Findings | undefined =>
   incident?.findings ? JSON.parse(incident.findings) : undefined;
 
-/** The figures of a record. Undefined if its leader knew no time before the trouble. */
-export const figuresIn = (incident: StoredIncident | undefined): Changes | undefined =>
+/** The stats of a record. Undefined if its leader knew no time before the trouble. */
+export const statsIn = (incident: StoredIncident | undefined): Changes | undefined =>
   incident?.figures ? JSON.parse(incident.figures) : undefined;
 
 /** Encodes findings for a record. The last ones are left out if they exceed its size. */
@@ -34,11 +34,11 @@ export function encodeFindings({ findings, causes }: Findings): string {
       );
 }
 
-/** Encodes the figures of "before" and "after", unless the record's say more. */
-export function encodeFigures(changes: Changes | undefined, incident?: StoredIncident): string {
+/** Encodes the stats of "before" and "after", unless the record's say more. */
+export function encodeStats(changes: Changes | undefined, incident?: StoredIncident): string {
   const known = Object.entries(changes ?? {}).filter(([, value]) => value !== undefined);
   const names = known.map(([name]) => name).filter((name) => name in changeFacts);
-  const recorded = figuresIn(incident);
+  const recorded = statsIn(incident);
   const knowsAll = changeDates.every((name) => names.includes(name) || !recorded?.[name]);
   return names.length > 0 && knowsAll ? JSON.stringify(changes, names) : (incident?.figures ?? '');
 }

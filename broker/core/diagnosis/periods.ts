@@ -34,7 +34,7 @@ export function periodBefore(
   return { from: readings.findLast(isEnough) ?? readings[0]!, to };
 }
 
-/** The period whose figures count as "before", if it ends at this reading. */
+/** The period whose stats count as "before", if it ends at this reading. */
 export const calmBefore = (readings: readonly Reading[], end: Reading): Period =>
   periodBefore(readings, end, spanBefore);
 

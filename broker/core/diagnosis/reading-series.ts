@@ -8,7 +8,7 @@ import { sumOf } from '../../../proto/sum.ts';
 export interface Reading {
   /** The time, in ms since 1970. */
   at: number;
-  /** The ready messages at that time. It is the only figure that is no total. */
+  /** The ready messages at that time. It is the only value that is no total. */
   ready: number;
   /**
    * The messages that became ready for their first attempt, and the sum of the squares of their

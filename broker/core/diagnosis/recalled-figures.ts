@@ -1,20 +1,20 @@
-// Gives a leader the figures of "before" that it never saw. Its own series of readings begins
+// Gives a leader the stats of "before" that it never saw. Its own series of readings begins
 // inside the incident, so it would find nothing, or take the trouble for the usual state.
 import type { Changes } from '../../../proto/diagnosis/changes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 import { openIncident, type StoredIncident } from '../groups/incident-records.ts';
-import { figuresIn } from './known-findings.ts';
-import { presentFigures, type Work } from './what-changed.ts';
+import { statsIn } from './known-findings.ts';
+import { presentStats, type Work } from './what-changed.ts';
 
-/** The reports of a group's partitions, as far as the figures depend on them. */
+/** The reports of a group's partitions, as far as the stats depend on them. */
 type Reports = readonly {
   readonly work?: Work | undefined;
   readonly openIncidents?: readonly StoredIncident[] | undefined;
 }[];
 
-/** The names of each figure's date of change, and of its values afterwards. */
-const figureNames = [
+/** The names of each stat's date of change, and of its values afterwards. */
+const statNames = [
   ['arrivalsRoseAt', 'arrivalsAfter', 'burstMessages', 'burstMs', 'burstAt'],
   ['runTimeRoseAt', 'runMsAfter', 'jobsAfter'],
   ['workersFellAt', 'workersAfter'],
@@ -28,38 +28,38 @@ function recordOfWait(reports: Reports): StoredIncident | undefined {
   return openIncident(open, 'late') ?? openIncident(open, 'backlog');
 }
 
-/** The recorded figures of a group's backlog, if a leader has begun to count since it began. */
-export function forgottenFigures(reports: Reports): Changes | undefined {
+/** The recorded stats of a group's backlog, if a leader has begun to count since it began. */
+export function forgottenStats(reports: Reports): Changes | undefined {
   const incident = recordOfWait(reports);
-  const figures = figuresIn(incident);
-  if (incident === undefined || figures === undefined) {
+  const stats = statsIn(incident);
+  if (incident === undefined || stats === undefined) {
     return undefined;
   }
 
-  // The record may be younger than the leader, and have its figures from an earlier record.
-  const beganAt = figures.troubleSince ? msOf(figures.troubleSince) : incident.since;
+  // The record may be younger than the leader, and have its stats from an earlier record.
+  const beganAt = stats.troubleSince ? msOf(stats.troubleSince) : incident.since;
   const starts = reports.flatMap(({ work }) => work?.readings[0] ?? []).map(Math.floor);
   const isRemembered = Math.min(...starts) <= beganAt && Math.max(...starts) <= incident.since;
-  return isRemembered ? undefined : figures;
+  return isRemembered ? undefined : stats;
 }
 
 /** The changes that the leaders have found, completed from the record of a lasting incident. */
 export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
-  const recorded = forgottenFigures(reports);
+  const recorded = forgottenStats(reports);
   if (recorded === undefined) {
-    return { changes: live.changes ?? figuresIn(recordOfWait(reports)) };
+    return { changes: live.changes ?? statsIn(recordOfWait(reports)) };
   }
-  const present = presentFigures(reports.flatMap(({ work }) => work ?? []));
+  const present = presentStats(reports.flatMap(({ work }) => work ?? []));
   return {
     changes: withLive(recorded, { ...present, ...live.changes }),
     changesSinceHeld: withLive(recorded, { ...present, ...live.changesSinceHeld }),
   };
 }
 
-/** A figure without a change in the record gets its present value, and a later change. */
+/** A stat without a change in the record gets its present value, and a later change. */
 function withLive(recorded: Changes, live: Partial<Changes>): Changes {
   const changes = { ...recorded };
-  for (const [date, ...others] of figureNames) {
+  for (const [date, ...others] of statNames) {
     const names = recorded[date] === undefined ? [date, ...others] : [];
     for (const name of names.filter((one) => one in live)) {
       Object.assign(changes, { [name]: live[name] });

@@ -150,7 +150,7 @@ test('90 % of the rises of 15 minutes to an hour are found, with the one thing t
   assert.ok(share >= 0.9, `${shares}. ${repeat}`);
 });
 
-test('a new leader that finds an incident calls no figure "as before"', () => {
+test('a new leader that finds an incident calls no stat "as before"', () => {
   for (const [name, planner] of incidents) {
     shareOf(runs / 2, (random) => {
       const plan = planner(random);
@@ -195,7 +195,7 @@ function longIncident(random: Random, changes: (changeAt: number) => Partial<Pla
   };
 }
 
-test('after two hours, the time of the change and the figures before it are still known', () => {
+test('after two hours, the time of the change and the stats before it are still known', () => {
   shareOf(1, (random) => {
     const lastChanges = (plan: Planned) => replay(plan, always, Infinity).at(-1)!.changes!;
     const isNear = (at: string | undefined, { changeAt }: Planned) =>

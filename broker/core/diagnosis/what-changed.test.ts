@@ -60,7 +60,7 @@ test("a backlog at the leader's start does not hide that an earlier flood was un
   assert.is(Date.parse(arrivalsRoseAt!), 21 * stepMs);
 });
 
-test('a leader that has never seen a small backlog knows no usual figures', () => {
+test('a leader that has never seen a small backlog knows no usual stats', () => {
   assert.is(changesWith(inSteps(1, 200), 5_000), undefined);
 
   const { arrivalsRoseAt, backlogBefore } = changesWith({ 20: 11_000 }, 5_000)!;

@@ -59,7 +59,7 @@ const standingShare = 0.9;
  */
 const burst = { contrast: 4, share: 0.1, shortMs: 10_000 };
 
-/** A figure before and after, and the start of the period after. */
+/** A stat before and after, and the start of the period after. */
 interface Trend {
   readonly before: number;
   readonly after: number;
@@ -133,7 +133,7 @@ const hasChange = (changes: Changes | undefined): boolean =>
   changeDates.some((name) => changes?.[name]);
 
 /** The run time and the workers of the latest jobs. They need no time before the trouble. */
-export function presentFigures(parts: readonly Work[]): Partial<Changes> {
+export function presentStats(parts: readonly Work[]): Partial<Changes> {
   const readings = mergeSeries(parts.map((part) => part.readings));
   if (readings.length < 2) {
     return { jobsAfter: 0, workersAfter: undefined };
@@ -238,8 +238,8 @@ function burstOf({ readings, from, to }: Trouble, { before, after, changedAt }: 
 }
 
 /**
- * The first change of the periods, with the figure of the last period that has it. Without a
- * change, the last figure.
+ * The first change of the periods, with the value of the last period that has it. Without a
+ * change, the last value.
  */
 function clearest(trends: readonly Trend[]): Trend {
   const changed = trends.filter(({ changedAt }) => changedAt !== undefined);

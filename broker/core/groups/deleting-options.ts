@@ -28,7 +28,8 @@ export function tighteningOf(
   after: DeletingOptions,
   isSubscription: boolean,
 ): Tightening {
-  const isLower = (figure: (options: DeletingOptions) => number) => figure(after) < figure(before);
+  const isLower = (limitOf: (options: DeletingOptions) => number) =>
+    limitOf(after) < limitOf(before);
   const dropLimit = (name: 'maxLength' | 'maxBytes') => (options: DeletingOptions) =>
     ((isSubscription || options.dropOldest) && options[name]) || never;
   const expiresEarlier = isLower(({ ttlMs }) => ttlMs || never) || isLower(expiredKeptMs);

@@ -3,7 +3,7 @@
 import type { IIncident } from '../../../proto/log/log-messages.ts';
 
 /**
- * The kinds of records. A `backlog` is no incident yet: it only keeps the figures of "before" for
+ * The kinds of records. A `backlog` is no incident yet: it only keeps the stats of "before" for
  * the next leader, while messages pile up that are not late.
  */
 export type IncidentKind = 'late' | 'failing' | 'backlog';

@@ -97,7 +97,7 @@ test('a store whose every write stalls is no longer slow as soon as it is repair
   assert.equal(findings(60, stateAt), ['store_slow at 4', 'none at 31']);
 });
 
-test('a store that is much slower than the others is slow at once, with the figures of the comparison', () => {
+test('a store that is much slower than the others is slow at once, with the numbers of the comparison', () => {
   const compared = { syncMs: 80.4, othersMs: 2, forMs: 0, returnsInMs: undefined };
   assert.equal(new StoreWatch().look({ ...fast, compared }, 60_000, 60_000), {
     kind: 'store_slow',

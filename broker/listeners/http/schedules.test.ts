@@ -111,7 +111,7 @@ test('a run that cannot send shows why, is reported once, and the schedule goes 
       outcomes.join(' '),
       'sent queue_full queue_full forbidden queue_not_found sent forbidden sent',
     );
-    const { sent, skipped } = edge.runtime.figures.scheduleRuns;
+    const { sent, skipped } = edge.runtime.stats.scheduleRuns;
     assert.equal(
       [sent, skipped.queue_full, skipped.forbidden, skipped.queue_not_found],
       [3, 2, 2, 1],
@@ -325,7 +325,7 @@ test('with overlap skip, a run is skipped while the last message is ready, lease
       await step();
       assert.is((await nextRun(edge, alice)).lastRun.skipped ?? 'sent', expected, `step ${index}`);
     }
-    assert.is(edge.runtime.figures.scheduleRuns.skipped.overlap, 5);
+    assert.is(edge.runtime.stats.scheduleRuns.skipped.overlap, 5);
   }));
 
 const actor = { user: 'alice', admin: false };

@@ -66,7 +66,7 @@ test('a flood is recorded although nobody asks, and is mentioned after its end a
     },
   ));
 
-test('after a restart, the culprit and the figures of before are still known, and the end is noted', () =>
+test('after a restart, the culprit and the stats of before are still known, and the end is recorded', () =>
   withQueue(
     (q) => flood(q),
     async (q) => {
@@ -84,7 +84,7 @@ test('after a restart, the culprit and the figures of before are still known, an
     },
   ));
 
-test('after a restart, a recorded figure is as before only if the present one agrees', () =>
+test('after a restart, a recorded value is as before only if the present one agrees', () =>
   withQueue(
     (q) => flood(q),
     async (q) => {
@@ -115,7 +115,7 @@ test('after a restart, jobs that got slower are not called as before, and keep t
   );
 });
 
-test('after a restart, a figure that had not changed is measured again', () =>
+test('after a restart, a value that had not changed is measured again', () =>
   withQueue(
     (q) => flood(q),
     async (q) => {

@@ -34,11 +34,11 @@ import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { figureOf } from '../../core/diagnosis/group-trouble.ts';
+import { metricOf } from '../../core/diagnosis/group-trouble.ts';
 import { changesAfter, tidyingOf, withinBudget } from '../../core/diagnosis/incident-rules.ts';
 import {
-  encodeFigures,
   encodeFindings,
+  encodeStats,
   findingsIn,
   mergeFindings,
 } from '../../core/diagnosis/known-findings.ts';
@@ -52,7 +52,7 @@ import {
 } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
-import type { QueueFigures } from '../../runtime/figures/queue-figures.ts';
+import type { QueueStats } from '../../runtime/figures/queue-figures.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import { WorkMeter } from '../../runtime/queries/work-meter.ts';
 import type { CatalogService } from '../directory.ts';
@@ -63,7 +63,7 @@ import { explainFailures } from './explain-failures.ts';
 import { askForErrors, compareWaitsOf, type Judged } from './explain-group.ts';
 import { keepingOf } from './list-incidents.ts';
 import { examinerActor, ledRunners, runnerOf, surveyGroups } from './survey-groups.ts';
-import { troubleFigures } from './trouble-figures.ts';
+import { troubleMetrics } from './trouble-figures.ts';
 
 /** A task is given up after this time, so that one slow leader does not stop all others. */
 const taskMsMax = 120_000;
@@ -107,8 +107,8 @@ export class Examiner {
     return this.#catalog.runtime.steadyNow - this.#completedAt;
   }
 
-  queueTrouble(listed: readonly QueueFigures[], caller?: Actor) {
-    return troubleFigures(this.#catalog, listed, caller);
+  queueTrouble(listed: readonly QueueStats[], caller?: Actor) {
+    return troubleMetrics(this.#catalog, listed, caller);
   }
 
   /** Begins the work that is due. */
@@ -228,7 +228,7 @@ export class Examiner {
 
     // A group in which nothing moves has nothing new to tell, so an idle node stops writing.
     const state = stateOf(judged);
-    const isCured = figureOf(look.kind, survey.health(record, parts)) === undefined;
+    const isCured = metricOf(look.kind, survey.health(record, parts)) === undefined;
     if (survey.missing.size > 0 || state === look.state || (isCured && incident.findings)) {
       return;
     }
@@ -244,7 +244,7 @@ export class Examiner {
     const found = {
       ...taken,
       ...(hasOld && { examinedAt: incident.examinedAt, historyMs: incident.historyMs }),
-      figures: look.kind === 'late' ? encodeFigures(changes, incident) : '',
+      figures: look.kind === 'late' ? encodeStats(changes, incident) : '',
       findings: encodeFindings(merged),
     };
 

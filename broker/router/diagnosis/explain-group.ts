@@ -17,7 +17,7 @@ import {
   knowsLessOfCause,
   knowsLessOfWait,
 } from '../../core/diagnosis/known-findings.ts';
-import { forgottenFigures } from '../../core/diagnosis/recalled-figures.ts';
+import { forgottenStats } from '../../core/diagnosis/recalled-figures.ts';
 import { recalledCulprits, recalledFinding } from '../../core/diagnosis/recalled-findings.ts';
 import { withAttempts, withTarget } from '../../core/diagnosis/with-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
@@ -67,14 +67,14 @@ export async function explainGroup(
   if (failure?.findings) {
     reasons = await withRecordedCauses(survey, { ...judged, reasons }, failure);
   }
-  const figures = { ...survey.health(record, parts), ageMs: undefined };
-  reasons = reasons.map((reason) => recounted(reason, figures));
+  const stats = { ...survey.health(record, parts), ageMs: undefined };
+  reasons = reasons.map((reason) => recounted(reason, stats));
 
   const late = openIncident(incidents, 'late');
   if (!usesRecord('late') || predatesRule(late!, reasons)) {
     reasons = await compareWaitsOf(survey, { ...judged, reasons });
   }
-  reasons = withRecordedFindings(reasons, late, figures.counts.leased ?? 0);
+  reasons = withRecordedFindings(reasons, late, stats.counts.leased ?? 0);
 
   return survey.missing.size === 0
     ? reasons
@@ -99,7 +99,7 @@ export async function compareWaitsOf(
   { record, parts, reasons }: Judged,
 ): Promise<readonly Reason[]> {
   const compared = await explainWaits(survey, record, reasons);
-  if (forgottenFigures(parts)?.runTimeRoseAt === undefined) {
+  if (forgottenStats(parts)?.runTimeRoseAt === undefined) {
     return compared;
   }
 

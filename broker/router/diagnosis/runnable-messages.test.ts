@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PostponeRequest } from '../../../proto/http/matches.ts';
-import { queueFigures } from '../../runtime/figures/queue-figures.ts';
+import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
@@ -87,7 +87,7 @@ test('a quiet queue with runnable messages gets metrics beside the busiest one',
     await buildsOf(rig, 'queue', 'busy').send(1_000);
     await q.pass(2_000);
 
-    const names = (await queueFigures(rig.runtime, 1, {})).map(({ name }) => name);
+    const names = (await queueStats(rig.runtime, 1, {})).map(({ name }) => name);
     assert.equal(names, ['busy', 'q', 'private']);
   }));
 

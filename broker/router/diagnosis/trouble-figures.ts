@@ -5,8 +5,8 @@ import { incidentOf } from '../../core/diagnosis/group-trouble.ts';
 import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
 import {
   isNamedFor,
-  type QueueFigures,
-  type TroubleFigures,
+  type QueueStats,
+  type TroubleStats,
 } from '../../runtime/figures/queue-figures.ts';
 import type { CatalogService } from '../directory.ts';
 import { ledRunners, runnerOf } from './survey-groups.ts';
@@ -16,17 +16,17 @@ export const troubledNamedMax = 2_000;
 /** An older survey does not show that a group is healthy. */
 const surveyValidMs = 180_000;
 
-type Judged = TroubleFigures & { readonly record: GroupRecord };
+type Judged = TroubleStats & { readonly record: GroupRecord };
 
-/** The figures of all troubled groups, and of the `listed` ones, which have the other metrics. */
-export function troubleFigures(
+/** The stats of all troubled groups, and of the `listed` ones, which have the other metrics. */
+export function troubleMetrics(
   catalog: CatalogService,
-  listed: readonly QueueFigures[],
+  listed: readonly QueueStats[],
   caller: Actor | undefined,
-): TroubleFigures[] {
+): TroubleStats[] {
   const ids = new Set(listed.flatMap(({ id }) => id ?? []));
   const open = ledRunners(catalog).flatMap((runner) => [...OpenTrouble.of(runner).groups.keys()]);
-  const all = [...new Set([...ids, ...open])].flatMap((id) => figuresOf(catalog, id) ?? []);
+  const all = [...new Set([...ids, ...open])].flatMap((id) => statsOf(catalog, id) ?? []);
 
   const healthy = all.filter(({ record, causes }) => causes.length === 0 && ids.has(record.id));
   const troubled = all.filter(({ causes }) => causes.length > 0);
@@ -41,7 +41,7 @@ export function troubleFigures(
   return [...healthy, ...named, merged('private', hidden), merged('other', others)];
 }
 
-function figuresOf(catalog: CatalogService, id: number): Judged | undefined {
+function statsOf(catalog: CatalogService, id: number): Judged | undefined {
   const record = catalog.state.groupById(id);
   const runner = record && runnerOf(catalog, record);
   if (!record || !runner) {
@@ -55,7 +55,7 @@ function figuresOf(catalog: CatalogService, id: number): Judged | undefined {
   return { record, kind, name, causes: trouble.causes, ...((isLate || isKnown) && { isLate }) };
 }
 
-const merged = (name: string, groups: readonly TroubleFigures[]): TroubleFigures => ({
+const merged = (name: string, groups: readonly TroubleStats[]): TroubleStats => ({
   kind: name,
   name,
   causes: [...new Set(groups.flatMap(({ causes }) => causes))],

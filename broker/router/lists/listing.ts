@@ -250,7 +250,7 @@ export class Listing<K extends Kind> {
         ? sortValue(sort as GroupSort, view, health)
         : undefined;
     };
-    // Most records have no figures. They differ in only two ways, so their values are shared.
+    // Most records have no stats. They differ in only two ways, so their values are shared.
     const idle = new Map<number, number | undefined>();
     return groups.flatMap((record) => {
       const own = parts.get(record.id);

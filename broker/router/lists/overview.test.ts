@@ -478,7 +478,7 @@ test('why tells of forgotten dedup ids until their window has ended, and only fo
       [['keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.'], [`dedup_full: ${sentence}`]],
     );
     assert.is(await names({ sort: 'trouble' }), 'busy a');
-    assert.is(rig.runtime.figures.forgottenIds, 2);
+    assert.is(rig.runtime.stats.forgottenIds, 2);
     rig.clock.tick(300_000);
     assert.equal(await why('busy'), ['keeping_up: 0 ready, 0 leased, in 0/s, out 0/s.']);
   }));

@@ -1,4 +1,4 @@
-// Builds the views of queues, subscriptions and topics from their definitions and the figures of
+// Builds the views of queues, subscriptions and topics from their definitions and the stats of
 // their partitions.
 
 import type { Health, Symptoms } from '../../../proto/diagnosis/health.ts';
@@ -158,7 +158,7 @@ export async function topicViews(
 }
 
 /**
- * Fetches the figures of queues or subscriptions, and with `withOldest` their oldest messages. Both
+ * Fetches the stats of queues or subscriptions, and with `withOldest` their oldest messages. Both
  * are keyed by id.
  */
 export function askGroups(
@@ -215,7 +215,7 @@ export function topicView(
 }
 
 /**
- * Combines the settings of a queue or subscription with its partitions' figures. It is `pending` if
+ * Combines the settings of a queue or subscription with its partitions' stats. It is `pending` if
  * some are missing.
  */
 export function groupView<R extends GroupRecord>(

@@ -141,7 +141,7 @@ for (const lowered of [
           acked: 0,
           dropped: 2,
         });
-        assert.is(rig.runtime.figures.sessionDrops, 2);
+        assert.is(rig.runtime.stats.sessionDrops, 2);
       }),
     ));
 }

@@ -1,6 +1,6 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { queueFigures } from '../../runtime/figures/queue-figures.ts';
+import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 
 export const ann = { user: 'ann', admin: false };
@@ -92,7 +92,7 @@ export const drain = (builds: Builds): Promise<void> => builds.work(10, undefine
 
 /** The metrics of the first queue or subscription, with its trouble at the last survey. */
 export async function metricsOf({ runtime, router }: Pick<RuntimeRig, 'runtime' | 'router'>) {
-  const listed = await queueFigures(runtime, 10, {});
+  const listed = await queueStats(runtime, 10, {});
   const trouble = router.examiner.queueTrouble(listed).find(({ name }) => name === listed[0]!.name);
   return { ...listed[0]!, isLate: trouble?.isLate, causes: trouble?.causes };
 }

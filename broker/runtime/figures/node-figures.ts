@@ -7,7 +7,7 @@ import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
 /** The metrics of a node's partitions. Message counts cover only those that it leads. */
-export function partitionFigures(hosted: HostedPartitions, replicationFactor: number) {
+export function partitionStats(hosted: HostedPartitions, replicationFactor: number) {
   const { totals, data, closed } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
   const leaders = hosted.all.flatMap(({ leading }) => leading ?? []);

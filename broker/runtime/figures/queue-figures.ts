@@ -15,7 +15,7 @@ import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition
 import { withinTime } from '../time/clock.ts';
 
 /** The metrics of one group, or the sum over all that the caller may not see. */
-export interface QueueFigures {
+export interface QueueStats {
   readonly id?: number;
   readonly kind: 'queue' | 'subscription' | 'private';
   readonly name: string;
@@ -45,7 +45,7 @@ export interface QueueFigures {
 }
 
 /** The open trouble of one group, or of several that share a name in the metrics. */
-export interface TroubleFigures {
+export interface TroubleStats {
   readonly kind: string;
   readonly name: string;
   readonly causes: readonly string[];
@@ -57,11 +57,11 @@ export interface TroubleFigures {
 const timeoutMs = 1_000;
 
 /** Collects metrics for each selected group, counting only the partitions that this node leads. */
-export async function queueFigures(
+export async function queueStats(
   runtime: NodeRuntime,
   max: number,
   query: QueueMetricsQuery,
-): Promise<QueueFigures[]> {
+): Promise<QueueStats[]> {
   if (max === 0) {
     return [];
   }
@@ -76,13 +76,13 @@ export async function queueFigures(
   const parts = await askAll(led, (runner) =>
     runtime.query(runner, { type: 'groups', ids }).catch(() => []),
   );
-  const figures = records.flatMap(({ id, kind, name }) => {
+  const stats = records.flatMap(({ id, kind, name }) => {
     const own = parts.get(id);
     return own === undefined
       ? []
-      : [{ id, kind, name, ...figuresOfParts(own, oldest.get(id), runtime.now) }];
+      : [{ id, kind, name, ...statsOfParts(own, oldest.get(id), runtime.now) }];
   });
-  return [...figures, hidden];
+  return [...stats, hidden];
 }
 
 /**
@@ -100,11 +100,11 @@ async function askAll<P extends { readonly id: number }>(
   );
 }
 
-function figuresOfParts(
+function statsOfParts(
   parts: readonly GroupPart[],
   oldest: readonly OldestMessage[] | undefined,
   now: number,
-): Omit<QueueFigures, 'kind' | 'name'> {
+): Omit<QueueStats, 'kind' | 'name'> {
   const sum = (count: keyof GroupPart['counts']) => sumOf(parts, ({ counts }) => counts[count]);
   const messages = {
     ready: sum('ready'),
@@ -279,7 +279,7 @@ async function chooseGroups(
       .flatMap((ranked) => ranked.all())
       .map(({ id }) => id),
   );
-  const hidden: QueueFigures = {
+  const hidden: QueueStats = {
     kind: 'private',
     name: 'private',
     messages,

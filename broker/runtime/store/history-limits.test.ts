@@ -65,7 +65,7 @@ test('in a quiet queue each job is known for its hour, and is deleted soon after
       assert.equal(await endOf(rig, ids[6]), { code: 'result_gone' });
       assert.not(await isStored(rig, ids[6]));
     }
-    assert.is(rig.runtime.figures.earlyTrims, 0);
+    assert.is(rig.runtime.stats.earlyTrims, 0);
   }));
 
 test('a restart does not change the time at which a finished message is deleted', async () => {
@@ -111,7 +111,7 @@ test('early trims are counted, reported once, and named by result_gone', () =>
       await runJob(rig, 4_000_000);
       await passMinutes(rig, 1);
     }
-    assert.is(rig.runtime.figures.earlyTrims, 2);
+    assert.is(rig.runtime.stats.earlyTrims, 2);
     const events = rig.runtime.events
       .since()
       .events.filter(({ code }) => code === 'history_trimmed_early');

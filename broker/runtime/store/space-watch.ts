@@ -45,7 +45,7 @@ export class SpaceWatch {
    * because each change moves partition leaders.
    */
   isFull = false;
-  /** The last figures that the store reported. */
+  /** The last stats that the store reported. */
   stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
 
   /**

@@ -4,8 +4,8 @@ import {
   describeSends,
   type Interruption,
   Neighbour,
-  type SendFigures,
-  sendFigures,
+  type SendStats,
+  sendStats,
   slownessOf,
   type TimedSend,
   undisturbed,
@@ -33,7 +33,7 @@ export interface StormReport {
   /**
    * The send latency of a low-traffic producer between crashes. Undefined if no send was measured.
    */
-  readonly neighbour: SendFigures | undefined;
+  readonly neighbour: SendStats | undefined;
 }
 
 /** The target of a crash test: one node, or a whole cluster. */
@@ -104,7 +104,7 @@ export async function stormThrough(
     await Promise.all(storm);
   }
   const calm = undisturbed(sends, times);
-  const figures = calm.length === 0 ? undefined : sendFigures(calm);
+  const stats = calm.length === 0 ? undefined : sendStats(calm);
   const miscounted: string[] = [];
   for (const queue of queues) {
     await drain(client, queue, ledger);
@@ -122,7 +122,7 @@ export async function stormThrough(
     confirmed: confirmedCount,
     acked: ackedCount,
     violations,
-    neighbour: figures,
+    neighbour: stats,
   };
 }
 

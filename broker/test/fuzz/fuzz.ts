@@ -27,8 +27,8 @@ async function memoryOf(address: string): Promise<number> {
  * The median of the last few measurements. A single one depends on the timing of garbage
  * collection.
  */
-const typical = (figures: readonly number[]): number =>
-  figures.slice(-9).sort((a, b) => a - b)[4] ?? 0;
+const typical = (values: readonly number[]): number =>
+  values.slice(-9).sort((a, b) => a - b)[4] ?? 0;
 
 await withNodeProcess({}, async (node) => {
   const http = new FuzzCounts();

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
 import { NodeMetrics } from '../../metrics/node-metrics.ts';
-import { queueFigures } from '../../runtime/figures/queue-figures.ts';
+import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -37,8 +37,8 @@ test('no healthy control makes an alert even pending, and each fires its alert w
     const { runtime, router } = rig;
     const metrics = new NodeMetrics(
       'node1',
-      () => runtime.figures,
-      (query) => queueFigures(runtime, 100, query),
+      () => runtime.stats,
+      (query) => queueStats(runtime, 100, query),
     );
     metrics.examiner = router.examiner;
     await using server = createServer(async (_, response) =>

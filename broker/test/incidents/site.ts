@@ -35,7 +35,7 @@ interface Run {
   endedAt: number;
 }
 
-/** The figures of the workers over some seconds. */
+/** The stats of the workers over some seconds. */
 interface Measured {
   /** The longest wait of a job that is no culprit. Infinity if none began. */
   readonly othersWaitMs: number;
@@ -45,7 +45,7 @@ interface Measured {
   readonly culpritSlots: number;
 }
 
-/** A further condition of a cure. `before` has the figures of the moment of the command. */
+/** A further condition of a cure. `before` has the stats of the moment of the command. */
 export type Check = (measured: Measured, before: Measured) => boolean;
 
 const isHelped = ({ othersWaitMs, culpritSlots }: Measured): boolean =>

@@ -14,9 +14,9 @@ async function startNode(stack: AsyncDisposableStack) {
 // Other tests take a changing part of the machine, so the goal of 0.8 is left to the benchmark.
 test('a node with a quarter of a core keeps doing jobs at twice its capacity, and recovers', async () => {
   await using stack = new AsyncDisposableStack();
-  const figures = await flood(await startNode(stack), 0.25, 30);
-  assert.ok(figures.flooded > 0.3 * figures.capacity, JSON.stringify(figures));
-  assert.ok(figures.recoverySeconds! < 30, JSON.stringify(figures));
+  const stats = await flood(await startNode(stack), 0.25, 30);
+  assert.ok(stats.flooded > 0.3 * stats.capacity, JSON.stringify(stats));
+  assert.ok(stats.recoverySeconds! < 30, JSON.stringify(stats));
 });
 
 test('a node with a quarter of a core serves 100 workers that start at once, and again after a crash', async () => {
@@ -30,10 +30,10 @@ test('a node with a quarter of a core serves 100 workers that start at once, and
 
 test('a node with a quarter of a core keeps responding to clients that connect during a flood', async () => {
   await using stack = new AsyncDisposableStack();
-  const figures = await surge(await startNode(stack), 0.25);
-  assert.ok(figures.confirmed > 0 && figures.jobs > 0, JSON.stringify(figures));
-  assert.ok(figures.unknownShare < 0.1, JSON.stringify(figures));
-  assert.type(figures.recoverySeconds, 'number');
+  const stats = await surge(await startNode(stack), 0.25);
+  assert.ok(stats.confirmed > 0 && stats.jobs > 0, JSON.stringify(stats));
+  assert.ok(stats.unknownShare < 0.1, JSON.stringify(stats));
+  assert.type(stats.recoverySeconds, 'number');
 });
 
 test.run();

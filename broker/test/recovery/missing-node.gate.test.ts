@@ -12,7 +12,7 @@ async function healthOf(cluster: SimulatedCluster, ...running: string[]) {
   await cluster.passMs(5_000, running);
   const { copies, nodes } = await cluster.at('n1', (router) => router.cluster(cluster.world.actor));
   const lacking = running.reduce(
-    (sum, name) => sum + cluster.node(name).runtime!.figures.underReplicated,
+    (sum, name) => sum + cluster.node(name).runtime!.stats.underReplicated,
     0,
   );
   return { copies, down: nodes.filter(({ live }) => !live).map(({ name }) => name), lacking };

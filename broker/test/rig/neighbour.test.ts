@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sendFigures, slownessOf, undisturbed } from './neighbour.ts';
+import { sendStats, slownessOf, undisturbed } from './neighbour.ts';
 
 const sent = (at: number, ms: number) => ({ at, ms, isConfirmed: true });
 
@@ -19,8 +19,8 @@ test('sends that an interruption delayed, directly or indirectly, do not count',
 
 test('a neighbour that waits for seconds is called slow', () => {
   const quick = Array.from({ length: 98 }, (_, at) => sent(at, 10));
-  assert.is(slownessOf(sendFigures(quick)), undefined);
-  assert.match(slownessOf(sendFigures([...quick, sent(98, 9_000), sent(99, 9_000)]))!, /9000 ms/);
+  assert.is(slownessOf(sendStats(quick)), undefined);
+  assert.match(slownessOf(sendStats([...quick, sent(98, 9_000), sent(99, 9_000)]))!, /9000 ms/);
 });
 
 test.run();

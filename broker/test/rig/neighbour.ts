@@ -17,7 +17,7 @@ export interface TimedSend {
   readonly isConfirmed: boolean;
 }
 
-export interface SendFigures {
+export interface SendStats {
   readonly p50: number;
   readonly p99: number;
   readonly max: number;
@@ -84,20 +84,20 @@ export function undisturbed(
 const p99MsMax = 5_000;
 
 /** Returns a complaint if the neighbour's latency was too high. */
-export function slownessOf({ p99 }: SendFigures): string | undefined {
+export function slownessOf({ p99 }: SendStats): string | undefined {
   if (p99 <= p99MsMax) {
     return undefined;
   }
   return `one in a hundred sends of the neighbour took ${Math.round(p99)} ms or more, not ${p99MsMax} at most`;
 }
 
-/** Returns the figures as a sentence. */
-export function describeSends({ p50, p99, max }: SendFigures): string {
+/** Returns the stats as a sentence. */
+export function describeSends({ p50, p99, max }: SendStats): string {
   return `neighbour: p50 ${Math.round(p50)} ms, p99 ${Math.round(p99)} ms, longest ${Math.round(max)} ms`;
 }
 
 /** Returns latency percentiles in ms. Throws if a send was refused. */
-export function sendFigures(sends: readonly TimedSend[]): SendFigures {
+export function sendStats(sends: readonly TimedSend[]): SendStats {
   const refused = sends.filter(({ isConfirmed }) => !isConfirmed).length;
   if (refused > 0 || sends.length === 0) {
     throw new Error(`${refused} of ${sends.length} sends were refused`);

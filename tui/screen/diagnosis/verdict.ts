@@ -103,7 +103,7 @@ function countOf({ cause }: Reason): Count | undefined {
   return countedBy !== undefined || cause === 'full' ? 'ready' : undefined;
 }
 
-/** The colour of a figure that shows these counts: that of the worst trouble about one of them. */
+/** The colour of a number that shows these counts: that of the worst trouble about one of them. */
 export function countToken(why: readonly Reason[], ...counts: readonly Count[]): Token | undefined {
   const trouble = troublesIn(why).find((reason) =>
     counts.some((count) => count === countOf(reason)),
@@ -112,8 +112,8 @@ export function countToken(why: readonly Reason[], ...counts: readonly Count[]):
 }
 
 /**
- * A figure of a queue or subscription, or `?` while it has no leader, because nobody knows the
- * figure then.
+ * A stat of a queue or subscription, or `?` while it has no leader, because nobody knows its value
+ * then.
  */
 export const knownText = (group: Queue | Subscription | undefined, text: string): string =>
   group !== undefined && isLeaderless(group) ? '?' : text;

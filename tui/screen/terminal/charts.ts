@@ -76,7 +76,7 @@ export function rateLine(series: readonly ChartSeries[], seconds: number): Line 
 }
 
 /**
- * The figures of a period. `from` is in ms since 1970. The samples are messages per second, the
+ * The stats of a period. `from` is in ms since 1970. The samples are messages per second, the
  * backlog, or ms.
  */
 export interface Chart {
@@ -85,7 +85,7 @@ export interface Chart {
   readonly series: readonly { readonly name: Measure | TimeMeasure; readonly samples: Samples }[];
   readonly marks: readonly { readonly at: number; readonly text: string }[];
   /**
-   * The figure beside the backlog's curve, if the pane has its own count. The last sample is up to
+   * The number beside the backlog's curve, if the pane has its own count. The last sample is up to
    * a step older.
    */
   readonly waitingText?: string | undefined;

@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
-import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
+import { type SendStats, slownessOf } from '../../rig/neighbour.ts';
 import { missingSlowDisks } from '../../rig/slow-disk.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import { Random } from '../../simulation/random.ts';
@@ -73,7 +73,7 @@ export interface FaultReport {
    * The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not on
    * a shared machine.
    */
-  readonly neighbour: SendFigures | undefined;
+  readonly neighbour: SendStats | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
   /**
@@ -190,7 +190,7 @@ interface Weathered {
   readonly stalls: StallWatch | undefined;
   readonly healing: readonly Anomaly[];
   readonly healedMs: number;
-  readonly neighbour: SendFigures | undefined;
+  readonly neighbour: SendStats | undefined;
 }
 
 async function weather(

@@ -2,7 +2,7 @@ import { describeSends } from '../../rig/neighbour.ts';
 import { type AnomalyKind, anomalyKinds } from './anomaly.ts';
 import type { FaultReport } from './cluster-faults.ts';
 import { leaseOverlaps } from './lease-overlaps.ts';
-import { figuresOf } from './outages.ts';
+import { statsOf } from './outages.ts';
 import type { StallWatch } from './stall-watch.ts';
 
 /** Formats the results of a fault test as lines for the console. */
@@ -57,8 +57,8 @@ export function outageTable({
   const rows = [...Map.groupBy(faults, ({ kind }) => kind)].sort().map(([kind, done]) => {
     const own = outages.filter((outage) => outage.kind === kind);
     const known = own.flatMap(({ ms }) => (ms === undefined ? [] : [ms]));
-    const figures = figuresOf(known);
-    const seconds = [figures?.p50, figures?.p99, figures?.max].map((ms) =>
+    const stats = statsOf(known);
+    const seconds = [stats?.p50, stats?.p99, stats?.max].map((ms) =>
       ms === undefined ? '-' : (ms / 1000).toFixed(2),
     );
     return [kind, `${done.length}`, `${own.length}`, ...seconds, `${own.length - known.length}`];

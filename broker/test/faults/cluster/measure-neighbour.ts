@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { queuePaths } from '../../../../proto/http/paths.ts';
-import { type SendFigures, sendFigures, type TimedSend } from '../../rig/neighbour.ts';
+import { type SendStats, sendStats, type TimedSend } from '../../rig/neighbour.ts';
 import type { ClusterClient } from './cluster-client.ts';
 
 const queue = 'neighbour';
@@ -9,7 +9,7 @@ const sendsMax = 50;
 const timeoutMs = 30_000;
 
 /** Measures the latency of one small send every 100 ms while other clients load the cluster. */
-export async function measureNeighbour(client: ClusterClient): Promise<SendFigures> {
+export async function measureNeighbour(client: ClusterClient): Promise<SendStats> {
   await client.insist({ method: 'POST', path: queuePaths.all, body: { name: queue }, timeoutMs });
   const ask = { method: 'POST', path: queuePaths.messages(queue), timeoutMs } as const;
   const send = async (): Promise<TimedSend> => {
@@ -22,5 +22,5 @@ export async function measureNeighbour(client: ClusterClient): Promise<SendFigur
     sends.push(send());
     await pause(everyMs);
   }
-  return sendFigures(await Promise.all(sends));
+  return sendStats(await Promise.all(sends));
 }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Send } from './history.ts';
-import { type FaultRecord, figuresOf, outagesOf } from './outages.ts';
+import { type FaultRecord, outagesOf, statsOf } from './outages.ts';
 
 const fault: FaultRecord = { kind: 'kill', detail: 'n1', at: 1_000, affected: [1, 2] };
 
@@ -38,11 +38,11 @@ test('a partition that took nothing any more has no end of its outage', () => {
   );
 });
 
-test('figures are durations that were measured, and there are none of nothing', () => {
+test('stats are durations that were measured, and there are none of nothing', () => {
   const hundred = Array.from({ length: 100 }, (_, index) => 100 - index);
-  assert.equal(figuresOf(hundred), { p50: 50, p99: 99, max: 100 });
-  assert.equal(figuresOf([7]), { p50: 7, p99: 7, max: 7 });
-  assert.is(figuresOf([]), undefined);
+  assert.equal(statsOf(hundred), { p50: 50, p99: 99, max: 100 });
+  assert.equal(statsOf([7]), { p50: 7, p99: 7, max: 7 });
+  assert.is(statsOf([]), undefined);
 });
 
 test.run();

@@ -34,13 +34,13 @@ export function outagesOf(faults: readonly FaultRecord[], sends: readonly Send[]
   );
 }
 
-export interface OutageFigures {
+export interface OutageStats {
   readonly p50: number;
   readonly p99: number;
   readonly max: number;
 }
 
-export function figuresOf(durations: readonly number[]): OutageFigures | undefined {
+export function statsOf(durations: readonly number[]): OutageStats | undefined {
   if (durations.length === 0) {
     return undefined;
   }

@@ -15,7 +15,7 @@ async function look(cluster: ReplacedNode) {
     remainingBytes: view.partitions[1]!.catchUps?.[0]?.remainingBytes,
     movedReplicas: view.nodes.map(({ movedReplicas }) => movedReplicas),
     causes: nodeCauses(view, [], false).map(({ subject }) => subject.title),
-    underReplicated: cluster.node(cluster.record.leader!).runtime!.figures.underReplicated,
+    underReplicated: cluster.node(cluster.record.leader!).runtime!.stats.underReplicated,
   };
 }
 

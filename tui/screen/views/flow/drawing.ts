@@ -56,7 +56,7 @@ interface Station {
   readonly stop: Stop;
   readonly name: Span;
   readonly border: Token;
-  figures(width: number): Line;
+  stats(width: number): Line;
 }
 
 /** The columns for a rate, with a blank on each side. */
@@ -201,7 +201,7 @@ export class Drawing {
     lane: Lane,
     row: number,
     range: ColumnRange,
-    { stop, name, border, figures }: Station,
+    { stop, name, border, stats }: Station,
   ): number {
     const { bar, margin } = this.#columns;
     const [left, right] = range;
@@ -219,7 +219,7 @@ export class Drawing {
       ]);
       this.#put(row, range, [
         span('│ ', border),
-        ...fitLine(figures(width - 4), width - 3),
+        ...fitLine(stats(width - 4), width - 3),
         span('├', border),
       ]);
       this.#put(row + 1, range, [span(`╰${rule(width - 2)}╯`, border)]);
@@ -230,9 +230,9 @@ export class Drawing {
     }
     const beside =
       bar > 0 && stop === 'group'
-        ? [...fitLine(title, width - bar), ...figures(bar - 1), span(' ')]
+        ? [...fitLine(title, width - bar), ...stats(bar - 1), span(' ')]
         : title;
-    const line = this.#isFlat ? beside : [span(' '), ...figures(width - 2), span(' ')];
+    const line = this.#isFlat ? beside : [span(' '), ...stats(width - 2), span(' ')];
     this.#put(row, range, line);
     return Math.min(right, left + lineWidth(line));
   }
@@ -248,7 +248,7 @@ export class Drawing {
       stop: 'topic',
       name: span(topicName === everyTopic ? 'all topics' : topicName, 'key'),
       border: 'accent',
-      figures: (width) => [
+      stats: (width) => [
         span(
           count > 0 && noun === 'sub' && clients.length + 3 <= width ? `to ${clients}` : kept,
           'muted',
@@ -301,7 +301,7 @@ export class Drawing {
       stop: 'group',
       name: span(group.name, 'title'),
       border: 'border',
-      figures: (width) => backlogLine(group, width, token ?? 'accent'),
+      stats: (width) => backlogLine(group, width, token ?? 'accent'),
     });
     const out: Edge = {
       rate: group.rates.outPerSecond,

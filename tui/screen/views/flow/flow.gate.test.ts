@@ -288,7 +288,7 @@ test('the map names the workers, and marks one that fails every job while the ot
   });
 });
 
-test('the map draws ? for the figures of a queue without a leader', () =>
+test('the map draws ? for the stats of a queue without a leader', () =>
   withScreen(
     { view: 'flow', given: (client) => client.queues.create({ name: 'orders' }) },
     async (ui, client) => {

@@ -1,7 +1,7 @@
 import { limits } from '../../proto/limits.ts';
 import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
 import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
-import { nameFault } from '../../proto/text/pattern-rules.ts';
+import { nameProblem } from '../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
@@ -324,7 +324,7 @@ export const deletedError = (name: string) =>
   new BrokerError('user_not_found', { detail: reservedText(name) });
 
 function assertName(name: string): void {
-  const detail = nameFault(limits.usernamePattern, name);
+  const detail = nameProblem(limits.usernamePattern, name);
   if (detail !== undefined) {
     throw new BrokerError('invalid_name', { detail });
   }

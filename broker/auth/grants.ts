@@ -3,9 +3,9 @@ import { limits } from '../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../proto/log/feature-level.ts';
 import {
   everyUser,
+  grantPatternProblem,
   isAddressPattern,
   nameOfPattern,
-  patternFault,
   topicOfPattern,
 } from '../../proto/text/address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -143,7 +143,7 @@ export class Grants {
 export function checkPattern(pattern: string, permissions: readonly Permission[]): void {
   const needsName = isAddressPattern(pattern) && permissions.includes('admin');
   const detail =
-    patternFault(pattern) ??
+    grantPatternProblem(pattern) ??
     (needsName && 'The admin permission needs a name or a prefix, not an address.');
   if (detail) {
     throw new BrokerError('invalid_request', { detail });

@@ -60,10 +60,10 @@ function fitsSchema(schema: XSchema, value: object): boolean {
 export function checkFields<T extends object>(schema: XSchema, fields: T): T {
   const given: Record<string, unknown> = {};
   for (const [path, value] of Object.entries(fields ?? {})) {
-    const fault =
-      path === '__proto__' ? 'is not a known field' : isString(value) && textFault(value);
-    if (fault) {
-      throw invalidField(path, fault);
+    const problem =
+      path === '__proto__' ? 'is not a known field' : isString(value) && textProblem(value);
+    if (problem) {
+      throw invalidField(path, problem);
     }
     if (value !== undefined) {
       given[path] = value;
@@ -73,10 +73,10 @@ export function checkFields<T extends object>(schema: XSchema, fields: T): T {
     return given as T;
   }
   const { instancePath, keyword, message } = Errors(schema, given)[1][0]!;
-  throw invalidField(instancePath.slice(1), schemaFaults[keyword] ?? message);
+  throw invalidField(instancePath.slice(1), schemaProblems[keyword] ?? message);
 }
 
-const schemaFaults: Readonly<Record<string, string>> = {
+const schemaProblems: Readonly<Record<string, string>> = {
   boolean: 'is not a known field',
   const: 'is not one of the values that /openapi.json lists',
 };
@@ -140,7 +140,7 @@ export function checkSettle(
   checkFields(SettleRequest, { nack, reject, extend, late });
   const issues: Issue[] = [];
   const checkReason = (path: string, text = '') => {
-    const message = textFault(text, limits.reasonBytesMax);
+    const message = textProblem(text, limits.reasonBytesMax);
     if (message !== undefined) {
       issues.push({ path, message });
     }
@@ -188,9 +188,9 @@ export function checkSendIdentity(
 ): void {
   const issues: Issue[] = [];
   const isNumbered = producerId !== undefined;
-  const fault = idFault(producerId, limits.producerIdLengthMax);
-  if (fault !== undefined) {
-    issues.push({ path: 'producerId', message: fault });
+  const problem = idProblem(producerId, limits.producerIdLengthMax);
+  if (problem !== undefined) {
+    issues.push({ path: 'producerId', message: problem });
   }
   if (idempotencyKey !== undefined && (isNumbered || !isIdempotencyKey(idempotencyKey))) {
     const message = isNumbered
@@ -198,7 +198,8 @@ export function checkSendIdentity(
       : 'is not 1 to 128 printable ASCII characters';
     issues.push({ path: 'idempotencyKey', message });
   }
-  const undecided = decidedBelow === undefined ? undefined : decidedFault(decidedBelow, isNumbered);
+  const undecided =
+    decidedBelow === undefined ? undefined : decidedProblem(decidedBelow, isNumbered);
   if (undecided !== undefined) {
     issues.push({ path: 'decidedBelow', message: undecided });
   }
@@ -213,14 +214,17 @@ export function checkSendIdentity(
   }
 }
 
-const sequenceFault = (value: number | undefined): Fault =>
-  integerFault(value, 0, Number.MAX_SAFE_INTEGER);
+const sequenceProblem = (value: number | undefined): Problem =>
+  integerProblem(value, 0, Number.MAX_SAFE_INTEGER);
 
-function decidedFault(decidedBelow: Readonly<Record<number, number>>, hasProducer: boolean): Fault {
+function decidedProblem(
+  decidedBelow: Readonly<Record<number, number>>,
+  hasProducer: boolean,
+): Problem {
   if (!hasProducer) {
     return 'needs producerId';
   }
-  return Object.values(decidedBelow ?? [-1]).some(sequenceFault)
+  return Object.values(decidedBelow ?? [-1]).some(sequenceProblem)
     ? 'is not a sequence number for each partition'
     : undefined;
 }
@@ -258,29 +262,29 @@ export class MessageBatch {
   add(index: number, message: Message, isParsed = false): void {
     const { contentType, payload } = message;
     const before = this.issues.length;
-    this.#report(index, 'contentType', contentTypeFault(contentType));
-    this.#report(index, 'key', textFault(message.key, limits.keyBytesMax));
-    this.#report(index, 'dedupId', idFault(message.dedupId, limits.dedupIdLengthMax));
-    this.#report(index, 'headers', headersFault(message.headers));
-    this.#report(index, 'dueAt', dueFault(message.dueAt, this.#now));
-    this.#report(index, 'ttlMs', integerFault(message.ttlMs, 1, limits.ttlMsMax));
-    this.#report(index, 'sequence', sequenceFault(message.sequence));
-    this.#report(index, 'partition', integerFault(message.partition, 1, limits.partitionsMax));
-    this.#report(index, 'queue', destinationFault(message));
+    this.#report(index, 'contentType', contentTypeProblem(contentType));
+    this.#report(index, 'key', textProblem(message.key, limits.keyBytesMax));
+    this.#report(index, 'dedupId', idProblem(message.dedupId, limits.dedupIdLengthMax));
+    this.#report(index, 'headers', headersProblem(message.headers));
+    this.#report(index, 'dueAt', dueProblem(message.dueAt, this.#now));
+    this.#report(index, 'ttlMs', integerProblem(message.ttlMs, 1, limits.ttlMsMax));
+    this.#report(index, 'sequence', sequenceProblem(message.sequence));
+    this.#report(index, 'partition', integerProblem(message.partition, 1, limits.partitionsMax));
+    this.#report(index, 'queue', destinationProblem(message));
     if (deliveryOptionsOf(message) !== undefined) {
       this.#checkDeliveryOptions(index, message);
     }
     if (message.replace !== undefined) {
-      this.#report(index, 'replace', replaceFault(message));
+      this.#report(index, 'replace', replaceProblem(message));
     }
     if (message.maxDelayMs !== undefined) {
-      this.#report(index, 'maxDelayMs', maxDelayFault(message));
+      this.#report(index, 'maxDelayMs', maxDelayProblem(message));
     }
     if (message.retain !== undefined) {
-      this.#report(index, 'retain', retainFault(message));
+      this.#report(index, 'retain', retainProblem(message));
     }
     if (this.issues.length === before && !isParsed) {
-      this.#report(index, 'payload', payloadFault(payload, contentType));
+      this.#report(index, 'payload', payloadProblem(payload, contentType));
     }
     if (this.issues.length === before) {
       this.#keep(message);
@@ -299,7 +303,7 @@ export class MessageBatch {
       }
       this.#keep({ ...first, payload, sequence });
     }
-    this.#report(index, 'sequence', sequenceFault(sequence));
+    this.#report(index, 'sequence', sequenceProblem(sequence));
   }
 
   #keep(message: Message): void {
@@ -329,11 +333,11 @@ export class MessageBatch {
 
   #checkDeliveryOptions(index: number, options: DeliveryOptions): void {
     for (const [name, { min, max }] of Object.entries(deliveryOptions)) {
-      this.#report(index, name, integerFault(options[name as keyof DeliveryOptions], min, max));
+      this.#report(index, name, integerProblem(options[name as keyof DeliveryOptions], min, max));
     }
   }
 
-  #report(index: number, field: string, message: Fault): void {
+  #report(index: number, field: string, message: Problem): void {
     if (message === undefined) {
       return;
     }
@@ -397,11 +401,11 @@ function copyWithDefaults({
 }
 
 /** The reason why a value is invalid, or undefined if it is valid. */
-type Fault = string | undefined;
+type Problem = string | undefined;
 
 const isString = (value: unknown): value is string => typeof value === 'string';
 
-function textFault(text: string, bytesMax = Number.POSITIVE_INFINITY): Fault {
+function textProblem(text: string, bytesMax = Number.POSITIVE_INFINITY): Problem {
   if (!isString(text)) {
     return 'is not text';
   }
@@ -417,18 +421,18 @@ function textFault(text: string, bytesMax = Number.POSITIVE_INFINITY): Fault {
  * Returns why an optional id is invalid, or undefined. `lengthMax` counts code points, as JSON
  * Schema does.
  */
-function idFault(id: string | undefined, lengthMax: number): Fault {
+function idProblem(id: string | undefined, lengthMax: number): Problem {
   if (id === undefined) {
     return undefined;
   }
   const fits = isString(id) && id !== '' && (id.length <= lengthMax || [...id].length <= lengthMax);
-  return fits ? textFault(id) : `is not text of 1 to ${lengthMax} characters`;
+  return fits ? textProblem(id) : `is not text of 1 to ${lengthMax} characters`;
 }
 
 const isIdempotencyKey = (key: string): boolean =>
-  idFault(key, limits.idempotencyKeyLengthMax) === undefined && /^[\x20-\x7e]*$/.test(key);
+  idProblem(key, limits.idempotencyKeyLengthMax) === undefined && /^[\x20-\x7e]*$/.test(key);
 
-function integerFault(value: number | undefined, min: number, max: number): Fault {
+function integerProblem(value: number | undefined, min: number, max: number): Problem {
   const fits = value === undefined || (Number.isInteger(value) && value >= min && value <= max);
   return fits ? undefined : `is not an integer from ${min} to ${max}`;
 }
@@ -437,26 +441,26 @@ function extensionIssues(
   { progress }: api.SettleRequest['extend'][number],
   index: number,
 ): Issue[] {
-  const message = progress !== undefined && progressFault(progress);
+  const message = progress !== undefined && progressProblem(progress);
   return message ? [{ path: `extend/${index}/progress`, message }] : [];
 }
 
-function progressFault(progress: unknown): Fault {
+function progressProblem(progress: unknown): Problem {
   try {
     const json = JSON.stringify(progress);
-    return json === undefined ? 'is not a JSON value' : textFault(json, limits.progressBytesMax);
+    return json === undefined ? 'is not a JSON value' : textProblem(json, limits.progressBytesMax);
   } catch {
     return 'is not a JSON value';
   }
 }
 
-function dueFault(dueAt: number, now: number): Fault {
+function dueProblem(dueAt: number, now: number): Problem {
   return (
-    integerFault(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days'
+    integerProblem(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days'
   );
 }
 
-function replaceFault({ replace, topic, dedupId }: Message): Fault {
+function replaceProblem({ replace, topic, dedupId }: Message): Problem {
   if (typeof replace !== 'boolean') {
     return 'is not true or false';
   }
@@ -466,11 +470,13 @@ function replaceFault({ replace, topic, dedupId }: Message): Fault {
   return replace && dedupId === undefined ? 'needs a dedupId' : undefined;
 }
 
-function maxDelayFault({ replace, maxDelayMs }: Message): Fault {
-  return replace ? integerFault(maxDelayMs!, 1, limits.delayMsMax) : 'needs replace and a dedupId';
+function maxDelayProblem({ replace, maxDelayMs }: Message): Problem {
+  return replace
+    ? integerProblem(maxDelayMs!, 1, limits.delayMsMax)
+    : 'needs replace and a dedupId';
 }
 
-function retainFault({ retain, topic, key, dueAt }: Message): Fault {
+function retainProblem({ retain, topic, key, dueAt }: Message): Problem {
   if (typeof retain !== 'boolean') {
     return 'is not true or false';
   }
@@ -488,19 +494,19 @@ function retainFault({ retain, topic, key, dueAt }: Message): Fault {
  * Describes the first invalid field of a single message, for a protocol that refuses messages one
  * by one.
  */
-export function contentFault(
+export function contentProblem(
   message: Pick<Message, 'payload' | 'contentType' | 'headers' | 'dedupId'>,
-): Fault {
-  const named = (field: string, fault: Fault) => fault && `${field} ${fault}.`;
+): Problem {
+  const named = (field: string, problem: Problem) => problem && `${field} ${problem}.`;
   return (
-    named('contentType', contentTypeFault(message.contentType)) ??
-    named('headers', headersFault(message.headers)) ??
-    named('dedupId', idFault(message.dedupId, limits.dedupIdLengthMax)) ??
-    named('payload', payloadFault(message.payload, message.contentType))
+    named('contentType', contentTypeProblem(message.contentType)) ??
+    named('headers', headersProblem(message.headers)) ??
+    named('dedupId', idProblem(message.dedupId, limits.dedupIdLengthMax)) ??
+    named('payload', payloadProblem(message.payload, message.contentType))
   );
 }
 
-function destinationFault({ queue, topic }: Message): Fault {
+function destinationProblem({ queue, topic }: Message): Problem {
   const fits =
     topic === undefined ? isString(queue) : isString(topic?.name) && isString(topic.path);
   return fits ? undefined : 'must be a name, or topic must be { name, path }';
@@ -510,7 +516,7 @@ function destinationFault({ queue, topic }: Message): Fault {
 const controlCharacter = /[\0-\x1f\x7f]/;
 const headerNameLengthMax = 256;
 
-function headerFault(name: string, value: string): Fault {
+function headerProblem(name: string, value: string): Problem {
   if (!isString(name) || name === '' || name.length > headerNameLengthMax) {
     return `has a name that is not 1 to ${headerNameLengthMax} characters long`;
   }
@@ -520,10 +526,10 @@ function headerFault(name: string, value: string): Fault {
   if (!isString(value)) {
     return `has a value that is not text (${name})`;
   }
-  return textFault(name) ?? textFault(value);
+  return textProblem(name) ?? textProblem(value);
 }
 
-export function headersFault(headers: Message['headers']): Fault {
+export function headersProblem(headers: Message['headers']): Problem {
   if (!Array.isArray(headers)) {
     return 'is not a list of { name, value }';
   }
@@ -532,9 +538,9 @@ export function headersFault(headers: Message['headers']): Fault {
   }
   let bytes = 0;
   for (const header of headers) {
-    const fault = headerFault(header.name, header.value);
-    if (fault !== undefined) {
-      return fault;
+    const problem = headerProblem(header.name, header.value);
+    if (problem !== undefined) {
+      return problem;
     }
     if (headers.find(({ name }) => name === header.name) !== header) {
       return `has the name ${header.name} twice`;
@@ -548,7 +554,7 @@ export function headersFault(headers: Message['headers']): Fault {
 
 const mediaType = /^[\w!#$&^.+-]+\/[\w!#$&^.+-]+(?:\s*;[\x20-\x7e]*)?$/;
 
-export function contentTypeFault(type: string): Fault {
+export function contentTypeProblem(type: string): Problem {
   if (type === 'application/json') {
     return undefined;
   }
@@ -557,7 +563,7 @@ export function contentTypeFault(type: string): Fault {
 }
 
 /** Returns why a payload does not fit its content type, or undefined. */
-export function payloadFault(payload: Uint8Array, contentType: string): Fault {
+export function payloadProblem(payload: Uint8Array, contentType: string): Problem {
   if (!Buffer.isBuffer(payload)) {
     return 'is not a Uint8Array or a Buffer';
   }

@@ -141,7 +141,7 @@ export class Pusher {
       this.#wait = new AbortController();
       await this.#step().catch((error) => {
         if (!(error instanceof BrokerError)) {
-          this.#logFault(error);
+          this.#logBug(error);
         }
         return this.#pause(retryMs);
       });
@@ -308,7 +308,7 @@ export class Pusher {
       this.#openHanging += 1;
     }
     const request = this.#push(source, delivery, slot, timeoutMs).catch((error) =>
-      this.#logFault(error),
+      this.#logBug(error),
     );
     this.#openRequests.add(request);
     await request;
@@ -419,7 +419,7 @@ export class Pusher {
     return withinTime<void>(this.#tools.runtime.after, ms, listen, this.#wait.signal);
   }
 
-  #logFault(err: unknown): void {
+  #logBug(err: unknown): void {
     this.#tools.log.error(
       { err, [this.#record.kind]: this.#record.name },
       'a webhook failed inside the node',

@@ -93,7 +93,7 @@ test('a traceback whose exception was cut off has the cause of its last whole fr
   );
 });
 
-test('an error with a status, a URL or a fault of the network comes from another service', () => {
+test('an error with a status, a URL or a network failure comes from another service', () => {
   const remote = [
     'HTTP 404',
     'Request failed with status code 404',

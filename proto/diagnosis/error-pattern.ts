@@ -42,7 +42,7 @@ const remote = new RegExp(
   'i',
 );
 
-/** Whether an error has a sign of another service: a status, a URL or a network fault. */
+/** Whether an error has a sign of another service: a status, a URL or a network failure. */
 export const isRemote = (error: string): boolean => remote.test(error);
 
 const throttling = /\b429\b|too.?many.?requests|rate.?(?:limit|exceeded)|throttl|slow.?down/i;

@@ -194,7 +194,7 @@ export const waitsForNode = queueRow({
 });
 
 /**
- * The finding about a queue or subscription that has no cause. No rule covers every fault, so the
+ * The finding about a queue or subscription that has no cause. No rule covers every problem, so the
  * sentence gives numbers and no judgement.
  */
 export const keepingUp = queueRow({

@@ -26,10 +26,10 @@ export function nameOfPattern(pattern: string): string {
 }
 
 /** Says what is wrong with an address pattern. Undefined if it is valid. */
-export function addressPatternFault(pattern: string): string | undefined {
+export function addressPatternProblem(pattern: string): string | undefined {
   const levels = pattern.split('/');
   const { addressPatternBytesMax: bytesMax, addressLevelsMax: levelsMax } = limits;
-  const faults: [applies: boolean, sentence: string][] = [
+  const checks: [applies: boolean, sentence: string][] = [
     [/[\p{Cc}\p{Cs}]/u.test(pattern), 'An address pattern has no control characters.'],
     [
       new TextEncoder().encode(pattern).length > bytesMax,
@@ -58,13 +58,13 @@ export function addressPatternFault(pattern: string): string | undefined {
       `Write the MQTT topic name without ${reservedTopic}/, such as /devices/#.`,
     ],
   ];
-  return faults.find(([applies]) => applies)?.[1];
+  return checks.find(([applies]) => applies)?.[1];
 }
 
 /** Says what is wrong with the pattern of a grant or token. Undefined if it is valid. */
-export function patternFault(pattern: string): string | undefined {
+export function grantPatternProblem(pattern: string): string | undefined {
   if (isAddressPattern(pattern)) {
-    return addressPatternFault(pattern);
+    return addressPatternProblem(pattern);
   }
   if (new RegExp(limits.grantPattern).test(pattern)) {
     return undefined;

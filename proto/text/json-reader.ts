@@ -26,7 +26,7 @@ const isSpace = (byte: number): boolean =>
   byte === space || byte === 0x0a || byte === 0x0d || byte === 0x09;
 const isDigit = (byte: number): boolean => byte >= zero && byte <= zero + 9;
 
-/** The part of the grammar that comes next. `nothing` follows a fault. */
+/** The part of the grammar that comes next. `nothing` follows a syntax error. */
 type Expected = 'value' | 'restOfValue' | 'name' | 'restOfName' | 'colon' | 'comma' | 'nothing';
 
 /**
@@ -232,7 +232,7 @@ export function stringText(json: Uint8Array, bytesMax = json.length): string {
 }
 
 /**
- * Passes the characters of a string, until its closing quotation mark, a fault, or the first
+ * Passes the characters of a string, until its closing quotation mark, a syntax error, or the first
  * character from `until` on.
  */
 function endOfCharacters(json: Uint8Array, start: number, until: number): number {
@@ -272,7 +272,7 @@ function lengthOfEscape(json: Uint8Array, start: number): number {
   return 6;
 }
 
-/** The end of the number at `start`. Like the functions below, it gives -1 for a fault. */
+/** The end of the number at `start`. Like the functions below, it gives -1 for a syntax error. */
 function endOfNumber(json: Uint8Array, start: number): number {
   let at = json[start] === minus ? start + 1 : start;
   at = json[at] === zero ? at + 1 : endOfDigits(json, at);

@@ -64,7 +64,7 @@ export const issuesText = (issues: readonly { path: string; message: string }[])
  * Explains why a name is invalid, and suggests a similar one. Undefined if the name is valid, or if
  * the pattern is not that of a name.
  */
-export function nameFault(pattern: string, name: string): string | undefined {
+export function nameProblem(pattern: string, name: string): string | undefined {
   const rule = nameRules.get(pattern);
   if (rule === undefined || new RegExp(pattern).test(name)) {
     return undefined;

@@ -17,7 +17,7 @@ const unknownToRules: ReadonlyMap<string, string> = new Map([
  * message before its delivery. So a term about an attempt would never match, and its negation
  * always would.
  */
-export function ruleSearchFault(searches: readonly string[]): string | undefined {
+export function ruleSearchProblem(searches: readonly string[]): string | undefined {
   for (const { field = '', text } of searches.flatMap(termsOf)) {
     const reason = unknownToRules.get(field.toLowerCase());
     if (reason !== undefined) {

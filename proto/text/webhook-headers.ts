@@ -8,7 +8,7 @@ const reserved =
  * Says what is wrong with a webhook's headers. It gives a header's number, because a mistyped name
  * can be a secret.
  */
-export function webhookHeadersFault(
+export function webhookHeadersProblem(
   headers: Readonly<Record<string, string>> = {},
 ): string | undefined {
   const names = Object.keys(headers).map((name) => name.toLowerCase());

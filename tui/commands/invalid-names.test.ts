@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { nameFault } from '../../proto/text/pattern-rules.ts';
+import { nameProblem } from '../../proto/text/pattern-rules.ts';
 import { ChasquiError } from '../client/client.ts';
 import { describeError } from './print/describe-error.ts';
 import { password, withCommands } from './test/with-commands.ts';
@@ -28,7 +28,7 @@ test('an invalid name gets its rule in words and a suggestion, and keeps its cod
 
 test('no name is suggested if it would lose letters or repeat a URL', () => {
   for (const name of ['', '..', '李 ana', 'a'.repeat(65), 'http://ana:s3cret@host']) {
-    assert.match(nameFault(limits.usernamePattern, name)!, /^A user name(?!.*Try)/, name);
+    assert.match(nameProblem(limits.usernamePattern, name)!, /^A user name(?!.*Try)/, name);
   }
 });
 

@@ -89,7 +89,12 @@ const { MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL } = zookeep
 /** ZooKeeper error codes which mean that a transaction was certainly not applied. */
 const refusals: readonly number[] = [NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY];
 /** ZooKeeper error codes for which a retry cannot help. */
-const faults: readonly number[] = [MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL];
+const permanentErrors: readonly number[] = [
+  MARSHALLING_ERROR,
+  UNIMPLEMENTED,
+  BAD_ARGUMENTS,
+  INVALID_ACL,
+];
 
 /**
  * One TCP connection of a ZooKeeper session. It wraps node-zookeeper-client and works around its
@@ -376,7 +381,7 @@ export class ZooKeeperConnection {
       const reason =
         'the secret is not that of the cluster, or the znode is not one of the cluster';
       request.fail(new ZooKeeperRefusal(`ZooKeeper does not let this node in (${reason}): ${why}`));
-    } else if (code !== undefined && faults.includes(code)) {
+    } else if (code !== undefined && permanentErrors.includes(code)) {
       request.fail(new ZooKeeperRefusal(`ZooKeeper cannot do it: ${why}`));
     } else {
       request.fail(new ZooKeeperUnreachable(`ZooKeeper could not do it: ${why}`));

@@ -5,7 +5,7 @@ import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord, type QueueRecord } from './catalog-record.ts';
 import { type Actor, may } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { hasTokenEnded, orderOf, replacesToken, setterFault } from './standing-orders.ts';
+import { hasTokenEnded, orderOf, replacesToken, setterProblem } from './standing-orders.ts';
 import { maySetWebhook } from './webhook-rights.ts';
 
 /**
@@ -34,7 +34,7 @@ export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: num
     return 'queue_not_found';
   }
   const hasPermissions = (setter: Actor) => maySetDeadTo(catalog, setter, record, target);
-  if (setterFault(catalog, orderOf(catalog, record, 'dead_to')!, now, hasPermissions)) {
+  if (setterProblem(catalog, orderOf(catalog, record, 'dead_to')!, now, hasPermissions)) {
     return 'setter_has_no_right';
   }
   const owner = storedActor(catalog, record.owner);
@@ -59,15 +59,15 @@ export function isDeadToOutdated(
   if (!target || !maySetDeadTo(catalog, actor, record, target)) {
     return false;
   }
-  const fault = deadTargetOf(catalog, record, now);
-  if (fault === 'queue_not_found') {
+  const problem = deadTargetOf(catalog, record, now);
+  if (problem === 'queue_not_found') {
     return target.owner === actor.user;
   }
-  if (fault === 'cycle') {
+  if (problem === 'cycle') {
     return false;
   }
   return (
-    fault === 'setter_has_no_right' ||
+    problem === 'setter_has_no_right' ||
     replacesToken(catalog, actor, orderOf(catalog, record, 'dead_to'))
   );
 }

@@ -65,7 +65,7 @@ export const hasTokenEnded = (
  * The reason why the setter's permissions no longer cover a delegation. `hasPermissions` says which
  * permissions the delegation needs.
  */
-export function setterFault(
+export function setterProblem(
   catalog: CatalogFold,
   { setBy, token, survivesExpiry }: StandingOrder,
   now: number,

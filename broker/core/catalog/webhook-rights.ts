@@ -7,7 +7,7 @@ import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord } from './catalog-record.ts';
 import type { Action, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { orderOf, setterFault } from './standing-orders.ts';
+import { orderOf, setterProblem } from './standing-orders.ts';
 
 function mayAll(
   catalog: CatalogFold,
@@ -44,14 +44,14 @@ export function webhookStop(
   if (!mayAll(catalog, storedActor(catalog, owner, undefined), ['receive'], record)) {
     return { owner };
   }
-  const fault = setterFault(catalog, order, now, (setter) =>
+  const problem = setterProblem(catalog, order, now, (setter) =>
     maySetWebhook(catalog, setter, record),
   );
   return (
-    fault && {
+    problem && {
       owner,
       setBy: order.setBy!,
-      ...(fault === 'token_ended' && { endedToken: order.token! }),
+      ...(problem === 'token_ended' && { endedToken: order.token! }),
     }
   );
 }

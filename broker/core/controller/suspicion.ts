@@ -40,7 +40,7 @@ export function nodesAsSeen(
     ) {
       return members;
     }
-    // These members reach most nodes, but not most replicas. The fault may be their own, so all
+    // These members reach most nodes, but not most replicas. The problem may be their own, so all
     // nodes are asked.
     return freshReports(view, now).filter((report) => report[0] !== node && isWitness(report));
   };

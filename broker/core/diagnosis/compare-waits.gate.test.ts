@@ -45,34 +45,34 @@ const accusations = (findings: readonly WaitFinding[]) =>
   findings.filter(({ kind }) => kind === 'flood' || kind === 'slow');
 
 /**
- * Runs each plan, and fails if more than `shareMax` of all runs have a fault. `faultOf` describes a
- * run's fault.
+ * Runs each plan, and fails if more than `shareMax` of all runs have a problem. `problemOf`
+ * describes a run's problem.
  */
-function expectFewFaults<Plan>(
+function expectFewProblems<Plan>(
   plans: Record<string, Plan>,
   shareMax: number,
-  faultOf: (plan: Plan, random: Random) => string | undefined,
+  problemOf: (plan: Plan, random: Random) => string | undefined,
   times = runs,
 ): void {
-  const faults: string[] = [];
+  const problems: string[] = [];
   for (const [name, plan] of Object.entries(plans)) {
     shareOf(times, (random) => {
-      const fault = faultOf(plan, random);
-      if (fault !== undefined) {
-        faults.push(`${name}: ${fault}`);
+      const problem = problemOf(plan, random);
+      if (problem !== undefined) {
+        problems.push(`${name}: ${problem}`);
       }
       return true;
     });
   }
   const total = times * Object.keys(plans).length;
   assert.ok(
-    faults.length <= shareMax * total,
-    `${faults.length} of ${total}:\n${faults.join('\n')}\n${repeat}`,
+    problems.length <= shareMax * total,
+    `${problems.length} of ${total}:\n${problems.join('\n')}\n${repeat}`,
   );
 }
 
 test('at least 95 % of the planted floods and slow jobs are named, and nothing else', () => {
-  expectFewFaults(
+  expectFewProblems(
     incidentsWithCulprit,
     0.05,
     (planner, random) => {
@@ -105,7 +105,7 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
 
 test('in a rise of 15 minutes to an hour, 75 % of the culprits are named, and nobody else', () => {
   const accused: string[] = [];
-  const faultOf = (planner: (typeof risesWithCulprit)[string], random: Random) => {
+  const problemOf = (planner: (typeof risesWithCulprit)[string], random: Random) => {
     const mark = marks[between(random, 0, marks.length - 1)]!;
     const named = accusations(diagnose(planner(random, mark)).findings);
     accused.push(
@@ -113,19 +113,19 @@ test('in a rise of 15 minutes to an hour, 75 % of the culprits are named, and no
     );
     return named.length > 0 ? undefined : mark.search;
   };
-  expectFewFaults(risesWithCulprit, 0.25, faultOf, Math.ceil(runs / 2));
+  expectFewProblems(risesWithCulprit, 0.25, problemOf, Math.ceil(runs / 2));
   assert.ok(accused.length <= runs / 50, `${accused.join('\n')}\n${repeat}`);
 });
 
 test('a kind of message is accused in at most 1 % of the healthy queues, and of the incidents without a culprit', () => {
-  const faultOf = (planner: (random: Random) => Planned, random: Random) =>
+  const problemOf = (planner: (random: Random) => Planned, random: Random) =>
     accusations(diagnose(planner(random)).findings)[0]?.sentence;
-  expectFewFaults({ ...healthyQueues, ...incidentsWithoutCulprit }, 0.01, faultOf);
-  expectFewFaults(risesWithoutCulprit, 0.01, faultOf, Math.ceil(runs / 5));
+  expectFewProblems({ ...healthyQueues, ...incidentsWithoutCulprit }, 0.01, problemOf);
+  expectFewProblems(risesWithoutCulprit, 0.01, problemOf, Math.ceil(runs / 5));
 });
 
 test('a healthy queue is not accused even if its arrivals and its run time were wrongly taken to have risen', () => {
-  const faultOf = (planner: (random: Random) => Planned, random: Random) => {
+  const problemOf = (planner: (random: Random) => Planned, random: Random) => {
     const plan = planner(random);
     const queue = simulate(plan);
     const roseAt = plan.changeAt;
@@ -138,17 +138,17 @@ test('a healthy queue is not accused even if its arrivals and its run time were 
     };
     return accusations(findingsIn(queue, question))[0]?.sentence;
   };
-  expectFewFaults(healthyQueues, 0.01, faultOf, Math.ceil(runs / 4));
+  expectFewProblems(healthyQueues, 0.01, problemOf, Math.ceil(runs / 4));
 });
 
 test('if all jobs get slower, the response says that they did so alike', () => {
-  const faultOf = (planner: (random: Random) => Planned, random: Random) => {
+  const problemOf = (planner: (random: Random) => Planned, random: Random) => {
     const sentences = diagnose(planner(random)).findings.map(({ sentence }) => sentence);
     return /^All kinds of jobs have slowed down/.test(sentences.join())
       ? undefined
       : sentences.join();
   };
-  expectFewFaults({ slower: incidentsWithoutCulprit['all jobs get slower']! }, 0.1, faultOf);
+  expectFewProblems({ slower: incidentsWithoutCulprit['all jobs get slower']! }, 0.1, problemOf);
 });
 
 test.run();

@@ -75,8 +75,8 @@ function pauseIn(gaps: readonly Gap[]): Gap | undefined {
 
 /**
  * Whether a message that had failed with a cause was acked after the last such failure, and not by
- * luck. Only a redriven message speaks for dead letters, because passing faults may have the same
- * error.
+ * luck. Only a redriven message speaks for dead letters, because temporary failures may have the
+ * same error.
  */
 export function succeedsAgain(
   { trials, causes }: MergedWorkers,

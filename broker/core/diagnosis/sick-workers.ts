@@ -63,7 +63,7 @@ export function* findUnhealthyWorkers(record: MergedWorkers, now: number): Steps
     }
     yield;
   }
-  // One fault may give many causes, such as one for each tenant's name. So all failures are also
+  // One problem may give many causes, such as one for each tenant's name. So all failures are also
   // tested together.
   const rest = byCause.filter(([id]) => !found.has(id));
   const overall =

@@ -67,11 +67,13 @@ export function withCauses(
   const causesOf = (state: FailedState) =>
     found[state].map((cause) => withAttempts(cause, state, unhealthy, record));
   const listed = [...found.dead, ...found.retrying];
-  const faults = [
+  const problemGroups = [
     ...Map.groupBy(unhealthy.filter(isFailing), ({ workers }) => workers[0]!.name).values(),
   ];
   const isListed = (problem: WorkerProblem) => listed.some((cause) => explains(problem, cause));
-  const unlisted = faults.filter((same) => !same.some(isListed)).map(([commonest]) => commonest!);
+  const unlisted = problemGroups
+    .filter((same) => !same.some(isListed))
+    .map(([commonest]) => commonest!);
   const retrying = [...causesOf('retrying'), ...unlisted.map(causeWithoutMessages)];
   const all = reasons.map((reason) => {
     if (reason.cause === 'dead_letters') {

@@ -1,4 +1,4 @@
-// The sets of workers that can share a fault, and their names.
+// The sets of workers that can share a problem, and their names.
 import {
   hostOf,
   isNamed,

@@ -49,9 +49,9 @@ export class RuleChanges {
   #setRule(input: InputOf<'postpone'>, group: DeliveryGroup): void {
     const leader = this.#leader;
     const { id, search, or = [], whenIdle, maxLeased, rate, partitions, forMs, by } = input;
-    const fault = [search, ...or].map(faultOf).find((text) => text !== undefined);
-    if (fault !== undefined) {
-      leader.refuse(id, 'invalid_search', fault);
+    const problem = [search, ...or].map(searchErrorOf).find((text) => text !== undefined);
+    if (problem !== undefined) {
+      leader.refuse(id, 'invalid_search', problem);
       return;
     }
 
@@ -151,7 +151,7 @@ export class RuleChanges {
 }
 
 /** Why a text is no search. A stored rule that cannot be parsed would stop every leader. */
-function faultOf(search: string): string | undefined {
+function searchErrorOf(search: string): string | undefined {
   try {
     parseSearchInSteps(search, 0);
     return undefined;

@@ -3,7 +3,7 @@ import { refusalText } from '../../../proto/text/refusal-text.ts';
 import type { CatalogFold } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';
-import { orderOf, setterFault } from '../catalog/standing-orders.ts';
+import { orderOf, setterProblem } from '../catalog/standing-orders.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 
 /** The actions on a schedule. `pause` includes resuming it and running it now. */
@@ -71,7 +71,7 @@ export function destinationOf(catalog: CatalogFold, schedule: ScheduleRecord, no
     return { stream: 0, reason: 'queue_not_found' };
   }
   const maySend = (actor: Actor | undefined) => actor !== undefined && may(actor, 'send', queue);
-  const reason = setterFault(catalog, orderOf(catalog, schedule, 'schedule')!, now, maySend);
+  const reason = setterProblem(catalog, orderOf(catalog, schedule, 'schedule')!, now, maySend);
   if (reason) {
     return { stream: 0, reason };
   }

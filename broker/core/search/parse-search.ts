@@ -96,13 +96,13 @@ function checked(term: Term, index: number, search: string): WholeTerm {
     return { ...term, value: term.value };
   }
   const end = term.at + term.text.replace(/""$/, '').length;
-  const fault =
+  const problem =
     search[end] === '"'
       ? 'a quotation mark is not closed, the quoted text is empty, or no space follows it.'
       : 'something to look for is missing.';
   const isOwnField =
     term.field !== undefined && builderOf(term.field) !== undefined && !jsonPathOf(term.field);
-  throw wrong(end, `${fault}${isOwnField ? '' : suggestion(search.slice(term.at))}`);
+  throw wrong(end, `${problem}${isOwnField ? '' : suggestion(search.slice(term.at))}`);
 }
 
 function suggestion(typed: string): string {

@@ -5,7 +5,7 @@ import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from
 import type { FastifySchemaValidationError } from 'fastify/types/schema.js';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { nameFault, withoutPattern } from '../../../proto/text/pattern-rules.ts';
+import { nameProblem, withoutPattern } from '../../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
@@ -62,7 +62,7 @@ export function toProblem(
 const retryAfterSeconds = (retryAfterMs: number): string =>
   String(Math.max(1, Math.ceil(retryAfterMs / 1000)));
 
-/** An invalid body up to this size is validated a second time, to report all of its faults. */
+/** An invalid body up to this size is validated a second time, to report all of its problems. */
 const thoroughBodyBytesMax = 64 * 1024;
 
 const frameworkCodes: Readonly<Record<string, ErrorCode>> = {
@@ -278,18 +278,18 @@ function toValidationFailure(
   });
   const code = codes.size === 1 && only !== undefined ? only : 'invalid_request';
   // Clients show a detail in place of the issues, so it must be about the only one.
-  const detail = joined.length === 1 ? nameFaultOf(joined[0]!, value) : undefined;
+  const detail = joined.length === 1 ? nameProblemOf(joined[0]!, value) : undefined;
   return { code, detail, issues };
 }
 
 /** Explains a validator error about a name. `part` is the value that was validated. */
-function nameFaultOf(
+function nameProblemOf(
   { instancePath, params }: FastifySchemaValidationError,
   part: unknown,
 ): string | undefined {
   const steps = instancePath.split('/').slice(1);
   const name = steps.reduce((value, step) => Object(value)[step], part);
-  return typeof name === 'string' ? nameFault(String(params.pattern), name) : undefined;
+  return typeof name === 'string' ? nameProblem(String(params.pattern), name) : undefined;
 }
 
 const socketFailures: Readonly<Record<string, CallFailure>> = {

@@ -13,8 +13,8 @@ const read = (...messages: Sent[]) =>
   toOutgoing(messages.map(incoming), { target: { queue: 'orders' }, now });
 const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
 
-/** The faults of these messages, each as `path message`. */
-function faults(...messages: Sent[]): string[] {
+/** The problems of these messages, each as `path message`. */
+function problems(...messages: Sent[]): string[] {
   try {
     read(...messages);
     return [];
@@ -96,19 +96,19 @@ test('bytes that are no JSON text are not stored as JSON', () => {
   ]) {
     const payloadBase64 = bytes.toString('base64');
     assert.match(
-      faults({ payloadBase64, contentType: 'application/json' })[0] ?? '',
+      problems({ payloadBase64, contentType: 'application/json' })[0] ?? '',
       /payloadBase64 is not JSON/,
     );
     assert.match(
-      faults({ payloadBase64, contentType: 'Application/X+JSON; a=b' })[0] ?? '',
+      problems({ payloadBase64, contentType: 'Application/X+JSON; a=b' })[0] ?? '',
       /is not JSON/,
     );
   }
 });
 
 test('exactly one payload is needed', () => {
-  assert.match(faults({})[0] ?? '', /^\/body\/messages\/0\/payload is needed/);
-  assert.match(faults({ payload: null, payloadBase64: '' })[0] ?? '', /not both/);
+  assert.match(problems({})[0] ?? '', /^\/body\/messages\/0\/payload is needed/);
+  assert.match(problems({ payload: null, payloadBase64: '' })[0] ?? '', /not both/);
 });
 
 test('only padded base64 without spaces is taken', () => {
@@ -125,54 +125,57 @@ test('only padded base64 without spaces is taken', () => {
     'é',
   ]) {
     assert.match(
-      faults({ payloadBase64 })[0] ?? '',
+      problems({ payloadBase64 })[0] ?? '',
       /payloadBase64 is not padded base64/,
       payloadBase64,
     );
   }
-  assert.equal(faults({ payloadBase64: '' }, { payloadBase64: 'YQ==' }), []);
+  assert.equal(problems({ payloadBase64: '' }, { payloadBase64: 'YQ==' }), []);
 });
 
 test('a content type is a media type, and goes with its payload', () => {
   assert.match(
-    faults({ payload: 'x', contentType: 'text/plain' })[0] ?? '',
+    problems({ payload: 'x', contentType: 'text/plain' })[0] ?? '',
     /contentType does not go with payload/,
   );
   for (const contentType of ['', 'json', 'a/b\r\nX: y', 'a/b; \u00e9', 'a /b']) {
     assert.match(
-      faults({ payloadBase64: '', contentType })[0] ?? '',
+      problems({ payloadBase64: '', contentType })[0] ?? '',
       /contentType is not a media type/,
       contentType,
     );
   }
-  assert.equal(faults({ payloadBase64: '', contentType: 'text/plain; charset="utf-8"' }), []);
+  assert.equal(problems({ payloadBase64: '', contentType: 'text/plain; charset="utf-8"' }), []);
 });
 
 test('headers are limited together, in bytes of UTF-8', () => {
   const fit = { a: 'x'.repeat(limits.headerBytesMax - 1) };
-  assert.equal(faults({ payload: 1, headers: fit }), []);
+  assert.equal(problems({ payload: 1, headers: fit }), []);
   assert.match(
-    faults({ payload: 1, headers: { ...fit, b: '' } })[0] ?? '',
+    problems({ payload: 1, headers: { ...fit, b: '' } })[0] ?? '',
     /headers have more than 8192 bytes/,
   );
   assert.match(
-    faults({ payload: 1, headers: { a: 'é'.repeat(4096) } })[0] ?? '',
+    problems({ payload: 1, headers: { a: 'é'.repeat(4096) } })[0] ?? '',
     /more than 8192 bytes/,
   );
 });
 
 test('a header has a printable name and text as its value', () => {
-  assert.match(faults({ payload: 1, headers: { '': 'x' } })[0] ?? '', /name that is not 1 to 256/);
   assert.match(
-    faults({ payload: 1, headers: { ['n'.repeat(257)]: 'x' } })[0] ?? '',
+    problems({ payload: 1, headers: { '': 'x' } })[0] ?? '',
     /name that is not 1 to 256/,
   );
-  assert.match(faults({ payload: 1, headers: { 'a\nb': 'x' } })[0] ?? '', /control character/);
   assert.match(
-    faults({ payload: 1, headers: { 'a\nb': 3 as never } })[0] ?? '',
+    problems({ payload: 1, headers: { ['n'.repeat(257)]: 'x' } })[0] ?? '',
+    /name that is not 1 to 256/,
+  );
+  assert.match(problems({ payload: 1, headers: { 'a\nb': 'x' } })[0] ?? '', /control character/);
+  assert.match(
+    problems({ payload: 1, headers: { 'a\nb': 3 as never } })[0] ?? '',
     /control character/,
   );
-  assert.match(faults({ payload: 1, headers: { a: '\ud800' } })[0] ?? '', /surrogate/);
+  assert.match(problems({ payload: 1, headers: { a: '\ud800' } })[0] ?? '', /surrogate/);
   const headers = JSON.parse('{"__proto__":"x","2":"b","1":"a"}');
   assert.equal(
     read({ payload: 1, headers })[0]?.headers.map(({ name }) => name),
@@ -181,12 +184,15 @@ test('a header has a printable name and text as its value', () => {
 });
 
 test('a key has at most 256 bytes', () => {
-  assert.equal(faults({ payload: 1, key: 'é'.repeat(128) }), []);
+  assert.equal(problems({ payload: 1, key: 'é'.repeat(128) }), []);
   assert.match(
-    faults({ payload: 1, key: 'é'.repeat(129) })[0] ?? '',
+    problems({ payload: 1, key: 'é'.repeat(129) })[0] ?? '',
     /key has more than 256 bytes/,
   );
-  assert.match(faults({ payload: 1, key: '\udc00' })[0] ?? '', /key has half of a surrogate pair/);
+  assert.match(
+    problems({ payload: 1, key: '\udc00' })[0] ?? '',
+    /key has half of a surrogate pair/,
+  );
 });
 
 test('a delay or an instant says when, not both', () => {
@@ -198,15 +204,15 @@ test('a delay or an instant says when, not both', () => {
   assert.is(dueAt({ deliverAt: '2030-01-01T02:00:10+02:00' }), now + 10_000);
   assert.is(dueAt({ deliverAt: '2001-01-01T00:00:00Z' }), 0, 'the past is now');
   assert.match(
-    faults({ payload: 1, deliverAt: '2040-01-01T00:00:00Z' })[0] ?? '',
+    problems({ payload: 1, deliverAt: '2040-01-01T00:00:00Z' })[0] ?? '',
     /deliverAt is no instant within/,
   );
   assert.match(
-    faults({ payload: 1, deliverAt: '2030-06-30T23:59:60Z' })[0] ?? '',
+    problems({ payload: 1, deliverAt: '2030-06-30T23:59:60Z' })[0] ?? '',
     /deliverAt is no instant/,
   );
   assert.match(
-    faults({ payload: 1, deliverAt: '2030-01-01T00:00:10Z', delayMs: 1 })[0] ?? '',
+    problems({ payload: 1, deliverAt: '2030-01-01T00:00:10Z', delayMs: 1 })[0] ?? '',
     /does not go with delayMs/,
   );
 });
@@ -226,9 +232,9 @@ test('a batch of more than 8 MiB is refused as a whole', () => {
   );
 });
 
-test('up to twenty faults of a batch are reported together', () => {
+test('up to twenty problems of a batch are reported together', () => {
   const bad = Array.from({ length: 30 }, () => ({ payload: 1, key: '\ud800' }));
-  assert.is(faults(...bad).length, 20);
+  assert.is(problems(...bad).length, 20);
 });
 
 test('every message goes to the queue of the path, or to its own', () => {
@@ -242,7 +248,7 @@ test('every message goes to the queue of the path, or to its own', () => {
 });
 
 test('a path and a partition go with a topic', () => {
-  assert.equal(faults({ payload: 1, path: 'x' }, { payload: 1, partition: 1 }), [
+  assert.equal(problems({ payload: 1, path: 'x' }, { payload: 1, partition: 1 }), [
     '/body/messages/0/path goes with a topic',
     '/body/messages/1/partition goes with a topic',
   ]);

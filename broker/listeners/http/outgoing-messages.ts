@@ -3,7 +3,7 @@ import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { type TraceName, traceHeadersOf } from '../../../proto/text/trace-headers.ts';
 import { parseTime } from '../../../proto/text/typed-time.ts';
-import { contentTypeFault, issuesMax, MessageBatch } from '../../router/input-checks.ts';
+import { contentTypeProblem, issuesMax, MessageBatch } from '../../router/input-checks.ts';
 import type { MessageToSend } from '../../router/messages/message-types.ts';
 
 /**
@@ -46,12 +46,12 @@ export function toOutgoing(
     }
 
     const message = toMessage(json, target ?? json, context);
-    const fault = payloadFault(json, message) ?? combinationFault(json, target ?? json);
-    if (fault !== undefined) {
-      const [field, text] = fault;
+    const problem = payloadProblem(json, message) ?? combinationProblem(json, target ?? json);
+    if (problem !== undefined) {
+      const [field, text] = problem;
       batch.issues.push({ path: `messages/${index}/${field}`, message: text });
     }
-    batch.add(index, message, json.payload !== undefined || fault !== undefined);
+    batch.add(index, message, json.payload !== undefined || problem !== undefined);
 
     // Added after the check: the trace does not count towards the sender's header limits.
     if (trace.length > 0 && json.headers?.traceparent === undefined) {
@@ -110,9 +110,9 @@ function dueAtOf(
 /**
  * An error in the JSON form of a published message, such as bad base64. Undefined if there is none.
  */
-type FormFault = readonly [field: string, message: string] | undefined;
+type FormProblem = readonly [field: string, message: string] | undefined;
 
-function payloadFault(json: BodyMessage, { payload, contentType }: MessageToSend): FormFault {
+function payloadProblem(json: BodyMessage, { payload, contentType }: MessageToSend): FormProblem {
   if ((json.payload === undefined) === (json.payloadBase64 === undefined)) {
     return ['payload', 'is needed, or payloadBase64, and not both'];
   }
@@ -126,7 +126,7 @@ function payloadFault(json: BodyMessage, { payload, contentType }: MessageToSend
   if (
     Array.isArray(json.payload) ||
     isJsonContent(contentType) ||
-    contentTypeFault(contentType) !== undefined
+    contentTypeProblem(contentType) !== undefined
   ) {
     return undefined;
   }
@@ -136,10 +136,10 @@ function payloadFault(json: BodyMessage, { payload, contentType }: MessageToSend
   ];
 }
 
-function combinationFault(
+function combinationProblem(
   json: BodyMessage,
   { queue, topic }: NonNullable<BatchTarget>,
-): FormFault {
+): FormProblem {
   if (json.deliverAt !== undefined && json.delayMs !== undefined) {
     return ['deliverAt', 'does not go with delayMs'];
   }

@@ -4,7 +4,7 @@ import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import type { ReceiptRun } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { invalidField, payloadFault } from '../../router/input-checks.ts';
+import { invalidField, payloadProblem } from '../../router/input-checks.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
 import { partBytesMax, readAny, readBody, toParser } from './request-body.ts';
@@ -89,9 +89,9 @@ function* attachPayloads(items: readonly Item[], body: Buffer, start: number): G
     const contentType =
       typeof item!.contentType === 'string' ? item!.contentType : 'application/json';
     for (const payload of payloads) {
-      const fault = payloadFault(payload, contentType);
-      if (fault !== undefined) {
-        throw wrongPayload(index, fault);
+      const problem = payloadProblem(payload, contentType);
+      if (problem !== undefined) {
+        throw wrongPayload(index, problem);
       }
 
       at += payload.length;

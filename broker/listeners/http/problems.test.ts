@@ -273,11 +273,11 @@ test('bad input gets its code and, where a field is at fault, the field', () =>
         assert.match(`${body.issues[0].path} ${body.issues[0].message}`, issue, why);
       }
     }
-    const faults = logged.filter(([level]) => level !== 'info');
-    assert.equal(faults, [], 'nothing of this is a fault of the broker');
+    const failures = logged.filter(([level]) => level !== 'info');
+    assert.equal(failures, [], 'nothing of this is a fault of the broker');
   }));
 
-test('all faults of a body are reported at once', () =>
+test('all problems of a body are reported at once', () =>
   withHttpEdge({}, async ({ call }) => {
     const { body } = await call('POST', receive, {
       json: { max: 0, waitMs: 'soon', colour: 'red' },

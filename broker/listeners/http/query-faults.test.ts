@@ -20,14 +20,14 @@ test('a day that its month does not have is refused wherever a request has a tim
 
 test('a refused query says what to write instead', () =>
   withTopic(async (alice) => {
-    const faultOf = async (url: string) =>
+    const problemOf = async (url: string) =>
       Object.values((await alice('GET', url)).body.issues[0]).join(' ');
     assert.is(
-      await faultOf('/v1/queues?around=a&cursor=YQ'),
+      await problemOf('/v1/queues?around=a&cursor=YQ'),
       '/query/around cannot be combined with cursor: leave one of them out',
     );
     const [, example] = /^\/query\/match is not a supported pattern: .*"(.+)"$/.exec(
-      await faultOf('/v1/queues?match=a%2B'),
+      await problemOf('/v1/queues?match=a%2B'),
     )!;
     assert.is((await alice('GET', `/v1/queues?match=${encodeURIComponent(example!)}`)).status, 200);
   }));

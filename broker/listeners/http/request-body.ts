@@ -116,7 +116,7 @@ function parse(json: Buffer): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    // The parser's message quotes the text around the fault.
+    // The parser's message quotes the text around the syntax error.
     const { message } = cause as SyntaxError;
     const mayQuoteSecret = message.includes('"') && /password|secret|token|webhook/i.test(text);
     throw new BrokerError('invalid_json', mayQuoteSecret ? {} : { detail: message, cause });
@@ -305,7 +305,7 @@ const thoroughOnes = new WeakMap<Validate, Validate>();
 
 /**
  * Builds the request validators. Query and path values are converted from text; bodies are not.
- * Unknown fields are refused. Validation stops at the first fault, so a hostile body of 16 MiB
+ * Unknown fields are refused. Validation stops at the first problem, so a hostile body of 16 MiB
  * cannot produce a million errors.
  */
 export const buildExactValidator: BuildCompilerFromPool = (schemas) => {
@@ -331,7 +331,7 @@ export const buildExactValidator: BuildCompilerFromPool = (schemas) => {
   };
 };
 
-/** Returns the variant of a body validator that reports all faults. */
+/** Returns the variant of a body validator that reports all problems. */
 export function thoroughValidator(validate: Validate): Validate {
   return thoroughOnes.get(validate) ?? validate;
 }

@@ -61,10 +61,10 @@ const lingerMs = 2_000;
  */
 const overheadBytes = { packet: 64, write: 400 };
 /**
- * Faults in a client's MQTT library. The client gets only the reason code, and the node logs the
+ * Bugs in a client's MQTT library. The client gets only the reason code, and the node logs the
  * explanation.
  */
-const packetFaults: ReadonlySet<ReasonName> = new Set([
+const packetViolations: ReadonlySet<ReasonName> = new Set([
   'malformedPacket',
   'protocolError',
   'topicAliasInvalid',
@@ -375,7 +375,7 @@ export class MqttConnection {
 
   #lastPacket({ reason, message }: MqttError): Buffer | undefined {
     const { version } = this;
-    const text = packetFaults.has(reason) ? undefined : message;
+    const text = packetViolations.has(reason) ? undefined : message;
     if (version === undefined) {
       return reason === 'unsupportedProtocolVersion'
         ? encodeConnack(4, reason, false, {})

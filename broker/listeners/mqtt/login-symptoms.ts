@@ -9,7 +9,7 @@ import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { type Connect, MqttError, type ReasonName } from './packets/packet.ts';
 
 /** The refusals that lie in a device or its user. An unavailable node has its own cause. */
-const deviceFaults: Partial<Record<ReasonName, RefusalReason>> = {
+const refusalReasons: Partial<Record<ReasonName, RefusalReason>> = {
   badUserNameOrPassword: 'credentials',
   notAuthorized: 'other',
   // Wrong passwords use up a client's attempts.
@@ -33,7 +33,7 @@ export function noteLogin(attempt: LoginAttempt, user: string): void {
 export function noteRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: string): void {
   const { router, log } = attempt.context;
   const isExpected = error instanceof MqttError || error instanceof BrokerError;
-  const reason = isExpected && deviceFaults[toMqttError(error, log).reason];
+  const reason = isExpected && refusalReasons[toMqttError(error, log).reason];
   if (!reason) {
     return;
   }

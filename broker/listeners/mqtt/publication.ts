@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { limits } from '../../../proto/limits.ts';
 import { nameOfAddress } from '../../../proto/text/mqtt-names.ts';
-import { contentFault } from '../../router/input-checks.ts';
+import { contentProblem } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt/mqtt-topics.ts';
 import { largeBytes } from '../shared-payloads.ts';
@@ -57,7 +57,7 @@ export function toStored(
   const isMediaType =
     contentType !== undefined &&
     contentType !== untyped &&
-    !contentFault({ payload, contentType, headers: [] });
+    !contentProblem({ payload, contentType, headers: [] });
   const reserved = [
     { name: headerNames.responseTopic, value: properties.responseTopic },
     { name: headerNames.correlationData, value: properties.correlationData?.toString('base64') },
@@ -81,7 +81,7 @@ function toHeaders(
   reserved: readonly UserProperty[],
 ): UserProperty[] {
   const areValid = (headers: UserProperty[]) =>
-    !contentFault({ headers, payload: noPayload, contentType: untyped });
+    !contentProblem({ headers, payload: noPayload, contentType: untyped });
   const plain = [...userProperties, ...reserved];
   if (areValid(plain) && !userProperties.some(({ name }) => reservedNames.has(name))) {
     return plain;

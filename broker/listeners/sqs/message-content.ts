@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { payloadFault } from '../../router/input-checks.ts';
+import { payloadProblem } from '../../router/input-checks.ts';
 import type { MessageContent, StoredMessage } from '../../router/messages/message-types.ts';
 import { Fields, isObject, parseObject } from './decode-request.ts';
 import { forbiddenCharacter } from './encode-answer.ts';
@@ -47,7 +47,7 @@ const bytesOf = (attribute: Attribute) =>
   Buffer.from(attribute.value, isBinary(attribute) ? 'base64' : 'utf8');
 
 /** Says which rule of SQS an attribute breaks. Undefined if it is valid. */
-function attributeFault(attribute: Attribute): string | undefined {
+function attributeProblem(attribute: Attribute): string | undefined {
   const { name, type, value } = attribute;
   if (name.length > 256 || !nameForm.test(name)) {
     return 'needs a name of up to 256 letters, digits, _, - and single inner dots, without AWS. or Amazon. in front';
@@ -80,11 +80,11 @@ function readAttributes(fields: Fields, field: string): Attribute[] {
       type,
       value: parts.text(type.startsWith('Binary') ? 'BinaryValue' : 'StringValue') ?? '',
     };
-    const fault = name.startsWith(deadHeaderPrefix)
+    const problem = name.startsWith(deadHeaderPrefix)
       ? 'has a reserved name'
-      : attributeFault(attribute);
-    if (fault !== undefined) {
-      throw invalid(`The message attribute '${name.slice(0, 256)}' ${fault}.`);
+      : attributeProblem(attribute);
+    if (problem !== undefined) {
+      throw invalid(`The message attribute '${name.slice(0, 256)}' ${problem}.`);
     }
     return attribute;
   });
@@ -160,7 +160,7 @@ export function toStored({
     };
   }
   const payload = Buffer.from(body);
-  const isJson = /^\s*[[{]/.test(body) && payloadFault(payload, 'application/json') === undefined;
+  const isJson = /^\s*[[{]/.test(body) && payloadProblem(payload, 'application/json') === undefined;
   return { payload, contentType: isJson ? 'application/json' : 'text/plain', headers };
 }
 
@@ -201,7 +201,7 @@ export function fromStored({
   });
   return {
     body: isText ? text : bytes.toString('base64'),
-    attributes: attributes.filter((attribute) => attributeFault(attribute) === undefined),
+    attributes: attributes.filter((attribute) => attributeProblem(attribute) === undefined),
     dedupId: textOrNothing(dedupId),
     trace: textOrNothing(trace),
   };

@@ -89,7 +89,7 @@ export class ProgramWatch {
     const target = wanted && this.#shownTo(user, wanted);
     const purpose = target ? ` to use the ${target.kind} ${target.name}` : '';
     const state = deleted ? 'deleted' : 'disabled';
-    const reason = deleted || disabled ? `the user is ${state}` : faultText(claimant);
+    const reason = deleted || disabled ? `the user is ${state}` : problemText(claimant);
 
     this.#count(this.#logins, {
       user,
@@ -265,7 +265,7 @@ function programText(user: string, { protocol, ip }: CallOrigin): string {
   return `A program of user ${user} (${protocol}${isIP(address) ? ` from ${address}` : ''})`;
 }
 
-function faultText({ id, token, fault }: Claimant): string {
+function problemText({ id, token, fault }: Claimant): string {
   if (id === undefined) {
     return `its password ${fault}`;
   }

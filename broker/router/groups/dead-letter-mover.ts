@@ -23,7 +23,7 @@ import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query.t
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { watchTargets } from '../diagnosis/watch-targets.ts';
 import type { CatalogService } from '../directory.ts';
-import { headersFault } from '../input-checks.ts';
+import { headersProblem } from '../input-checks.ts';
 import { messageOfRow, storedMessage } from '../messages/read-messages.ts';
 import { toEntry } from '../messages/send-messages.ts';
 import { expectReply } from '../partition-ports.ts';
@@ -179,7 +179,7 @@ async function copyLetter(
     value ? { name: deadHeaderPrefix + fact, value } : [],
   );
   const headers = [...own.filter(({ name }) => !name.startsWith(deadHeaderPrefix)), ...added];
-  if (headersFault(headers)) {
+  if (headersProblem(headers)) {
     return 'too_many_headers';
   }
   const outgoing = {

@@ -1,7 +1,7 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log
 // stores.
 
-import { uniqueJobsFault } from '../../../proto/dedup-options.ts';
+import { uniqueJobsProblem } from '../../../proto/dedup-options.ts';
 import { QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -77,12 +77,12 @@ export function toGroupOptions(
     refuseQueueOptions(same);
   }
   const detail =
-    (overflow && overflowFault(kind, overflow, merged)) ??
+    (overflow && overflowProblem(kind, overflow, merged)) ??
     retryContradiction(merged) ??
-    (before && fixedFault(kind, before, merged)) ??
-    keyLimitFault(kind, merged) ??
-    uniqueJobsFault(merged) ??
-    partitionsFault(partitions, merged);
+    (before && fixedProblem(kind, before, merged)) ??
+    keyLimitProblem(kind, merged) ??
+    uniqueJobsProblem(merged) ??
+    partitionsProblem(partitions, merged);
   if (detail !== undefined) {
     throw new BrokerError('invalid_options', { detail });
   }
@@ -104,7 +104,7 @@ function unsetBy(patch: GroupPatch) {
 }
 
 /**
- * Refuses an option that only a queue can choose. `overflowFault` has a more precise text for
+ * Refuses an option that only a queue can choose. `overflowProblem` has a more precise text for
  * `overflow`.
  */
 function refuseQueueOptions(patch: Omit<GroupPatch, 'overflow'>): void {
@@ -165,18 +165,18 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   };
   // The caller has checked the token's expiry. The owner may get the permissions later, as in a
   // definitions file.
-  const fault = deadTargetOf(catalog.state, groupOf({ ...checked, options }, 0, 0), 0);
-  if (fault === 'cycle') {
+  const problem = deadTargetOf(catalog.state, groupOf({ ...checked, options }, 0, 0), 0);
+  if (problem === 'cycle') {
     throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
   }
-  if (fault === 'queue_not_found') {
+  if (problem === 'queue_not_found') {
     throw invalidField('deadTo', 'is not the name of a queue. Create that queue first');
   }
   const detail = `deadTo needs permission to consume ${checked.name} and to publish to ${patch.deadTo}.`;
-  if (fault === 'setter_has_no_right') {
+  if (problem === 'setter_has_no_right') {
     throw new BrokerError('forbidden', { detail });
   }
-  if (isSqs && typeof fault === 'string') {
+  if (isSqs && typeof problem === 'string') {
     throw new BrokerError('forbidden', {
       detail: `${detail} Its owner, ${checked.owner}, lacks one of them.`,
     });
@@ -184,7 +184,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   return { ...checked, options };
 }
 
-function overflowFault(
+function overflowProblem(
   kind: GroupKind,
   overflow: string,
   { maxLength, maxBytes }: LoggedOptions,
@@ -197,7 +197,7 @@ function overflowFault(
     : undefined;
 }
 
-function keyLimitFault(
+function keyLimitProblem(
   kind: GroupKind,
   { maxLeasedPerKey, fairBy }: LoggedOptions,
 ): string | undefined {
@@ -207,7 +207,7 @@ function keyLimitFault(
   return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
 }
 
-function fixedFault(
+function fixedProblem(
   kind: GroupKind,
   before: LoggedOptions,
   after: LoggedOptions,
@@ -220,7 +220,7 @@ function fixedFault(
  * Returns an error text if a subscription with several partitions has an option that needs a single
  * one.
  */
-function partitionsFault(partitions: number, options: LoggedOptions): string | undefined {
+function partitionsProblem(partitions: number, options: LoggedOptions): string | undefined {
   // The last one is named, because `maxLeasedPerKey` may have implied `fairBy`.
   const [name] =
     specs.findLast(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];

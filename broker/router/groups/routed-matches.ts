@@ -10,7 +10,7 @@ import { limits } from '../../../proto/limits.ts';
 import { matchesFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { mergeRules } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { ruleSearchFault } from '../../../proto/text/rule-search.ts';
+import { ruleSearchProblem } from '../../../proto/text/rule-search.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
@@ -204,7 +204,7 @@ function mustSelect(search: string): void {
 
 function mustBeRule({ search, or = [], rate }: PostponeRequest): void {
   const searches = [search, ...or];
-  const detail = ruleSearchFault(searches);
+  const detail = ruleSearchProblem(searches);
   if (detail !== undefined) {
     throw new BrokerError('invalid_search', { detail });
   }

@@ -4,7 +4,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
-import { webhookHeadersFault } from '../../../proto/text/webhook-headers.ts';
+import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
@@ -78,9 +78,9 @@ export function toWebhook(patch: WebhookPatch, before: Webhook | undefined): Web
  * them.
  */
 function toHeaders({ webhook: url, webhookHeaders }: WebhookPatch, before: Webhook | undefined) {
-  const fault = webhookHeadersFault(webhookHeaders);
-  if (fault) {
-    throw invalidField('webhookHeaders', fault);
+  const problem = webhookHeadersProblem(webhookHeaders);
+  if (problem) {
+    throw invalidField('webhookHeaders', problem);
   }
   if (webhookHeaders) {
     return Object.entries(webhookHeaders).map(([name, value]) => ({ name, value }));

@@ -6,7 +6,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../directory.ts';
-import { checkFields, contentTypeFault, invalidField, payloadFault } from '../input-checks.ts';
+import { checkFields, contentTypeProblem, invalidField, payloadProblem } from '../input-checks.ts';
 
 type ResultAck = readonly [
   lease: string,
@@ -44,9 +44,9 @@ function resultOf(ack: AckWithResult, path: string): MessageResult {
   }
   const { contentType = result === undefined ? 'application/octet-stream' : 'application/json' } =
     ack;
-  const typeFault = contentTypeFault(contentType);
-  if (typeFault) {
-    throw invalidField(`${path}/contentType`, typeFault);
+  const typeProblem = contentTypeProblem(contentType);
+  if (typeProblem) {
+    throw invalidField(`${path}/contentType`, typeProblem);
   }
   const payload =
     resultBase64 === undefined ? bytesOf(result, contentType) : Buffer.from(resultBase64, 'base64');
@@ -60,9 +60,9 @@ function resultOf(ack: AckWithResult, path: string): MessageResult {
   if (resultBase64 !== undefined && payload.toString('base64') !== resultBase64) {
     throw invalidField(`${path}/resultBase64`, 'is not padded base64');
   }
-  const fault = payloadFault(payload, contentType);
-  if (fault) {
-    throw invalidField(`${path}/result`, fault);
+  const problem = payloadProblem(payload, contentType);
+  if (problem) {
+    throw invalidField(`${path}/result`, problem);
   }
   return { contentType, payload };
 }

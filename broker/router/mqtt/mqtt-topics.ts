@@ -22,7 +22,7 @@ import { payingPublisher } from '../../core/partition/over-quota.ts';
 import { coreFilters, isAddress, markPrivate } from '../../core/routing/filter.ts';
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
 import type { CatalogService } from '../directory.ts';
-import { contentFault } from '../input-checks.ts';
+import { contentProblem } from '../input-checks.ts';
 import type { Refusal, SendResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
 import type { AutomaticTopics, TopicPurpose } from '../topics/automatic-topics.ts';
@@ -434,6 +434,6 @@ function refusalOf({ message, sender }: PendingPublish, address: string): Refusa
   if (sender === 'mqtt3' || sender === 'mqtt5') {
     return undefined;
   }
-  const fault = contentFault({ payload, contentType, headers, dedupId });
-  return fault === undefined ? undefined : refusal('invalid_request', fault);
+  const problem = contentProblem({ payload, contentType, headers, dedupId });
+  return problem === undefined ? undefined : refusal('invalid_request', problem);
 }

@@ -10,7 +10,7 @@ import {
   type Timing,
 } from '../../core/schedules/schedule-record.ts';
 import { ambiguityOf, firstCronTime } from '../../runtime/schedules/cron-times.ts';
-import { checkFields, contentFault, invalidField } from '../input-checks.ts';
+import { checkFields, contentProblem, invalidField } from '../input-checks.ts';
 import { toEntry } from '../messages/send-messages.ts';
 import type { ScheduleMessage, SchedulePatch } from './schedule-types.ts';
 
@@ -85,7 +85,7 @@ function storedMessage(name: string, { delayMs = 0, ttlMs = 0, ...message }: Sch
     throw new BrokerError('payload_too_large', { detail });
   }
   const added = runHeaders(name, 0);
-  if (contentFault({ ...message, headers: [...message.headers, ...added] })) {
+  if (contentProblem({ ...message, headers: [...message.headers, ...added] })) {
     throw invalidField(
       'message/headers',
       `must leave room for ${added.map((header) => header.name).join(' and ')}`,

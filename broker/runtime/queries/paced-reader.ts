@@ -108,7 +108,7 @@ export class Pace {
 
 /**
  * Ends a read whose client has left. Nobody gets the error. It is a `BrokerError`, so that it is
- * not logged as a fault.
+ * not logged as a bug.
  */
 function stopIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted) {

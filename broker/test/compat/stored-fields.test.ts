@@ -10,7 +10,7 @@ import { newestRelease, unpackRelease } from './releases.ts';
 import {
   fieldsOfOptions,
   fieldsOfProto,
-  formatFaults,
+  formatViolations,
   loadOptionTables,
   type StoredField,
 } from './stored-fields.ts';
@@ -25,8 +25,13 @@ test('every stored field and option is in a released feature level, or is assign
     ...fieldsOfOptions(await loadOptionTables('dist')),
   ];
   const page = readFileSync('docs/internals/format.md', 'utf8');
-  const faults = formatFaults({ fields, released, supportedLevel: supportedFeatureLevel, page });
-  assert.is(faults.length, 0, faults.join('\n'));
+  const violations = formatViolations({
+    fields,
+    released,
+    supportedLevel: supportedFeatureLevel,
+    page,
+  });
+  assert.is(violations.length, 0, violations.join('\n'));
 });
 
 /**
@@ -54,9 +59,9 @@ test("the list of the released levels has exactly what the newest release's pack
 });
 
 /** Checks a small format whose level 1 is released. */
-function faultsOf(fields: readonly StoredField[], page = '', supportedLevel = 2): string {
+function violationsOf(fields: readonly StoredField[], page = '', supportedLevel = 2): string {
   const first = ['A.old = 1: string', 'Kind.PLAIN = 0: enum value'];
-  return formatFaults({ fields, released: { 1: first }, supportedLevel, page }).join('\n');
+  return formatViolations({ fields, released: { 1: first }, supportedLevel, page }).join('\n');
 }
 
 const proto = (field = '', value = '') =>
@@ -66,13 +71,13 @@ const proto = (field = '', value = '') =>
 
 test('a new field or enum value needs the comment of the unreleased level, and a row in its section of the page', () => {
   const marked = proto('bool fresh = 2; // feature level 2');
-  assert.is(faultsOf(marked, '## Feature level 2\n`fresh`'), '');
+  assert.is(violationsOf(marked, '## Feature level 2\n`fresh`'), '');
   assert.match(
-    faultsOf(marked, '## Feature level 1\n`fresh`'),
+    violationsOf(marked, '## Feature level 1\n`fresh`'),
     'Describe it under "Feature level 2"',
   );
   assert.match(
-    faultsOf(marked, '## Feature level 2\n`fresh`', 1),
+    violationsOf(marked, '## Feature level 2\n`fresh`', 1),
     'Raise supportedFeatureLevel to 2.',
   );
   for (const fields of [
@@ -81,7 +86,7 @@ test('a new field or enum value needs the comment of the unreleased level, and a
     proto('', 'FRESH = 1;'),
   ]) {
     assert.match(
-      faultsOf(fields),
+      violationsOf(fields),
       /fresh.* is new\. Levels up to 1 are released.*the comment "feature level 2"/i,
     );
   }
@@ -94,10 +99,10 @@ test('a new option needs the unreleased level in its row, and a new choice a row
       group: { mode: { type: 'choice', choices: ['fast'], summary: '', level } },
     }),
   ];
-  assert.is(faultsOf(withOption(2), '## Feature level 2\n`mode` may be `fast`'), '');
-  assert.match(faultsOf(withOption(1)), /group option mode is new.* Give its row `level: 2`/);
+  assert.is(violationsOf(withOption(2), '## Feature level 2\n`mode` may be `fast`'), '');
+  assert.match(violationsOf(withOption(1)), /group option mode is new.* Give its row `level: 2`/);
   assert.match(
-    faultsOf(withOption(2), '## Feature level 2\n`mode`'),
+    violationsOf(withOption(2), '## Feature level 2\n`mode`'),
     /^group option mode: fast is new/,
   );
 });
@@ -105,7 +110,7 @@ test('a new option needs the unreleased level in its row, and a new choice a row
 test('a released field cannot be removed, renumbered or given another type', () => {
   for (const field of ['', 'string old = 2;', 'bytes old = 1;']) {
     const fields = fieldsOfProto(`syntax = "proto3";\nmessage A { ${field} }`);
-    assert.match(faultsOf(fields), 'A.old = 1: string is released');
+    assert.match(violationsOf(fields), 'A.old = 1: string is released');
   }
 });
 

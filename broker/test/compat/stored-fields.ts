@@ -97,7 +97,12 @@ function typesIn({ nestedArray }: protobuf.NamespaceBase): (protobuf.Type | prot
  * Returns one sentence, with its remedy, for each field that breaks the rules of
  * docs/internals/format.md.
  */
-export function formatFaults({ fields, released, supportedLevel, page }: StoredFormat): string[] {
+export function formatViolations({
+  fields,
+  released,
+  supportedLevel,
+  page,
+}: StoredFormat): string[] {
   const releasedIds = new Set(Object.values(released).flat());
   const currentIds = new Set(fields.map(({ id }) => id));
   const lastReleased = Math.max(...Object.keys(released).map(Number));
@@ -115,8 +120,8 @@ export function formatFaults({ fields, released, supportedLevel, page }: StoredF
   };
   const added = fields.flatMap((field) => {
     const remedies = releasedIds.has(field.id) ? [] : remediesFor(field);
-    const fault = `${field.id} is new. Levels up to ${lastReleased} are released, so it belongs to level ${level}.`;
-    return remedies.length === 0 ? [] : [[fault, ...remedies].join(' ')];
+    const violation = `${field.id} is new. Levels up to ${lastReleased} are released, so it belongs to level ${level}.`;
+    return remedies.length === 0 ? [] : [[violation, ...remedies].join(' ')];
   });
   const gone = [...releasedIds].filter((id) => !currentIds.has(id));
   return [

@@ -19,8 +19,8 @@ interface Job {
   };
 }
 
-/** A fault of the workers. It returns an error for the attempts that it spoils. */
-export type Fault = (job: Job, worker: string) => string | false;
+/** A bug of the workers. It returns an error for the attempts that it spoils. */
+export type WorkerBug = (job: Job, worker: string) => string | false;
 
 const hourMs = 3_600_000;
 
@@ -44,25 +44,25 @@ export const jobs = createJobs(240);
 const workerNames = ['web-1', 'web-2', 'web-3', 'web-4'];
 
 export class Crew {
-  readonly faults: Set<Fault>;
-  /** The number of failed attempts of each fault. */
-  readonly failures = new Map<Fault, number>();
+  readonly bugs: Set<WorkerBug>;
+  /** The number of failed attempts of each bug. */
+  readonly failures = new Map<WorkerBug, number>();
   readonly #queue: QueueClient;
   readonly #workers = new Map<string, WorkerHandle>();
 
-  private constructor(queue: QueueClient, faults: readonly Fault[]) {
+  private constructor(queue: QueueClient, bugs: readonly WorkerBug[]) {
     this.#queue = queue;
-    this.faults = new Set(faults);
+    this.bugs = new Set(bugs);
   }
 
   /**
    * Creates the queue `payments`, and tries each job once. With one attempt, the failed jobs are
    * then dead letters. The workers go on running.
    */
-  static async start(scene: Scene, maxAttempts: number, ...faults: Fault[]): Promise<Crew> {
+  static async start(scene: Scene, maxAttempts: number, ...bugs: WorkerBug[]): Promise<Crew> {
     const { client } = scene;
     await client.queues.create({ name: 'payments', maxAttempts });
-    const crew = new Crew(client.queue('payments'), faults);
+    const crew = new Crew(client.queue('payments'), bugs);
     await crew.#queue.send(jobs);
     for (const turn of jobs.keys()) {
       await crew.#takeTurn(workerNames[turn % workerNames.length]!);
@@ -94,12 +94,12 @@ export class Crew {
 
   #errorOf(message: ReceivedMessage, worker: string): string | undefined {
     const job = { name: message.name, payload: message.json() } as Job;
-    for (const fault of this.faults) {
-      const error = fault(job, worker);
+    for (const bug of this.bugs) {
+      const error = bug(job, worker);
       if (error === false) {
         continue;
       }
-      this.failures.set(fault, (this.failures.get(fault) ?? 0) + 1);
+      this.failures.set(bug, (this.failures.get(bug) ?? 0) + 1);
       return error;
     }
     return undefined;

@@ -1,16 +1,16 @@
 // The incidents in which jobs fail.
 import * as assert from 'uvu/assert';
 import { Random } from '../simulation/random.ts';
-import { Crew, type Fault, jobs } from './crew.ts';
+import { Crew, jobs, type WorkerBug } from './crew.ts';
 import { expectParagraphs, expectWhy, type Incident, whyAfterRepair } from './incident.ts';
 import type { Printed } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
-const readOnlyDisk: Fault = ({ payload }, worker) =>
+const readOnlyDisk: WorkerBug = ({ payload }, worker) =>
   worker === 'web-3' && `EROFS, cannot write receipt ${payload.order}`;
-const yenHasNoCents: Fault = ({ payload }) =>
+const yenHasNoCents: WorkerBug = ({ payload }) =>
   payload.currency === 'JPY' && `amount ${payload.total} is not valid`;
-const noPayouts: Fault = ({ name }) => name === 'payout' && 'handler is not a function';
+const noPayouts: WorkerBug = ({ name }) => name === 'payout' && 'handler is not a function';
 
 /** A pattern for a whole paragraph. Each argument matches one line. */
 const lines = (...patterns: string[]) =>
@@ -40,11 +40,11 @@ async function stopWorker(crew: Crew, advice: Printed, verb: string): Promise<vo
 }
 
 /** Looks at the messages that the advice selects, deploys a fix, and redrives them. */
-async function fixWorkers(crew: Crew, fault: Fault, advice: Printed): Promise<void> {
+async function fixWorkers(crew: Crew, bug: WorkerBug, advice: Printed): Promise<void> {
   const selected = await advice.follow('queue browse', '--json', '--count', `${jobs.length}`);
   const rows = selected.text.split('\n').filter((line) => line.startsWith('{'));
-  assert.is(rows.length, crew.failures.get(fault));
-  crew.faults.delete(fault);
+  assert.is(rows.length, crew.failures.get(bug));
+  crew.bugs.delete(bug);
   await advice.follow('queue redrive');
 }
 
@@ -63,11 +63,11 @@ export const brokenWorker: Incident = {
   },
 };
 
-const badValue = (name: string, fault: Fault, error: string, value: string): Incident => ({
+const badValue = (name: string, bug: WorkerBug, error: string, value: string): Incident => ({
   name,
   async stage(scene) {
-    const crew = await Crew.start(scene, 1, fault);
-    const count = crew.failures.get(fault)!;
+    const crew = await Crew.start(scene, 1, bug);
+    const count = crew.failures.get(bug)!;
     return {
       causes: [heading(error, count)],
       async repair(why) {
@@ -75,7 +75,7 @@ const badValue = (name: string, fault: Fault, error: string, value: string): Inc
         expectParagraphs(advice, [
           lines(`${count} dead letters: ${error}\\.`, ...blamesValue(count, value)),
         ]);
-        await fixWorkers(crew, fault, advice);
+        await fixWorkers(crew, bug, advice);
       },
     };
   },
@@ -117,7 +117,7 @@ const byChance: Incident = {
   async stage(scene) {
     const random = new Random(7);
     const tried = new Set<number>();
-    const timeout: Fault = ({ payload: { order } }) => {
+    const timeout: WorkerBug = ({ payload: { order } }) => {
       const isFirst = !tried.has(order);
       tried.add(order);
       return isFirst && random.chance(0.2) && `timeout after ${5_000 + order} ms`;

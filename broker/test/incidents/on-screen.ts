@@ -15,7 +15,7 @@ interface OnScreen {
    */
   readonly keys: string;
   readonly shows: RegExp;
-  /** The queue whose messages are all acked after the keys, because no fault is left. */
+  /** The queue whose messages are all acked after the keys, because no problem is left. */
   readonly finishes?: string;
 }
 

@@ -1,5 +1,5 @@
-// The incidents in which a retry, a redrive or a take-back does harm until the fault is mended, and
-// one in which it helps.
+// The incidents in which a retry, a redrive or a take-back does harm until the problem is fixed,
+// and one in which it helps.
 import { once } from 'node:events';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';

@@ -5,7 +5,7 @@ import type { CoordinatorState } from './model-coordinator.ts';
 import { ReplicaCluster } from './replica-cluster.ts';
 import type { ReplicaNode } from './replica-node.ts';
 import { calmProfile, type ReplicaProfile } from './replica-profile.ts';
-import { type CommandRule, ScenarioFault, type ScenarioWorld } from './scenario.ts';
+import { type CommandRule, ScenarioError, type ScenarioWorld } from './scenario.ts';
 
 /** The timeout of each wait in a scenario. */
 const patienceMs = 30_000;
@@ -103,7 +103,7 @@ export class ReplicaScenario implements ScenarioWorld {
 
   get #built(): ReplicaCluster {
     if (this.#cluster === undefined) {
-      throw new ScenarioFault('begin with `cluster of …`');
+      throw new ScenarioError('begin with `cluster of …`');
     }
     return this.#cluster;
   }
@@ -138,7 +138,7 @@ export class ReplicaScenario implements ScenarioWorld {
   #node(name: string | undefined): ReplicaNode {
     const node = this.#built.nodes.get(name!);
     if (node === undefined) {
-      throw new ScenarioFault(`there is no node ${name}`);
+      throw new ScenarioError(`there is no node ${name}`);
     }
     return node;
   }
@@ -193,7 +193,7 @@ export class ReplicaScenario implements ScenarioWorld {
     const until = this.#built.time.now + patienceMs;
     while (!isSo()) {
       if (this.#built.time.now > until) {
-        throw new ScenarioFault(`not so after ${patienceMs} ms: ${JSON.stringify(this.#record)}`);
+        throw new ScenarioError(`not so after ${patienceMs} ms: ${JSON.stringify(this.#record)}`);
       }
       this.#built.step();
     }
@@ -201,7 +201,7 @@ export class ReplicaScenario implements ScenarioWorld {
 
   #expect(is: string, expected: string): void {
     if (is !== expected) {
-      throw new ScenarioFault(`it is ${is}`);
+      throw new ScenarioError(`it is ${is}`);
     }
   }
 }

@@ -27,20 +27,20 @@ export interface ScenarioWorld {
   readonly trace: readonly string[];
 }
 
-export class ScenarioFault extends Error {}
+export class ScenarioError extends Error {}
 
 export function parseScenario(source: string): Scenario {
   const lines = source.split('\n').map((text, index) => ({ line: index + 1, text: text.trim() }));
   const told = lines.filter(({ text }) => text !== '' && !text.startsWith('#'));
   const border = told.findIndex(({ text }) => text === 'trace:');
   if (border === -1) {
-    throw new ScenarioFault('there is no line `trace:`');
+    throw new ScenarioError('there is no line `trace:`');
   }
   return { commands: told.slice(0, border), trace: told.slice(border + 1).map(({ text }) => text) };
 }
 
 /**
- * Runs a scenario. Rejects with a `ScenarioFault` that names the failed line or shows the different
+ * Runs a scenario. Rejects with a `ScenarioError` that names the failed line or shows the different
  * trace.
  */
 export async function runScenario(
@@ -53,19 +53,19 @@ export async function runScenario(
       .map(({ rule, expression }) => ({ rule, match: expression.exec(text) }))
       .find(isMatch);
     if (found === undefined) {
-      throw new ScenarioFault(`line ${line}: nobody understands '${text}'`);
+      throw new ScenarioError(`line ${line}: nobody understands '${text}'`);
     }
     try {
       await found.rule.run(...found.match!.slice(1));
     } catch (error) {
-      throw new ScenarioFault(
+      throw new ScenarioError(
         `line ${line}: ${text}: ${(error as Error).message}\n${world.trace.join('\n')}`,
       );
     }
   }
   const seen = world.trace.join('\n');
   if (seen !== trace.join('\n')) {
-    throw new ScenarioFault(`the trace is another one:\n${seen}`);
+    throw new ScenarioError(`the trace is another one:\n${seen}`);
   }
 }
 

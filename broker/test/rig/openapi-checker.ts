@@ -110,7 +110,7 @@ export function bodyChecker(
 }
 
 /** Describes a mismatch of status, error code or content type, if there is one. */
-function headFault(
+function headViolation(
   response: ResponseSpec | undefined,
   code: ErrorCode | undefined,
   { contentType, body }: Exchange,
@@ -145,9 +145,9 @@ export function openapiChecker(document: object): (exchange: Exchange) => void {
     const code =
       contentType === 'application/problem+json' ? checkProblem(where, status, body) : undefined;
     const found = findResponse(paths, exchange);
-    const fault = headFault(found?.response, code, exchange);
-    if (fault !== undefined) {
-      throw new Error(`${where}: ${fault}`);
+    const violation = headViolation(found?.response, code, exchange);
+    if (violation !== undefined) {
+      throw new Error(`${where}: ${violation}`);
     }
     if (body !== undefined) {
       checkBody(found?.schema ?? pointer('components', 'schemas', 'Problem'), body, where);

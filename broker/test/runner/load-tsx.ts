@@ -4,7 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { registerHooks } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
-// esbuild's own API would leave a process running, which the runner counts as a fault of the test.
+// esbuild's own API would leave a process running, which the runner counts as a failure of the
+// test.
 const esbuild = fileURLToPath(
   import.meta.resolve(`@esbuild/${process.platform}-${process.arch}/bin/esbuild`),
 );

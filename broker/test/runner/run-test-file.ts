@@ -206,7 +206,7 @@ async function runToItsEnd(
       return;
     }
     const failed = summary.total - summary.passed;
-    // A failed test often leaves a server open. That is no second fault, and not worth a wait.
+    // A failed test often leaves a server open. That is no second failure, and not worth a wait.
     if (failed > 0) {
       killAfter(afterFailureMs, `${failed} of ${summary.total} failed`);
     } else {

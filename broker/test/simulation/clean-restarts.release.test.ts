@@ -108,29 +108,29 @@ async function stopEverything(seed: number, copies: number, gapMs: number): Prom
   }
   await simulation.pass('a cluster again', () => simulation.isServing());
   await simulation.wait('a while', time.wait(1_000));
-  const faults: string[] = [];
+  const violations: string[] = [];
   for (const [queue, lease] of leases) {
     const again = await receive(queue);
     const [result] = await call(({ queues }) =>
       queues.settle(actor, queue, { ...nothing, ack: [lease] }),
     );
     if (again.length > 0 || 'error' in result!) {
-      faults.push(queue);
+      violations.push(queue);
     }
   }
-  return [...faults, ...ledger.anomalies.map(({ kind, detail }) => `${kind}: ${detail}`)];
+  return [...violations, ...ledger.anomalies.map(({ kind, detail }) => `${kind}: ${detail}`)];
 }
 
 for (const copies of [1, 3]) {
   for (const gapMs of [0, 300, 5_000]) {
     test(`leases outlast a stop of all nodes, ${gapMs} ms apart, with ${copies} of each partition`, async () => {
-      const faults: string[] = [];
+      const violations: string[] = [];
       for (let seed = 1; seed <= seeds; seed++) {
-        for (const fault of await stopEverything(seed, copies, gapMs)) {
-          faults.push(`seed ${seed}: ${fault}`);
+        for (const violation of await stopEverything(seed, copies, gapMs)) {
+          violations.push(`seed ${seed}: ${violation}`);
         }
       }
-      assert.is(faults.join(), '');
+      assert.is(violations.join(), '');
     });
   }
 }

@@ -65,7 +65,7 @@ class Listener {
  */
 class Clients {
   readonly listeners: Map<string, Listener>;
-  readonly faults: string[] = [];
+  readonly violations: string[] = [];
   readonly delivered = new Set<string>();
   isSending = true;
   readonly #confirmed: string[] = [];
@@ -117,7 +117,7 @@ class Clients {
       }
       const text = Buffer.from(one.payload).toString();
       if (this.delivered.has(text) || one.attempt > 1) {
-        this.faults.push(`${text}: again, attempt ${one.attempt}`);
+        this.violations.push(`${text}: again, attempt ${one.attempt}`);
       }
       this.delivered.add(text);
       await this.#ack(one.lease, text);
@@ -139,12 +139,14 @@ class Clients {
     } while (codes.at(-1) !== 'stale_lease');
     // After any other refusal, an earlier try may have acked the message.
     if (codes.slice(0, -1).every((code) => code === 'partition_unavailable')) {
-      this.faults.push(`${text}: stale_lease`);
+      this.violations.push(`${text}: stale_lease`);
     }
   }
 }
 
-/** Moves the leader and restarts nodes at random moments, under load. Returns the faults seen. */
+/**
+ * Moves the leader and restarts nodes at random moments, under load. Returns the violations seen.
+ */
 async function changeUnderLoad(seed: number): Promise<string[]> {
   const random = new Random(seed);
   const calm = calmCluster({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 1 });
@@ -188,7 +190,10 @@ async function changeUnderLoad(seed: number): Promise<string[]> {
   clients.isSending = false;
   await simulation.wait('the clients', running);
   assert.ok(clients.delivered.size > 0, 'there was load');
-  return [...clients.faults, ...ledger.anomalies.map(({ kind, detail }) => `${kind}: ${detail}`)];
+  return [
+    ...clients.violations,
+    ...ledger.anomalies.map(({ kind, detail }) => `${kind}: ${detail}`),
+  ];
 }
 
 test('a restart during a move of the leader costs no message an attempt, and delivers none twice', async () => {

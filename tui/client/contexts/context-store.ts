@@ -233,7 +233,7 @@ export function readAuthority(setting: string): string {
     new X509Certificate(text ?? '');
     return text!;
   } catch (cause) {
-    const detail = `${withoutPemText(setting)} is not a CA certificate: ${faultOf(setting, cause)}.`;
+    const detail = `${withoutPemText(setting)} is not a CA certificate: ${problemOf(setting, cause)}.`;
     throw new ChasquiError('invalid_request', { detail, cause });
   }
 }
@@ -245,7 +245,7 @@ function readCertificateFile(name: string): string {
   return isPemText(text) ? (certificatesOf(text) ?? text) : new X509Certificate(bytes).toString();
 }
 
-function faultOf(setting: string, cause: unknown): string {
+function problemOf(setting: string, cause: unknown): string {
   const { code, path = setting, syscall, message } = cause as NodeJS.ErrnoException;
   if (syscall === undefined) {
     return isPemText(setting)

@@ -1,17 +1,17 @@
 // Checks definitions that a person wrote, and converts their values to the form of the REST API.
 
 import { permissions } from '../../../proto/access-table.ts';
-import { uniqueJobsFault } from '../../../proto/dedup-options.ts';
+import { uniqueJobsProblem } from '../../../proto/dedup-options.ts';
 import { type OptionSpec, unsetWord, withoutPercentSign } from '../../../proto/option-spec.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
-import { patternFault } from '../../../proto/text/address-pattern.ts';
+import { grantPatternProblem } from '../../../proto/text/address-pattern.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { sizeOf } from '../../../proto/text/typed-size.ts';
 import { startOf, startRule } from '../../../proto/text/typed-start.ts';
 import { durationOf } from '../../../proto/text/typed-time.ts';
-import { webhookHeadersFault } from '../../../proto/text/webhook-headers.ts';
+import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import { canonicalMessage, isExactJson } from './schedule-message.ts';
 import {
@@ -127,7 +127,7 @@ function checkNeeds(kind: Kind, item: Record<string, unknown>, report: Report): 
     }
   }
 
-  const dedupError = uniqueJobsFault(item);
+  const dedupError = uniqueJobsProblem(item);
   if (dedupError) {
     report('', dedupError);
   }
@@ -148,17 +148,17 @@ function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report
   if (item.rate && parseRate(String(item.rate)) === undefined) {
     report('rate', `rate must be ${rateRule}, not ${quote(item.rate)}.`);
   }
-  const headersFault = webhookHeadersFault(item.webhookHeaders as Record<string, string>);
-  if (headersFault) {
-    report('webhookHeaders', `webhookHeaders ${headersFault}.`);
+  const headersProblem = webhookHeadersProblem(item.webhookHeaders as Record<string, string>);
+  if (headersProblem) {
+    report('webhookHeaders', `webhookHeaders ${headersProblem}.`);
   }
   const contradiction = retryContradiction(item);
   if (contradiction !== undefined) {
     report('', contradiction);
   }
-  const fault = kind === 'grant' && patternFault(String(item.pattern));
-  if (fault) {
-    report('pattern', fault);
+  const problem = kind === 'grant' && grantPatternProblem(String(item.pattern));
+  if (problem) {
+    report('pattern', problem);
   }
   if (kind === 'schedule') {
     checkSchedule(item, report);

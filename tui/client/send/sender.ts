@@ -2,7 +2,7 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import { isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
-import { nameFault } from '../../../proto/text/pattern-rules.ts';
+import { nameProblem } from '../../../proto/text/pattern-rules.ts';
 import { ChasquiError, closedError, missingNameError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
@@ -216,7 +216,7 @@ export class Sender {
     const isReserved = isTopic && name === reservedTopic;
     if (!isReserved && !namePattern.test(name)) {
       throw new ChasquiError('invalid_name', {
-        detail: `${JSON.stringify(name)} cannot be the name of a ${noun}. ${nameFault(limits.namePattern, String(name))}`,
+        detail: `${JSON.stringify(name)} cannot be the name of a ${noun}. ${nameProblem(limits.namePattern, String(name))}`,
       });
     }
 

@@ -225,7 +225,7 @@ export class SocketPool implements NodePool {
     return socket.echoed;
   }
 
-  /** One break may be the node's crash. A second one soon after suggests a fault on the way. */
+  /** One break may be the node's crash. A second one soon after suggests a problem on the way. */
   #noteBreak(): void {
     const now = performance.now();
     if (now - this.#brokenAt < refusedMs) {

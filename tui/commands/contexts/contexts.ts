@@ -1,4 +1,4 @@
-import { contextNamePattern, nameFault } from '../../../proto/text/pattern-rules.ts';
+import { contextNamePattern, nameProblem } from '../../../proto/text/pattern-rules.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import {
   type Context,
@@ -28,9 +28,9 @@ export async function findContext(store: ContextStore, name: string): Promise<Co
  * `usage`
  */
 export function checkContextName(name: string): void {
-  const fault = nameFault(contextNamePattern, name);
-  if (fault !== undefined) {
-    throw usageError(fault);
+  const problem = nameProblem(contextNamePattern, name);
+  if (problem !== undefined) {
+    throw usageError(problem);
   }
 }
 

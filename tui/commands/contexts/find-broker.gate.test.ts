@@ -81,7 +81,7 @@ test('a CA is read as people name and save it, and only its certificates are kep
     assert.match(await refusalOf({ url, context: 'my work' }), /^context: .*Try "my-work"/);
   }));
 
-test('each fault of a certificate is told at the field that fixes it, and by commands', () =>
+test('each problem of a certificate is reported at the field that fixes it, and by commands', () =>
   withTlsCommands(async ({ url, directory }) => {
     const other = makeDevCertificates({
       directory: join(directory, 'other'),

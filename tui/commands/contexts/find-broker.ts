@@ -5,7 +5,7 @@ import { ContextStore, type Contexts, readAuthority } from '../../client/interna
 import type { Target } from '../../text/command-line.ts';
 import { usageError } from '../command-error.ts';
 import { freeName, leadsTo } from '../connection/context-of.ts';
-import { connectionFaultOf } from '../print/connection-faults.ts';
+import { connectionProblemOf } from '../print/connection-faults.ts';
 import { FieldError } from '../verb.ts';
 import { checkContextName } from './contexts.ts';
 import { probeNode } from './probe-node.ts';
@@ -106,11 +106,11 @@ async function failureOf(node: string, ca: string | undefined, signal: AbortSign
     return undefined;
   }
 
-  const fault = connectionFaultOf(error.message);
-  const sentence = fault?.sentence({ url: new URL(node), hasCa: ca !== undefined, error });
+  const problem = connectionProblemOf(error.message);
+  const sentence = problem?.sentence({ url: new URL(node), hasCa: ca !== undefined, error });
   return {
-    field: fault?.field ?? 'url',
-    isOutage: fault?.isOutage,
+    field: problem?.field ?? 'url',
+    isOutage: problem?.isOutage,
     sentence: sentence ?? error.message,
   };
 }

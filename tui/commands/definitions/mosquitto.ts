@@ -2,7 +2,7 @@
 // allows more.
 import type { Permission } from '../../../proto/access-table.ts';
 import {
-  addressPatternFault,
+  addressPatternProblem,
   everyUser,
   isAddressPattern,
   topicOfPattern,
@@ -245,11 +245,11 @@ class MosquittoConversion extends Conversion {
     if (name !== undefined && !/^\$(?:SYS|share)(?:\/|$)/.test(filter)) {
       this.define('topic', { ...this.#asOnBroker('topic', name), private: true }, at);
     }
-    const fault = access === 'deny' ? undefined : faultOf(rule, denials.get(user) ?? []);
-    if (fault !== undefined) {
-      note(`Left out. ${fault}`);
+    const problem = access === 'deny' ? undefined : problemOf(rule, denials.get(user) ?? []);
+    if (problem !== undefined) {
+      note(`Left out. ${problem}`);
     }
-    if (fault !== undefined || access === 'deny') {
+    if (problem !== undefined || access === 'deny') {
       return;
     }
     if (user === anonymous && this.define('user', this.#asOnBroker('user', user), at)) {
@@ -316,7 +316,7 @@ class MosquittoConversion extends Conversion {
 }
 
 /** Says why a line cannot become a grant. Undefined if it can. */
-function faultOf({ kind, user, filter }: Rule, denials: readonly Rule[]): string | undefined {
+function problemOf({ kind, user, filter }: Rule, denials: readonly Rule[]): string | undefined {
   if (user === undefined) {
     return 'Its user cannot log in here.';
   }
@@ -333,7 +333,7 @@ function faultOf({ kind, user, filter }: Rule, denials: readonly Rule[]): string
   const denied =
     denial &&
     `${denial.at} denies a part of it, and grants only add. List the allowed parts instead.`;
-  return addressPatternFault(filter) ?? denied;
+  return addressPatternProblem(filter) ?? denied;
 }
 
 const denialAgainst = (filter: string, denials: readonly Rule[]) =>

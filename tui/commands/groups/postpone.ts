@@ -1,6 +1,6 @@
 import { type Conditions, conditionsText } from '../../../proto/diagnosis/postponing.ts';
 import { limits } from '../../../proto/limits.ts';
-import { ruleSearchFault, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
+import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import { evenRate, parseRate } from '../../../proto/text/typed-rate.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupView } from '../../operations/group-view.ts';
@@ -165,9 +165,9 @@ function searchesOf(
   }
 
   const searches = [requiredSearch(options.search, `${noun} pause`), ...options.or];
-  const fault = ruleSearchFault(searches);
-  if (fault !== undefined) {
-    throw new CommandError('invalid_search', fault);
+  const problem = ruleSearchProblem(searches);
+  if (problem !== undefined) {
+    throw new CommandError('invalid_search', problem);
   }
   return searches;
 }

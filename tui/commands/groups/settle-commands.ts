@@ -206,13 +206,13 @@ async function* settleLeases(
 }
 
 function wrongLineError(line: number, before: number): CommandError {
-  const fault = `Line ${line} of stdin is neither a lease nor a message with a \`lease\`.`;
+  const problem = `Line ${line} of stdin is neither a lease nor a message with a \`lease\`.`;
   if (before === 0) {
-    return usageError(`${fault} Nothing was settled.`);
+    return usageError(`${problem} Nothing was settled.`);
   }
   return new CommandError(
     'partly_done',
-    `${fault} The command settled ${countText(before, 'lease')} before it and none after it.`,
+    `${problem} The command settled ${countText(before, 'lease')} before it and none after it.`,
   );
 }
 

@@ -58,13 +58,13 @@ export async function* sendLines(
   const lines = wantsJson ? await checkedLines(source, readLine) : readPayloadLines(source);
   const sender = new BatchSender(context, options);
   for await (const batch of gatherBatches(lines, options)) {
-    const { messages, fault } = readBatch(batch, readLine);
+    const { messages, problem } = readBatch(batch, readLine);
     // Sending part of a batch would use up the idempotency key of the whole batch.
-    if (fault === undefined || !options.fill) {
+    if (problem === undefined || !options.fill) {
       yield* await sender.send(batch, messages);
     }
-    if (fault !== undefined) {
-      throw afterSending(sender.sent, fault, options);
+    if (problem !== undefined) {
+      throw afterSending(sender.sent, problem, options);
     }
   }
 }
@@ -161,14 +161,14 @@ function lineReader(
 function readBatch(
   batch: readonly PayloadLine[],
   readLine: ReadLine,
-): { readonly messages: readonly OutgoingJson[]; readonly fault?: CommandError } {
+): { readonly messages: readonly OutgoingJson[]; readonly problem?: CommandError } {
   const messages: OutgoingJson[] = [];
   for (const line of batch) {
     try {
       messages.push(readLine(line));
     } catch (error) {
       if (error instanceof CommandError) {
-        return { messages, fault: error };
+        return { messages, problem: error };
       }
       throw error;
     }
@@ -176,16 +176,16 @@ function readBatch(
   return { messages };
 }
 
-function afterSending(sent: number, fault: CommandError, { fill }: LinesOptions): CommandError {
+function afterSending(sent: number, problem: CommandError, { fill }: LinesOptions): CommandError {
   if (sent === 0) {
-    return new CommandError(fault.code, `${fault.message} Nothing was sent.`);
+    return new CommandError(problem.code, `${problem.message} Nothing was sent.`);
   }
   const rest = fill
     ? 'Correct the line and send all again under the same key.'
     : 'Correct the line and go on from there.';
   return new CommandError(
     'partly_done',
-    `${fault.message} ${countText(sent, 'message')} before it ${sent === 1 ? 'was' : 'were'} sent. ${rest}`,
+    `${problem.message} ${countText(sent, 'message')} before it ${sent === 1 ? 'was' : 'were'} sent. ${rest}`,
   );
 }
 
@@ -209,9 +209,9 @@ async function checkedLines(
   }
   const kept: PayloadLine[][] = [];
   for await (const lines of readPayloadLines(source)) {
-    const { fault } = readBatch(lines, readLine);
-    if (fault !== undefined) {
-      throw new CommandError(fault.code, `${fault.message} Nothing was sent.`);
+    const { problem } = readBatch(lines, readLine);
+    if (problem !== undefined) {
+      throw new CommandError(problem.code, `${problem.message} Nothing was sent.`);
     }
     if (!isNamed) {
       kept.push(lines);

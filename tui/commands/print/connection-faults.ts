@@ -8,10 +8,10 @@ interface Attempt {
   readonly error: Error;
 }
 
-interface ConnectionFault {
+interface ConnectionProblem {
   /** Matches the message of the SDK's error. */
   readonly pattern: RegExp;
-  /** The option, and the field of the welcome, that fixes the fault. */
+  /** The option, and the field of the welcome, that fixes the problem. */
   readonly field: 'url' | 'ca';
   /** Whether the address may be correct, and its node down. */
   readonly isOutage?: boolean;
@@ -24,7 +24,7 @@ interface ConnectionFault {
 const withScheme = (scheme: string, { hostname, port, protocol, pathname }: URL): string =>
   `${scheme}://${hostname}:${port || (protocol === 'https:' ? 443 : 80)}${pathname.replace(/\/$/, '')}`;
 
-const faults: readonly ConnectionFault[] = [
+const problems: readonly ConnectionProblem[] = [
   {
     pattern: /\ban (?:unknown )?authority|certificate signature failure|issuer certificate/,
     field: 'ca',
@@ -98,9 +98,9 @@ const faults: readonly ConnectionFault[] = [
   },
 ];
 
-/** The fault that the message of an SDK error describes. */
-export const connectionFaultOf = (message: string): ConnectionFault | undefined =>
-  faults.find(({ pattern }) => pattern.test(message));
+/** The problem that the message of an SDK error describes. */
+export const connectionProblemOf = (message: string): ConnectionProblem | undefined =>
+  problems.find(({ pattern }) => pattern.test(message));
 
 /** The first hosts of the certificate that Node has refused, in parentheses. */
 function namesText(error: Error & { cert?: { subjectaltname?: string } }): string {

@@ -9,7 +9,7 @@ import { defaultUrl } from '../../../proto/node-settings.ts';
 import { issuesText } from '../../../proto/text/pattern-rules.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
-import { connectionFaultOf } from './connection-faults.ts';
+import { connectionProblemOf } from './connection-faults.ts';
 
 /** An error as a command reports it. */
 export interface ErrorReport {
@@ -140,7 +140,7 @@ function nextStep(code: ErrorCode, detail: string | undefined): string | undefin
     return 'Ask an admin.';
   }
   const isLost = code === 'unreachable' || code === 'outcome_unknown';
-  const advice = isLost ? connectionFaultOf(detail ?? '')?.advice : undefined;
+  const advice = isLost ? connectionProblemOf(detail ?? '')?.advice : undefined;
   if (advice !== undefined) {
     return advice;
   }
@@ -160,7 +160,7 @@ function outageAdvice(troubles: string): string | undefined {
   const [, local, trouble] =
     /(https?:\/\/(?:127\.0\.0\.1|localhost|\[::1\])(?::\d+)?): ([^;]*)/.exec(troubles) ?? [];
   if (local === undefined) {
-    return connectionFaultOf(troubles)?.isOutage ? remoteAdvice(troubles) : undefined;
+    return connectionProblemOf(troubles)?.isOutage ? remoteAdvice(troubles) : undefined;
   }
   if (!trouble!.includes('refused')) {
     return undefined;

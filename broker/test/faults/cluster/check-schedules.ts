@@ -10,13 +10,13 @@ const toleranceMs = 1_000;
 /** Checks that a schedule sent each due time exactly once, and not early. */
 export function* checkSchedules({ schedules }: History): Generator<Anomaly> {
   for (const schedule of schedules) {
-    for (const text of faultsOf(schedule)) {
+    for (const text of violationsOf(schedule)) {
       yield { kind: 'misscheduled', text };
     }
   }
 }
 
-function* faultsOf({ everyMs, sent, runs }: ScheduleOutcome): Generator<string> {
+function* violationsOf({ everyMs, sent, runs }: ScheduleOutcome): Generator<string> {
   if (sent === 0 || sent !== runs.length) {
     yield `the schedule counts ${sent} messages, and its queue has ${runs.length}`;
   }

@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
-import { type CommandRule, ScenarioFault, type ScenarioWorld } from '../../replication/scenario.ts';
+import { type CommandRule, ScenarioError, type ScenarioWorld } from '../../replication/scenario.ts';
 import { type DiskCopy, emptyDisk } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { Simulation } from '../simulation.ts';
@@ -215,7 +215,7 @@ export class ClusterScenario implements ScenarioWorld {
 
   get #built(): Simulation {
     if (this.#simulation === undefined) {
-      throw new ScenarioFault('begin with `cluster of …`');
+      throw new ScenarioError('begin with `cluster of …`');
     }
     return this.#simulation;
   }
@@ -263,7 +263,7 @@ export class ClusterScenario implements ScenarioWorld {
   #node(name: string | undefined): SimulatedNode {
     const node = this.#built.nodes.get(name!);
     if (node === undefined) {
-      throw new ScenarioFault(`there is no node ${name}`);
+      throw new ScenarioError(`there is no node ${name}`);
     }
     return node;
   }
@@ -271,7 +271,7 @@ export class ClusterScenario implements ScenarioWorld {
   #downNode(name: string | undefined): SimulatedNode {
     const node = this.#node(name);
     if (!node.isDown) {
-      throw new ScenarioFault(`${name} runs`);
+      throw new ScenarioError(`${name} runs`);
     }
     return node;
   }
@@ -289,7 +289,7 @@ export class ClusterScenario implements ScenarioWorld {
     await run(...given);
     const found = this.#simulation?.ledger.anomalies ?? [];
     if (found.length > 0) {
-      throw new ScenarioFault(found.map(({ kind, detail }) => `${kind}: ${detail}`).join('\n'));
+      throw new ScenarioError(found.map(({ kind, detail }) => `${kind}: ${detail}`).join('\n'));
     }
   }
 
@@ -342,7 +342,7 @@ export class ClusterScenario implements ScenarioWorld {
       .log(damaged)
       .findLast(({ bytes }) => bytes.length > 0 && Buffer.from(bytes).includes(text));
     if (row === undefined || !disk.damageBytes(row.bytes)) {
-      throw new ScenarioFault('it is not on the disk');
+      throw new ScenarioError('it is not on the disk');
     }
   }
 
@@ -415,7 +415,7 @@ export class ClusterScenario implements ScenarioWorld {
         [...replicas, ...(target ?? []), ...inSync.map(({ node }) => node)].includes(name),
     );
     if (!isDown || isNamed) {
-      throw new ScenarioFault(`${name} is still needed`);
+      throw new ScenarioError(`${name} is still needed`);
     }
     nodes.delete(name);
   }
@@ -438,7 +438,7 @@ export class ClusterScenario implements ScenarioWorld {
 
   #expect(is: string, expected: string): void {
     if (is !== expected) {
-      throw new ScenarioFault(`it is ${is}`);
+      throw new ScenarioError(`it is ${is}`);
     }
   }
 

@@ -1,6 +1,6 @@
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
-import { type CommandRule, ScenarioFault } from '../../replication/scenario.ts';
+import { type CommandRule, ScenarioError } from '../../replication/scenario.ts';
 import type { Simulation } from '../simulation.ts';
 
 /** The peers that a node has reported as down. */
@@ -40,7 +40,7 @@ export function linkCommands(simulation: () => Simulation): CommandRule[] {
     const until = simulation().time.now + ms;
     await pass('time itself', () => simulation().time.now >= until || read() !== before, 2 * ms);
     if (read() !== before) {
-      throw new ScenarioFault(`${before} became ${read()}`);
+      throw new ScenarioError(`${before} became ${read()}`);
     }
   };
   const cut = (name = '', others = '') => {

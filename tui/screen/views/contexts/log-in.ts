@@ -1,7 +1,7 @@
 // Logging in, registering, and connecting the screen to a context.
 
 import { limits } from '../../../../proto/limits.ts';
-import { nameFault } from '../../../../proto/text/pattern-rules.ts';
+import { nameProblem } from '../../../../proto/text/pattern-rules.ts';
 import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
@@ -62,9 +62,9 @@ export function openLogin(
   let registered: string | undefined;
 
   const submit = async ({ repeated, ...values }: Values, signal: AbortSignal): Promise<void> => {
-    const fault = nameFault(limits.usernamePattern, values.username!.trim());
-    if (fault !== undefined) {
-      throw new FieldError('username', fault);
+    const problem = nameProblem(limits.usernamePattern, values.username!.trim());
+    if (problem !== undefined) {
+      throw new FieldError('username', problem);
     }
     if (isNew && repeated !== values.password) {
       throw new FieldError('repeated', 'The two passwords differ.');

@@ -465,9 +465,9 @@ test('a lagging node does not treat a newer refresh token as stolen', () =>
     const { refreshToken } = await auth.logIn('ann', password);
     const { auth: other, catalog } = laggingNode();
     const newest = await auth.refresh(refreshToken!);
-    catalog.isAway = true;
+    catalog.isUnavailable = true;
     assert.is(await refusalOf(() => other.refresh(newest.refreshToken!)), 'catalog_unavailable');
-    catalog.isAway = false;
+    catalog.isUnavailable = false;
     await other.refresh(newest.refreshToken!);
     assert.equal(warnings, []);
   }));
@@ -477,7 +477,7 @@ test('a lagging node catches up before it refuses a password, and uses its own r
     const { auth: other, catalog } = laggingNode();
     await auth.register('ann', password);
     assert.ok((await other.logIn('ann', password)).refreshToken);
-    catalog.isAway = true;
+    catalog.isUnavailable = true;
     assert.is((await other.logIn('ann', password)).refreshToken, undefined);
   }));
 

@@ -356,7 +356,7 @@ export class OutgoingCalls {
     const { node } = this.#target;
     const refusal = refusalIn(error);
     if (refusal === undefined) {
-      return new PeerUnreachable(node, !isTurnedAway(error), error);
+      return new PeerUnreachable(node, !isStreamRefused(error), error);
     }
     if (refusal.reason === 'too_many_calls') {
       return tooManyCalls(node, `${this.#tools.settings.callsPerPeerMax} open calls`);
@@ -370,7 +370,7 @@ export class OutgoingCalls {
  * Whether a stopping server refused the HTTP/2 stream. The call was then not processed (RFC 9113,
  * section 8.7).
  */
-function isTurnedAway({ code, details }: ServiceError): boolean {
+function isStreamRefused({ code, details }: ServiceError): boolean {
   return (
     code === status.UNAVAILABLE && /Stream refused by server|NGHTTP2_REFUSED_STREAM/.test(details)
   );

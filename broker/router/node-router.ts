@@ -348,9 +348,9 @@ export class NodeRouter implements Router {
   }
 
   notReadyReason(): string | undefined {
-    const { notServing, isStoreAway, outage, reach } = this.#runtime;
+    const { notServing, isStoreUnavailable, outage, reach } = this.#runtime;
     const ofStore = outage === undefined ? 'the store does not respond' : outageText(outage);
-    return notServing ?? reach.reason ?? (isStoreAway ? ofStore : undefined);
+    return notServing ?? reach.reason ?? (isStoreUnavailable ? ofStore : undefined);
   }
 
   warning(): string | undefined {

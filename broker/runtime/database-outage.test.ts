@@ -60,7 +60,7 @@ function withOutage(body: (outage: Outage) => Promise<void>): Promise<void> {
   return withRuntime(use, { storage });
 }
 
-test('a node whose database is away says why, and takes nothing that would pile up', () =>
+test('a node whose database is unavailable says why, and takes nothing that would pile up', () =>
   withOutage(async ({ router, runtime }) => {
     const sentence = 'The node waits for its database: db cannot be reached';
     assert.is(router.notReadyReason(), sentence);

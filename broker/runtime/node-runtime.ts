@@ -256,7 +256,7 @@ export class NodeRuntime {
   get stats() {
     return {
       ...partitionStats(this.#hosted, this.membership.replicationFactor),
-      isReady: this.#state === 'serving' && !this.reach.isCutOff && !this.isStoreAway,
+      isReady: this.#state === 'serving' && !this.reach.isCutOff && !this.isStoreUnavailable,
       brokenLinks: this.reach.brokenLinks.length,
       sicknesses: this.health.sicknesses,
       isCoordinatorReachable: this.membership.isReachable,
@@ -273,7 +273,7 @@ export class NodeRuntime {
   get ownState(): OwnState {
     return {
       isCoordinatorReachable: this.membership.isReachable,
-      isStoreAway: this.isStoreAway,
+      isStoreUnavailable: this.isStoreUnavailable,
       isOverloaded: this.lines.sends.isOverloaded,
       // The event names the largest backlog, which a starting node does not know yet.
       isDiskFull: this.#state !== 'starting' && this.#spaceWatch.isFull,
@@ -336,14 +336,16 @@ export class NodeRuntime {
   }
 
   /** Whether the store has stopped responding. Sends and settlements wait for it. */
-  get isStoreAway(): boolean {
+  get isStoreUnavailable(): boolean {
     const isOverloaded = this.lines.sends.isOverloaded;
-    return this.outage !== undefined || this.#spaceWatch.isAway(this.steadyNow, isOverloaded);
+    return (
+      this.outage !== undefined || this.#spaceWatch.isUnavailable(this.steadyNow, isOverloaded)
+    );
   }
 
   /**
-   * The reason why the store's database server is away. Undefined while it answers. The node waits
-   * for it without a limit, so it must refuse the work that would pile up.
+   * The reason why the store's database server is unavailable. Undefined while it responds. The
+   * node waits for it without a limit, so it must refuse the work that would pile up.
    */
   get outage(): string | undefined {
     return this.storage.outage;

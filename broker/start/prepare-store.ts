@@ -16,8 +16,8 @@ export interface StoreSettings {
   readonly acceptStorage?: string | undefined;
   readonly acceptWeakDurability?: boolean;
   /**
-   * Whether a person waits for the start. The node then fails at once if its database is away,
-   * because the URL may be mistyped.
+   * Whether a person waits for the start. The node then fails at once if its database is
+   * unavailable, because the URL may be mistyped.
    */
   readonly isAttended?: boolean | undefined;
 }

@@ -8,7 +8,7 @@ import type { MemoryCatalog } from './memory-catalog.ts';
 export class LaggingCatalog implements CatalogWriter {
   readonly fold = new CatalogFold();
   /** Makes the leader unreachable. */
-  isAway = false;
+  isUnavailable = false;
   catchUps = 0;
   readonly #leader: MemoryCatalog;
   #end = 0;
@@ -19,7 +19,7 @@ export class LaggingCatalog implements CatalogWriter {
   }
 
   async append(entry: IEntry): Promise<number> {
-    if (this.isAway) {
+    if (this.isUnavailable) {
       throw new BrokerError('catalog_unavailable');
     }
     const offset = await this.#leader.append(entry);
@@ -29,7 +29,7 @@ export class LaggingCatalog implements CatalogWriter {
 
   async catchUp(): Promise<void> {
     this.catchUps += 1;
-    if (this.isAway) {
+    if (this.isUnavailable) {
       throw new BrokerError('catalog_unavailable');
     }
     this.#follow();

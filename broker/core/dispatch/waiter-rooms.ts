@@ -131,7 +131,7 @@ export class WaiterRooms {
       if (count > 0) {
         give(waiter, given, given + count);
       } else {
-        this.#sendAway(waiter, bytes, now);
+        this.#sendToReserve(waiter, bytes, now);
       }
       given += count;
       left -= count === 0 && waiter.room?.isFixed ? due : count;
@@ -139,7 +139,7 @@ export class WaiterRooms {
     return given;
   }
 
-  #sendAway(waiter: Waiter, bytes: number, now: number): void {
+  #sendToReserve(waiter: Waiter, bytes: number, now: number): void {
     this.#waiters.delete(waiter.id);
     this.#act({ type: 'sendAway', waiter, neededBytes: bytes });
     // A consumer of this node has no room now, so the messages go to the others at once.

@@ -96,7 +96,7 @@ test('no more matches run than the limit allows, also those that were leased bef
   assert.is(leader.receive(10).length, 1);
 });
 
-test('a rate saves up no more than one period while the workers are away, and deleted matches use up none', () => {
+test('a rate saves up no more than one period while the workers are unavailable, and deleted matches use up none', () => {
   const leader = queueWith();
   leader.send(...times(900, flood));
   postpone(leader, { rate: '5/s' });

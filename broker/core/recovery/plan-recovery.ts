@@ -131,7 +131,7 @@ export function planRecovery(
       };
   const lacking = isWhole ? newerThanCatalog(choices) : [];
   const answered = stores.map(({ node }) => node);
-  const away = [
+  const unavailable = [
     ...missing.map(({ node }) => node),
     ...stores.flatMap(({ note }) => note.missingNodes ?? []),
   ];
@@ -140,7 +140,7 @@ export function planRecovery(
     cluster,
     history: timeline,
     records,
-    expected: [...new Set([...answered, ...away])],
+    expected: [...new Set([...answered, ...unavailable])],
   };
   return { answered, missing, partitions, lacking, change };
 }
@@ -233,13 +233,13 @@ function riskOf(
  * the messages.
  */
 function lossOn(nodes: readonly string[], missing: readonly MissingNode[]): string {
-  const isAway = ({ why }: MissingNode) =>
+  const isUnavailable = ({ why }: MissingNode) =>
     why === 'did not answer' || why === 'belongs to another history';
-  const away = missing
-    .filter((one) => isAway(one) && nodes.includes(one.node))
+  const unavailable = missing
+    .filter((one) => isUnavailable(one) && nodes.includes(one.node))
     .map(({ node }) => node);
-  if (away.length > 0) {
-    return `confirmed messages may be only on ${away.join(', ')}`;
+  if (unavailable.length > 0) {
+    return `confirmed messages may be only on ${unavailable.join(', ')}`;
   }
   return `${nodes.toSorted().join(', ')} may no longer have the newest confirmed messages`;
 }

@@ -56,7 +56,7 @@ export class MqttService implements ClientHost, LocalConnections {
     this.live = new LiveDelivery(context);
     this.#problemLines = new Throttle({ now: context.steady }, problemLines);
     context.router.clients.local = this;
-    const unsubscribe = context.router.contact.onCutOff(() => this.#sendClientsAway());
+    const unsubscribe = context.router.contact.onCutOff(() => this.#disconnectOnCutOff());
     this.stopping.addEventListener('abort', unsubscribe);
     this.#timers = [
       // After a pause of the process, timers run before input is read. The check waits for the
@@ -184,7 +184,7 @@ export class MqttService implements ClientHost, LocalConnections {
    * Disconnects all clients of a cut-off node. They would get nothing here, and have no other
    * reason to try another node.
    */
-  #sendClientsAway(): void {
+  #disconnectOnCutOff(): void {
     const cutOff = new MqttError(
       'serverUnavailable',
       'The node is cut off from its cluster. Use another node.',

@@ -139,7 +139,7 @@ export class Examiner {
   get #mayWrite(): boolean {
     const { runtime, state } = this.#catalog;
     const hasLevel = state.featureLevel >= incidentsFeatureLevel;
-    return hasLevel && !runtime.notServing && !runtime.isStoreAway;
+    return hasLevel && !runtime.notServing && !runtime.isStoreUnavailable;
   }
 
   /** Starts a task, unless one of its kind runs. `charge` gets the CPU time that it has used. */

@@ -26,7 +26,7 @@ async function floodSlowly(q: Builds, seconds: number): Promise<void> {
   }
 }
 
-test('workers that are away for 21 minutes are recorded from the first late minute', () =>
+test('workers that are absent for 21 minutes are recorded from the first late minute', () =>
   withQueue(async (q, { runtime }) => {
     await q.work(30);
     const leftAt = runtime.now;

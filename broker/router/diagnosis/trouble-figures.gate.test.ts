@@ -70,7 +70,7 @@ test('a queue is late below the feature level of records', () =>
     { maxFeatureLevel: 8 },
   ));
 
-test('a queue turns late while the store is away, and the survey counts as incomplete', () =>
+test('a queue turns late while the store is unavailable, and the survey counts as incomplete', () =>
   withQueue(async (q, rig) => {
     await q.send(1);
     await q.pass(5_000);

@@ -14,14 +14,14 @@ class FakeNode {
   readonly came: number[] = [];
   /** Increases with each restart. */
   life = 1;
-  isAway = false;
+  isUnavailable = false;
   /** The node accepts calls but never responds. */
   isSilent = false;
   readonly asked: FeedQuery[] = [];
 
   async ask(query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
     this.asked.push(query);
-    if (this.isAway) {
+    if (this.isUnavailable) {
       throw new Error('It does not answer.');
     }
     if (this.isSilent) {
@@ -96,11 +96,11 @@ test('messages of all nodes are merged in order, and any node continues from the
 test('an unreachable node does not block the feed, and causes a gap if it returns without its messages', async () => {
   const { nodes, poll } = cluster();
   const opened = await poll('n1');
-  nodes.n3.isAway = true;
+  nodes.n3.isUnavailable = true;
   nodes.n2.came.push(1);
   const page = await poll('n1', opened.cursor);
   assert.equal([times(page), page.gap], [[1], false]);
-  Object.assign(nodes.n3, { isAway: false, life: 2 });
+  Object.assign(nodes.n3, { isUnavailable: false, life: 2 });
   assert.is((await poll('n1', page.cursor)).gap, true);
 });
 
@@ -121,9 +121,9 @@ test('a frozen node delays neither the messages of others nor a disconnect', asy
 
 test('a node that joins causes a gap and is asked by the next call', async () => {
   const { nodes, poll } = cluster();
-  nodes.n3.isAway = true;
+  nodes.n3.isUnavailable = true;
   const opened = await poll('n1');
-  nodes.n3.isAway = false;
+  nodes.n3.isUnavailable = false;
   nodes.n1.came.push(1);
   const page = await poll('n1', opened.cursor);
   nodes.n3.came.push(2);
@@ -235,7 +235,7 @@ test('an idle poll ends early only if the cluster has changed or a node was unre
   const cursor = formatCursor('g', 'n1=1.0,n2=1.0');
   assert.is(await secondsOfPoll({}, true, cursor), 20);
   assert.is(await secondsOfPoll({}, false, cursor), 2);
-  assert.is(await secondsOfPoll({ isAway: true }, true, cursor), 2);
+  assert.is(await secondsOfPoll({ isUnavailable: true }, true, cursor), 2);
 });
 
 test('a new feed waits some seconds for a slow node, whose messages it would miss', async () => {

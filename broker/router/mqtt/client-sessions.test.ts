@@ -206,8 +206,8 @@ test('with the setting, a session keeps QoS 0 only while its client is connected
 
 test('an unconfirmed clock that is ahead neither ends a session nor publishes its delayed will', () =>
   withRuntime(async (rig) => {
-    const away = await attach(rig, { expiryMs: 60_000, ...willAfter(30_000) });
-    await away.detach({ sendWill: true });
+    const offline = await attach(rig, { expiryMs: 60_000, ...willAfter(30_000) });
+    await offline.detach({ sendWill: true });
     Object.assign(rig.clock, { setBy: dayMs, doubtMs: dayMs });
     rig.clock.tick(5_000);
     // This entry is committed after any that the tick has caused.

@@ -56,7 +56,7 @@ export class KnownDevices {
     return this.#usersByCredential.get(credential);
   }
 
-  /** Whether a client of this user and id last logged in from the same host, and may be away. */
+  /** Whether a client of this user and id last logged in from the same host, and may be offline. */
   isAtItsHost({ user, client, from }: Device): boolean {
     const name = clientName(user, client);
     const stored = this.#source.state.clients.get(name);

@@ -9,8 +9,8 @@ const filtersPerTick = 2_000;
 
 /**
  * Keeps the routes of persistent MQTT sessions in line with their users' address grants, also while
- * the clients are away. Only the catalog's leader does this. Delivery checks the rights again, so a
- * late update reveals nothing.
+ * the clients are offline. Only the catalog's leader does this. Delivery checks the permissions
+ * again, so a late update reveals nothing.
  */
 export class RouteUpdates {
   readonly #log: ClientLog;

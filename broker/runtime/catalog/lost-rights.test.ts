@@ -81,7 +81,7 @@ test("leases stay when their holder's grant has only not reached this node yet",
     assert.equal(ended, []);
   }));
 
-test('while the catalog is away no lease ends, and the node looks again', () =>
+test('while the catalog is unavailable no lease ends, and the node checks again', () =>
   withHolder(async ({ apply, look, ended }) => {
     apply(grant());
     await look(new BrokerError('catalog_unavailable'));

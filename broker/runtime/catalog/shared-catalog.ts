@@ -105,12 +105,12 @@ export class SharedCatalog {
     const asked = this.#runtime.catalog.isServing
       ? this.confirmedEnd()
       : this.#askLeader({ type: 'catalogEnd' });
-    await this.#waitForReplica(await asked.catch(catalogIsAway), 'catalog_unavailable');
+    await this.#waitForReplica(await asked.catch(rethrowAsCatalogError), 'catalog_unavailable');
   }
 
   async #askLeader(call: Parameters<PeerCalls['askLeader']>[1]): Promise<number> {
     const { calls } = this.#runtime.membership;
-    return (await calls.askLeader(catalogPartition, call).catch(catalogIsAway)) as number;
+    return (await calls.askLeader(catalogPartition, call).catch(rethrowAsCatalogError)) as number;
   }
 
   async #waitForReplica(
@@ -130,7 +130,7 @@ export class SharedCatalog {
 }
 
 /** Throws the error on, with `partition_unavailable` renamed to `catalog_unavailable`. */
-function catalogIsAway(error: unknown): never {
-  const isAway = error instanceof BrokerError && error.code === 'partition_unavailable';
-  throw isAway ? new BrokerError('catalog_unavailable') : error;
+function rethrowAsCatalogError(error: unknown): never {
+  const isUnavailable = error instanceof BrokerError && error.code === 'partition_unavailable';
+  throw isUnavailable ? new BrokerError('catalog_unavailable') : error;
 }

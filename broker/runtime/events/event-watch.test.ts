@@ -7,7 +7,7 @@ import { type ClusterState, EventWatch, type OwnState } from './event-watch.ts';
 
 const quiet: OwnState = {
   isCoordinatorReachable: true,
-  isStoreAway: false,
+  isStoreUnavailable: false,
   isDiskFull: false,
   freeBytes: 2 ** 40,
   refusing: 0,
@@ -90,7 +90,7 @@ test('trouble of the node itself is reported once when it begins and once when i
   story.own = {
     ...quiet,
     isCoordinatorReachable: false,
-    isStoreAway: true,
+    isStoreUnavailable: true,
     isDiskFull: true,
     freeBytes: 2 ** 25,
     refusing: 7,
@@ -221,7 +221,7 @@ test('partitions that nobody can lead are reported after the time that an electi
 test('a node that was frozen reports its own pause, and only the trouble that outlasts it', () => {
   const story = new Story();
   story.freeze(20_000);
-  story.own = { ...quiet, isStoreAway: true, isCoordinatorReachable: false };
+  story.own = { ...quiet, isStoreUnavailable: true, isCoordinatorReachable: false };
   story.state = { ...story.state, connected: new Set() };
   assert.equal(story.pass(2_000), [
     'This node did not run for 20 s: it was frozen, or its machine is overloaded.',

@@ -355,7 +355,7 @@ function leadersOf(records: Records): Map<number, string> {
 /** A node's view of its own health at one moment. */
 export interface OwnState {
   readonly isCoordinatorReachable: boolean;
-  readonly isStoreAway: boolean;
+  readonly isStoreUnavailable: boolean;
   /** Whether the node has just refused sends, because it had no time for them. */
   readonly isOverloaded?: boolean;
   /** The disk is too full for new messages. */
@@ -421,7 +421,13 @@ class OwnWatch {
   }
 
   look(state: OwnState, now: number): void {
-    const { isCoordinatorReachable, isStoreAway, clockAheadMs = 0, fetched, fetching } = state;
+    const {
+      isCoordinatorReachable,
+      isStoreUnavailable,
+      clockAheadMs = 0,
+      fetched,
+      fetching,
+    } = state;
     const events = this.#events;
     const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
     if (coordinator === 'began') {
@@ -431,7 +437,7 @@ class OwnWatch {
       events.note('coordinator_back', { seconds: this.#coordinator.seconds(now) });
     }
 
-    const store = this.#store.look(isStoreAway, now);
+    const store = this.#store.look(isStoreUnavailable, now);
     if (store === 'began') {
       events.note('store_away', {});
     }

@@ -15,7 +15,7 @@ export async function offeredLevels(
   calls: Pick<PeerCalls, 'describe'>,
 ): Promise<ReadonlyMap<string, number | undefined>> {
   if (records === undefined) {
-    throw coordinatorAway();
+    throw coordinatorUnavailable();
   }
   const replicas = [...records.values()].flatMap(({ record }) => record.replicas);
   const offers = [...new Set([...running, ...replicas])].sort().map(async (node) => {
@@ -32,11 +32,11 @@ export async function fenceOlderNodes(coordinator: Coordinator, level: number): 
   }
   const outcome = await new Promise((resolve) => coordinator.fenceOlderNodes!(level, resolve));
   if (outcome !== 'done') {
-    throw coordinatorAway();
+    throw coordinatorUnavailable();
   }
 }
 
-function coordinatorAway(): BrokerError {
+function coordinatorUnavailable(): BrokerError {
   return new BrokerError('catalog_unavailable', {
     detail: 'The feature level cannot rise until ZooKeeper responds.',
   });

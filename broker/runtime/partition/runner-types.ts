@@ -65,7 +65,7 @@ export interface RunnerTools extends StoreTools, ReadTools {
   readonly feeds: FeedHub;
   readonly replicaSettings: ReplicaSettings;
   coordinator(): Pick<Coordinator, 'propose' | 'read' | 'checkVersion'>;
-  /** Returns the reason why the store's database server is away, if it is. */
+  /** Returns the reason why the store's database server is unavailable, if it is. */
   outage?(): string | undefined;
   send(to: string, partition: number, message: PeerMessage): void;
   /**

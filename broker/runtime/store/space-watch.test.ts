@@ -100,13 +100,13 @@ test('a disk counts as full until clearly more space is free', async () => {
   assert.is(await isFullWith(130, 4_000), false);
 });
 
-test('a database is away when it does not answer, a local store when it takes no writes', () => {
+test('a database is unavailable when it does not respond, a local store when it takes no writes', () => {
   const silent = (freeBytes: boolean, writingMs: number) => {
     const storage = { supports: { freeBytes }, stats: () => new Promise(() => {}) };
     const journal = { handedInBytes: 0, writingMs };
     const watch = new SpaceWatch(storage as unknown as StorageAdapter, journal as Journal);
     watch.measure(1_000);
-    return [2_000, 4_000].map((now) => watch.isAway(now));
+    return [2_000, 4_000].map((now) => watch.isUnavailable(now));
   };
   assert.equal(silent(false, 0), [false, true]);
   assert.equal(silent(true, 0), [false, false], 'it may only be busy with other reads');
@@ -114,11 +114,11 @@ test('a database is away when it does not answer, a local store when it takes no
 });
 
 test('an overloaded node does not blame its store for a write of 3 s, but for one that hangs', () => {
-  const isAwayAfter = (writingMs: number) => {
+  const isUnavailableAfter = (writingMs: number) => {
     const watch = new SpaceWatch({ supports: {} } as StorageAdapter, { writingMs } as Journal);
-    return watch.isAway(0, true);
+    return watch.isUnavailable(0, true);
   };
-  assert.equal([3_000, 6_000].map(isAwayAfter), [false, true]);
+  assert.equal([3_000, 6_000].map(isUnavailableAfter), [false, true]);
 });
 
 test.run();

@@ -19,7 +19,7 @@ export const remeasureFraction = 1 / 64;
  * A store that takes longer than this to respond counts as unavailable. An overloaded node reads
  * each response late, and a transaction in a database server needs several.
  */
-const awayMs = { usual: 2_000, overloaded: 5_000 };
+const unavailableMs = { usual: 2_000, overloaded: 5_000 };
 
 /** The sentence that tells clients and probes why the node waits for its database. */
 export const outageText = (reason: string): string => `The node waits for its database: ${reason}`;
@@ -91,8 +91,8 @@ export class SpaceWatch {
     );
   }
 
-  isAway(now: number, isOverloaded = false): boolean {
-    return this.waitedMs(now) > (isOverloaded ? awayMs.overloaded : awayMs.usual);
+  isUnavailable(now: number, isOverloaded = false): boolean {
+    return this.waitedMs(now) > (isOverloaded ? unavailableMs.overloaded : unavailableMs.usual);
   }
 
   constructor(storage: StorageAdapter, journal: Journal) {

@@ -311,7 +311,7 @@ scenario(
 );
 
 scenario(
-  'a shared subscription collects messages for a persistent member that is away',
+  'a shared subscription collects messages for a persistent member that is offline',
   async (node) => {
     const session = { protocolVersion: 4, clientId: 'member', clean: false } as const;
     const member = await node.connect(session);

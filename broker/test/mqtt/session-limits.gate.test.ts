@@ -185,11 +185,11 @@ test('the settings of a node set the window, and cap the expiry of sessions', ()
       60,
     );
     await (await node.connect({ protocolVersion: 4, clientId: 'old', clean: false })).disconnect();
-    const away = await waitUntil('the client is away', async () => {
+    const offline = await waitUntil('the client is away', async () => {
       const view = await node.router.clients.get(admin, 'ana', 'old');
       return view.disconnectedAt !== undefined && view;
     });
-    assert.is(away.expiresAt! - away.disconnectedAt!, 60_000);
+    assert.is(offline.expiresAt! - offline.disconnectedAt!, 60_000);
   }));
 
 test.run();

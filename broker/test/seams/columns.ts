@@ -122,7 +122,7 @@ function drainLeader(rows: RunningRows): Promise<void> {
 }
 
 /**
- * The clients' node loses ZooKeeper, and with it its peer. It sends its clients away, and later
+ * The clients' node loses ZooKeeper, and with it its peer. It disconnects its clients, and later
  * returns by itself.
  */
 function cutOff(rows: RunningRows): Promise<void> {

@@ -157,7 +157,7 @@ testCluster(
 );
 
 testCluster(
-  '1,000 clients stay connected and send no will while the coordinator is away for 60 s',
+  '1,000 clients stay connected and send no will while the coordinator is unavailable for 60 s',
   async (cluster) => {
     for (const name of cluster.nodes.keys()) {
       await cluster.attach(

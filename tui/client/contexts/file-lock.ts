@@ -42,7 +42,7 @@ async function acquire(path: string, staleMs: number): Promise<string> {
       }
       const held = await contentOf(path);
       if (held !== undefined && isStale(held, staleMs)) {
-        await takeAway(path, held);
+        await breakLock(path, held);
       } else {
         await sleep(pollMs);
       }
@@ -68,7 +68,7 @@ async function tryLink(draft: string, path: string): Promise<boolean> {
  * Removes the stale lock whose content is `held`. If another process replaced it first, restores
  * that process's lock.
  */
-async function takeAway(path: string, held: string): Promise<void> {
+async function breakLock(path: string, held: string): Promise<void> {
   const aside = `${path}.${randomBytes(8).toString('hex')}`;
   try {
     await rename(path, aside);

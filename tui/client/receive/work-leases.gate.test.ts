@@ -102,7 +102,7 @@ test('an ack is retried for the length of its lease, beyond the timeout of the c
   );
 });
 
-test('with the broker away, close() ends two seconds after the grace time', () => {
+test('with the broker unavailable, close() ends two seconds after the grace time', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
   return withClock((pass) =>

@@ -59,7 +59,7 @@ test('a new concurrency takes effect at once, and a lower one lets the running j
     assert.equal([beside, worker.concurrency], [[1, 2, 3, 1, 1], 1]);
   }));
 
-test('a worker is unreachable while its node is away', () =>
+test('a worker is unreachable while its node is unavailable', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       await admin.queues.create({ name: 'jobs' });

@@ -104,14 +104,14 @@ export function awaitedIn(cluster: ClusterReport): Map<string, string> {
 /** Whether a partition lacks a replica or a leader because of this node. */
 function isBehind(cluster: ClusterReport, { name, draining }: ReportedNode): boolean {
   const { partitions, copies = 0 } = cluster;
-  const isAway = !isLive(cluster, name);
+  const isUnavailable = !isLive(cluster, name);
   return partitions.some(({ leader, replicas }) => {
     const own = replicas.find(({ node }) => node === name);
     // After a recovery, a partition has no place for a missing node, but still counts on it.
     if (own === undefined) {
-      return isAway && !draining && replicas.length > 0 && replicas.length < copies;
+      return isUnavailable && !draining && replicas.length > 0 && replicas.length < copies;
     }
-    return !own.inSync || (isAway && leader === '');
+    return !own.inSync || (isUnavailable && leader === '');
   });
 }
 

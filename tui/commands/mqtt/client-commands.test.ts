@@ -106,7 +106,7 @@ test('info says why a client gets nothing, and its messages wait until its sessi
     assert.is((await connect(rig, 'ana', 'lamp', persistent)).connack.sessionPresent, false);
   }, settings));
 
-test('rm deletes many clients or none, and prune deletes only the ones that have been away long enough', () =>
+test('rm deletes many clients or none, and prune deletes only the ones that have been offline long enough', () =>
   withCommands(async (rig) => {
     const { run } = rig;
     const ids = async (line: string) => (await run(line)).rows.map(({ client }) => client);

@@ -82,7 +82,7 @@ test('with one replica, the nodes that lose the running catalog leader are cut o
   await run('cut n1 from n2 n3\nwithin 9 s ready is n1', { copies: 1, minInSync: 1 });
 });
 
-test('nodes that reach each other stay ready while ZooKeeper is away, also after the catalog has lost its leader', async () => {
+test('nodes that reach each other stay ready while ZooKeeper is unavailable, also after the catalog has lost its leader', async () => {
   await run(`
     cut n1 from ZooKeeper
     cut n2 from ZooKeeper

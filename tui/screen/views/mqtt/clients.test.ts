@@ -20,10 +20,14 @@ test('the view lists clients, says why one gets nothing, disconnects it and dele
     });
     await ui.until(/No addresses yet/);
     assert.match(await ui.press('<tab>'), /No MQTT clients/);
-    const away = await node.connect({ clientId: 'thermostat', clean: false, protocolVersion: 4 });
+    const offline = await node.connect({
+      clientId: 'thermostat',
+      clean: false,
+      protocolVersion: 4,
+    });
     const lamp = await node.connect({ clientId: 'lamp', keepalive: 600 });
-    await away.subscribe('home/+/set');
-    await away.disconnect();
+    await offline.subscribe('home/+/set');
+    await offline.disconnect();
     await lamp.subscribe('home/Lamp/set');
     await lamp.publish('home/lamp/set', 'on');
     await ui.press('<ctrl-r>');

@@ -4,7 +4,7 @@
 /** The headings of options in `--help` and in forms, in their order. */
 export const optionHeadings = ['Expiry', 'Retries', 'Limits', 'Order', 'Webhook'] as const;
 
-/** The longest label that leaves room in a form for the values and the list of headings. */
+/** The longest label that leaves space in a form for the values and the list of headings. */
 export const labelLengthMax = 16;
 
 interface OptionBase {

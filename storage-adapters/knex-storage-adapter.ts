@@ -56,7 +56,7 @@ export class KnexStorageAdapter implements StorageAdapter {
    * Memory that appends share with the dialect's thread. A new buffer for each append would keep
    * the garbage collectors of both threads busy. Undefined while an append uses it.
    */
-  #room: SharedArrayBuffer | undefined;
+  #appendBuffer: SharedArrayBuffer | undefined;
   #phase: Phase = 'closed';
   #transition: Promise<unknown> = Promise.resolve();
   #failure: StorageError | undefined;
@@ -64,7 +64,7 @@ export class KnexStorageAdapter implements StorageAdapter {
 
   constructor(dialect: Dialect) {
     this.#dialect = dialect;
-    this.#room = dialect.appendRoom;
+    this.#appendBuffer = dialect.appendBuffer;
     this.supports = { durable: true, ...dialect.supports };
   }
 
@@ -134,17 +134,17 @@ export class KnexStorageAdapter implements StorageAdapter {
       checkBatch(batch);
     }
 
-    const room = this.#room;
-    const packed = packBatches(batches, room);
+    const appendBuffer = this.#appendBuffer;
+    const packed = packBatches(batches, appendBuffer);
     // Shared memory needs no transfer to the dialect's thread.
     const { buffer } = packed.bytes;
     const transfer = buffer instanceof ArrayBuffer ? [buffer] : [];
 
-    this.#room = undefined;
+    this.#appendBuffer = undefined;
     try {
       await this.#write({ kind: 'append', packed }, transfer);
     } finally {
-      this.#room ??= room;
+      this.#appendBuffer ??= appendBuffer;
     }
   }
 

@@ -302,14 +302,14 @@ export interface PackedBatch {
   readonly segments: readonly LogSegment[];
 }
 
-/** Packs batches into the start of `room` if they fit, and otherwise into a new buffer. */
+/** Packs batches into the start of `sharedBuffer` if they fit, and otherwise into a new buffer. */
 export function packBatches(
   batches: readonly AppendBatch[],
-  room?: SharedArrayBuffer,
+  sharedBuffer?: SharedArrayBuffer,
 ): PackedBatches {
   const size = sumOf(batches, ({ entries }) => packedSize(entries));
-  const fitsRoom = room !== undefined && size <= room.byteLength;
-  const bytes = fitsRoom ? new Uint8Array(room, 0, size) : new Uint8Array(size);
+  const fitsSharedBuffer = sharedBuffer !== undefined && size <= sharedBuffer.byteLength;
+  const bytes = fitsSharedBuffer ? new Uint8Array(sharedBuffer, 0, size) : new Uint8Array(size);
 
   const numbers: number[] = [];
   let position = 0;

@@ -142,7 +142,7 @@ export interface DiskFacts {
   readonly usedBytes: number;
   /**
    * Whether a database server lacks the free space for its own logs. Deleting messages does not
-   * make room then. With a binary log, the store also deletes nothing.
+   * free space then. With a binary log, the store also deletes nothing.
    */
   readonly isBelowFloor?: boolean;
   /** Whether MySQL or MariaDB writes a binary log to this disk. */

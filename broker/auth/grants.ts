@@ -101,7 +101,7 @@ export class Grants {
     const bound = named || (!isAdmin && fold.featureLevel >= teamsFeatureLevel && by.user);
     const grant = { user, pattern, rights, createdAt: clock.now(), ...(bound && { owner: bound }) };
     if (fold.grants.get(grantName(user, pattern, grant.owner)) === undefined) {
-      mustHaveRoom(fold, grant);
+      mustBeBelowLimits(fold, grant);
     }
     const replaced = revocable(fold, by, user, pattern).filter(
       (old) => old.owner !== grant.owner && !(named && old.owner),
@@ -190,7 +190,7 @@ function revocable(fold: CatalogFold, by: Actor, user: string, pattern: string):
   return fold.grants.givenTo(user).filter((grant) => grant.pattern === pattern && mayRevoke(grant));
 }
 
-function mustHaveRoom(
+function mustBeBelowLimits(
   { grants }: CatalogFold,
   { user, pattern, owner }: AccessGrant & { readonly user: string },
 ): void {

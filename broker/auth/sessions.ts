@@ -259,7 +259,7 @@ export class Sessions {
   }
 
   /**
-   * Returns the user's least recently used sessions that must end to make room for a new one.
+   * Returns the user's least recently used sessions that must end before a new one fits.
    * `ofMachine` selects the passwordless sessions of local commands, which are counted separately.
    */
   #surplusOf(user: string, ofMachine: boolean): SessionRecord[] {

@@ -219,7 +219,7 @@ async function prepareDatabase(
   }
   giveToOwner(data, [before]);
 
-  // The saved file may have taken the room, and a transaction may have begun meanwhile.
+  // The saved file may have taken the free space, and a transaction may have begun meanwhile.
   await database.requireReady(backup).catch((error) => {
     rmSync(before);
     throw error;

@@ -7,8 +7,8 @@
 // because the client would use it up, and all others would be refused.
 //
 // So each kind of memory has a budget, and each byte in it counts for a user. A user may take three
-// quarters of what the other users have left free. Some room therefore always remains for the next
-// user. Callers without a token count as one user, whose name is empty.
+// quarters of what the other users have left free. Some capacity therefore always remains for the
+// next user. Callers without a token count as one user, whose name is empty.
 //
 // A budget allocates nothing. It is a sum, and the code that holds the memory reports to it:
 // through a `Holding`, or a `Reservation` if it can wait. Both are disposed when the call or the
@@ -18,9 +18,9 @@
 //
 // 1. Memory that a client asks for is refused before it is taken: connections, definitions,
 //    uploads. The client gets an error that names the budget.
-// 2. Messages on their way out wait on disk. A receive reserves room in `answers` before its leases
-//    start, and waits in line if there is none. MQTT does the same with `outgoing`. Buffers such as
-//    `queued` and `feeds` just keep less.
+// 2. Messages on their way out wait on disk. A receive reserves memory in `answers` before its
+//    leases start, and waits in line if there is none. MQTT does the same with `outgoing`. Buffers
+//    such as `queued` and `feeds` just keep less.
 // 3. Replies can be neither refused nor delayed, because their call has had its effect. They count
 //    without a check. The node instead stops reading from a connection whose replies pile up, and
 //    closes it if they go far beyond the share.
@@ -171,7 +171,7 @@ export class NodeMemory {
 
   /**
    * Finds the users who hold the most of the state that grows with messages. It costs nothing while
-   * the heap has room.
+   * the heap has free space.
    */
   #weigh(partitions: readonly Partition[], now: number): void {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();

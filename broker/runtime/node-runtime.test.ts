@@ -30,7 +30,7 @@ const message = (queue: string, text: string): MessageToSend => ({
 class UncheckpointedStorage extends CapriciousStorage {
   replays: Promise<void> | undefined;
   /** Appends to this partition and higher ones fail with a full disk. */
-  roomBelow = Number.POSITIVE_INFINITY;
+  fullFromPartition = Number.POSITIVE_INFINITY;
   definesNothing = false;
 
   override async completeCheckpoint(): Promise<void> {
@@ -54,7 +54,7 @@ class UncheckpointedStorage extends CapriciousStorage {
       ({ partition, entries }) =>
         partition > 0 && entries.some((bytes) => Entry.decode(bytes).groupDefined),
     );
-    if (batches.some(({ partition }) => partition >= this.roomBelow)) {
+    if (batches.some(({ partition }) => partition >= this.fullFromPartition)) {
       throw new StorageError('full', 'no room');
     }
     if (this.definesNothing && isOfDefinitions) {
@@ -168,7 +168,7 @@ test('a node that stops while it fills a subscription writes nothing more', () =
 test('a read in progress when a start fails causes no second failure', async () => {
   const storage = new UncheckpointedStorage();
   await withRuntime(({ router }) => router.createQueue(owner, 'orders', {}), { storage });
-  storage.roomBelow = 3;
+  storage.fullFromPartition = 3;
   const replays = Promise.withResolvers<void>();
   storage.replays = replays.promise;
   const failures: Error[] = [];

@@ -238,12 +238,12 @@ export class NodeRuntime {
       unreachable: this.health.unexplained(this.reach.unreachable()),
     };
     const { freeBytes, disk, spaceUnknown } = this.storageStats;
-    const room = { freeBytes, disk, spaceUnknown, usedUpBudgets: this.memory.usedUp };
+    const capacity = { freeBytes, disk, spaceUnknown, usedUpBudgets: this.memory.usedUp };
     const retired = this.membership.retired?.partitions ?? [];
     return describeNode(this.#hosted, {
       ...this.#options.about(),
       ...reach,
-      ...room,
+      ...capacity,
       isOverloaded: this.lines.sends.isOverloaded,
       lacksCoordinator: this.#state === 'serving' && !this.membership.isReachable,
       expiries: this.hooks.expiries?.() ?? [],
@@ -592,7 +592,10 @@ export class NodeRuntime {
     const { deletionFreesSpace } = this.#spaceWatch;
     for (const runner of this.#hosted.data) {
       runner.tellReplica({ type: 'space', freeBytes, deletionFreesSpace });
-      runner.tell({ type: 'room', freeBytes: this.membership.roomFor(runner.partition, ownBytes) });
+      runner.tell({
+        type: 'room',
+        freeBytes: this.membership.freeSpaceFor(runner.partition, ownBytes),
+      });
     }
   }
 

@@ -17,18 +17,18 @@ function fullBudget() {
   return { clock, budget, held };
 }
 
-test('waiting calls get room in their order, and only as many as fit', async () => {
+test('waiting calls get memory in their order, and only as many as fit', async () => {
   const { budget, held } = fullBudget();
-  const rooms = [1, 2, 3].map(() => budget.open('ana'));
-  const waits = rooms.map((room) => room.wait(2 * megabyte, never));
-  const sizes = () => rooms.map(({ bytes }) => bytes / megabyte);
+  const reservations = [1, 2, 3].map(() => budget.open('ana'));
+  const waits = reservations.map((reservation) => reservation.wait(2 * megabyte, never));
+  const sizes = () => reservations.map(({ bytes }) => bytes / megabyte);
   assert.equal(sizes(), [0, 0, 0]);
   held[Symbol.dispose]();
   assert.equal(sizes(), [2, 2, 0]);
-  rooms[0]![Symbol.dispose]();
+  reservations[0]![Symbol.dispose]();
   assert.equal(await Promise.all(waits), [true, true, true]);
-  for (const room of rooms) {
-    room[Symbol.dispose]();
+  for (const reservation of reservations) {
+    reservation[Symbol.dispose]();
   }
   assert.equal([budget.total, budget.isAwaited], [0, false]);
 });
@@ -56,7 +56,7 @@ test('a wait ends at its deadline with the name of the budget, or when its calle
   assert.equal([budget.total, budget.isAwaited], [3 * megabyte, false]);
 });
 
-test('messages of one size fit into the free room, however many polls at other nodes take them', () => {
+test('messages of one size fit into the free memory, however many polls at other nodes take them', () => {
   const budget = new WaitingBudget('answers', 100 * megabyte, afterOn(new TestClock()));
   const offers = Array.from({ length: 1_000 }, () => budget.open('ana').offer());
   assert.is(budget.total, 0);

@@ -1,16 +1,16 @@
-import type { Room } from '../core/dispatch/lease.ts';
+import type { MemoryReservation } from '../core/dispatch/lease.ts';
 import { Budget } from '../core/memory/budget.ts';
 import { type After, withinTime } from './time/clock.ts';
 
-// In this file, "room" is free memory in a user's share of a budget. node-memory.ts explains the
-// budgets as a whole.
+// In this file, "capacity" is free memory in a user's share of a budget. node-memory.ts explains
+// the budgets as a whole.
 
 /**
  * Small responses may exceed a user's share by `reserve`, so that they pass large ones that wait.
  */
 const small = { bytes: 64 * 1024, reserve: 32 * 1024 * 1024 };
-/** How long a call waits for room if it has no wait of its own. */
-const roomWaitMs = 25_000;
+/** How long a call waits for capacity if it has no wait of its own. */
+const capacityWaitMs = 25_000;
 
 /** A connection on which responses are written. */
 export interface ResponseReader {
@@ -24,8 +24,8 @@ interface Wait {
 }
 
 /**
- * A budget for bytes that are on their way to clients. Calls wait for its room in turn, each user
- * in a line.
+ * A budget for bytes that are on their way to clients. Calls wait for its capacity in order, with
+ * one queue per user.
  */
 export class WaitingBudget extends Budget {
   readonly readers = new Set<ResponseReader>();
@@ -39,7 +39,7 @@ export class WaitingBudget extends Budget {
     this.#after = after;
   }
 
-  /** Whether any call waits for room. */
+  /** Whether any call waits for capacity. */
   get isAwaited(): boolean {
     return this.#lines.size > 0;
   }
@@ -50,14 +50,14 @@ export class WaitingBudget extends Budget {
   }
 
   /**
-   * Whether the user may take more bytes. Any room is enough, so that an answer larger than the
-   * share gets through.
+   * Whether the user may take more bytes. Any capacity is enough, so that a response larger than
+   * the share gets through.
    */
   admits(user: string, bytes: number): boolean {
     return bytes <= small.bytes ? !this.isOverdrawn(user) : this.hasRoom(user, 1);
   }
 
-  /** Whether the user has no room even for small answers. */
+  /** Whether the user has no capacity even for small responses. */
   isOverdrawn(user: string): boolean {
     return !this.hasRoom(user, -small.reserve);
   }
@@ -109,9 +109,12 @@ export class WaitingBudget extends Budget {
   }
 }
 
-/** The room of one call in a `WaitingBudget`. Disposing gives it back, and ends the counting. */
-export class Reservation implements Room, Disposable {
-  /** Called when the call begins to wait for room. */
+/**
+ * The reserved memory of one call in a `WaitingBudget`. Disposing gives it back, and ends the
+ * counting.
+ */
+export class Reservation implements MemoryReservation, Disposable {
+  /** Called when the call begins to wait for capacity. */
   onWait: (() => void) | undefined;
   readonly #budget: WaitingBudget;
   readonly #user: string;
@@ -159,7 +162,7 @@ export class Reservation implements Room, Disposable {
    * Reserves bytes, and waits for them up to `waitMs` if necessary. Resolves with false if `signal`
    * aborts first. Rejects with `too_many_requests` when the time is up.
    */
-  async wait(bytes: number, signal: AbortSignal, waitMs = roomWaitMs): Promise<boolean> {
+  async wait(bytes: number, signal: AbortSignal, waitMs = capacityWaitMs): Promise<boolean> {
     const admit = () => {
       this.#awaited = bytes;
       this.resize(bytes);

@@ -6,7 +6,7 @@ import { findForbiddenImports, packageOf, type Source } from './tidy/check-impor
 import { countedLines } from './tidy/counted-lines.ts';
 import { findBrokenRules, isTest, ships } from './tidy/house-rules.ts';
 import { findImportCycles } from './tidy/import-cycles.ts';
-import { rooms } from './tidy/import-rules.ts';
+import { layers } from './tidy/import-rules.ts';
 import { findLongFunctions } from './tidy/long-functions.ts';
 import { findPackedLines } from './tidy/packed-lines.ts';
 import { reachableFiles, reachablePackages } from './tidy/reachable-packages.ts';
@@ -22,7 +22,7 @@ function expectNone(findings: readonly string[]): void {
 
 const importsOf = (path: string, text: string) => findForbiddenImports({ path, text });
 
-test('every import is one that the table of rooms allows', () => {
+test('every import is one that the table of layers allows', () => {
   assert.ok(sources.length > 20, 'the sources were found');
   expectNone(sources.flatMap(findForbiddenImports));
 });
@@ -253,7 +253,7 @@ test('comments, tables, blank lines and brackets do not count as lines of a file
 
 test('every path that ARCHITECTURE.md or the import rules name exists', () => {
   const described = readFileSync('ARCHITECTURE.md', 'utf8').match(/(?<=`)[\w-]+\/[\w/.-]*(?=`)/g)!;
-  const ruled = rooms
+  const ruled = layers
     .flatMap(({ at, ours }) => [...at, ...ours])
     .map((path) => path.replace(/^\w+:/, ''));
   expectNone([...described, ...ruled].filter((path) => !existsSync(path)));

@@ -40,7 +40,7 @@ export type TargetResponse =
 /** An idle connection is closed after this time. Many servers close theirs after 5 s. */
 const idleMs = 4_000;
 /**
- * The part of a refusal's body that is kept. It has room for a whole repeated secret, which can
+ * The part of a refusal's body that is kept. It has space for a whole repeated secret, which can
  * then be hidden.
  */
 const keptBytesMax = 2 * limits.webhookHeaderBytesMax;
@@ -87,7 +87,7 @@ export class WebhookClient {
 
   /**
    * The caller keeps its open requests within `connectionsMax`. The client closes idle connections
-   * to make room.
+   * to free a slot.
    */
   constructor(
     guard: AddressGuard,
@@ -162,7 +162,7 @@ export class WebhookClient {
     const connect = agent.createConnection.bind(agent);
     agent.createConnection = (...given) => {
       if (this.#connections.size >= this.#connectionsMax) {
-        this.#makeRoom();
+        this.#freeSlot();
       }
       const socket = connect(...given)!;
       this.#connections.add(socket);
@@ -171,7 +171,7 @@ export class WebhookClient {
   }
 
   /** Closes an idle connection, unless another connection is closing already. */
-  #makeRoom(): void {
+  #freeSlot(): void {
     const idle = () =>
       Object.values(this.#agents).flatMap(({ freeSockets }) => Object.values(freeSockets).flat());
     const socket =

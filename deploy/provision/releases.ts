@@ -49,7 +49,7 @@ export async function unpack(server: Server, archive: Archive, directory: string
 }
 
 /** @throws Failure if a second release would bring the server's disk near the node's limit */
-export function requireRoom({ name, freeBytes }: Server): void {
+export function requireReleaseSpace({ name, freeBytes }: Server): void {
   const missing = releaseBytes + spareBytes - freeBytes;
   if (missing > 0) {
     throw new Failure(
@@ -61,7 +61,7 @@ export function requireRoom({ name, freeBytes }: Server): void {
 /** Unpacks an archive beside the installed release, which keeps running. */
 export async function stage(server: Server, archive: Archive): Promise<void> {
   if (server.stagedRelease?.checksum !== archive.checksum) {
-    requireRoom(server);
+    requireReleaseSpace(server);
     say(server, `unpacking release ${ownVersion()} as ${stagedDirectory}`);
     await unpack(server, archive, stagedDirectory);
   }

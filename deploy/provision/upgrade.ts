@@ -25,7 +25,7 @@ import {
   isOlder,
   isSameRelease,
   oldDirectory,
-  requireRoom,
+  requireReleaseSpace,
   stage,
   stagedDirectory,
   unpackCommand,
@@ -309,7 +309,7 @@ async function lendOldRelease(
     );
   }
 
-  requireRoom(server);
+  requireReleaseSpace(server);
   say(server, `copying the old release from ${lender.name}`);
   const packing = lender.remote.spawn(`tar -czf - -C ${oldDirectory} .`);
   await Promise.all([

@@ -22,7 +22,7 @@ export class CallResponseReader {
   /** The parts so far. In a packed response, only those before the end of its first line. */
   readonly #text: Buffer[] = [];
   #deliveries: RawDelivery[] = [];
-  /** The room for all payloads. Undefined until the first line has ended. */
+  /** The buffer for all payloads. Undefined until the first line has ended. */
   #payloads: Buffer | undefined;
   #payloadBytesRead = 0;
 
@@ -62,7 +62,7 @@ export class CallResponseReader {
     return this.#deliveries;
   }
 
-  /** Parses the first line, and gives each delivery its piece of the room that it returns. */
+  /** Parses the first line, and gives each delivery its piece of the buffer that it returns. */
   #readLine(lastPiece: Buffer): Buffer {
     const line = this.#text.length === 0 ? lastPiece : Buffer.concat([...this.#text, lastPiece]);
     const { messages } = JSON.parse(line.toString());

@@ -156,7 +156,7 @@ export class MessageReader {
   readonly #maskBytes: number;
   readonly #bytesMax: number;
   readonly #onMessage: (opcode: number, payload: Buffer) => void;
-  /** Room for an incomplete frame, or for its header while the length is unknown. */
+  /** The buffer for an incomplete frame, or for its header while the length is unknown. */
   #partial: Buffer | undefined;
   #filled = 0;
   /** The message whose fragments are arriving. */

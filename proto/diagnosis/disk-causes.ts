@@ -18,7 +18,7 @@ const lowDiskBytes = 1e9;
 
 /** The facts about the things that fill a disk besides the store's messages. */
 type Fillers = {
-  /** `on`, or `blocks_deletes` if the disk has no room for the entries that a deletion logs. */
+  /** `on`, or `blocks_deletes` if the disk has no space for the entries that a deletion logs. */
   binaryLog?: string | undefined;
   binaryLogBytes?: number | undefined;
   /** Set only if other files are the reason, so that a purge is no cure. */
@@ -64,21 +64,21 @@ function fillerWords({ binaryLog, binaryLogBytes, otherBytes }: Fillers): string
   return sentences.filter((sentence) => sentence !== false);
 }
 
-/** The way to make room. `hint` follows the advice to purge a backlog. */
-function roomWords({ binaryLog, otherBytes, blocked }: Partial<FullDisk>, hint = ''): string {
-  const makeRoom =
+/** The advice on how to free space. `hint` follows the advice to purge a backlog. */
+function freeSpaceAdvice({ binaryLog, otherBytes, blocked }: Partial<FullDisk>, hint = ''): string {
+  const spaceAdvice =
     otherBytes === undefined && blocked === undefined
       ? `Enlarge the disk, or consume or purge a backlog.${hint}`
       : 'Enlarge the disk, or delete other files from it.';
   if (binaryLog === undefined) {
-    return makeRoom;
+    return spaceAdvice;
   }
 
   const sql = 'FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 SECOND;';
-  return `${makeRoom} Unless a replica or backup of the database needs the binary log, run "${sql}" as its root user.`;
+  return `${spaceAdvice} Unless a replica or backup of the database needs the binary log, run "${sql}" as its root user.`;
 }
 
-/** Whether every data partition of a node could move to another node that has room for it. */
+/** Whether every data partition of a node could move to another node that has space for it. */
 function canBeDrained({ name, draining }: ClusterNode, cluster: ClusterHealth): boolean {
   const others = cluster.nodes.filter(
     (other) => other.live && !other.cutOff && !other.draining && !isLowOnSpace(other.freeBytes),
@@ -180,11 +180,11 @@ export const diskFullRow = nodeRow({
     // That event exists only for a disk below the minimum.
     const hint =
       facts.freeBytes === undefined ? " The cluster's events name the largest backlog." : '';
-    const makeRoom = roomWords(facts, hint);
+    const spaceAdvice = freeSpaceAdvice(facts, hint);
     const drain = facts.spare
       ? ` Other nodes have room, so an admin can also run: chasqui cluster drain ${facts.spare}`
       : '';
-    return { ...checkNodes(makeRoom + drain), alsoLook: ['cluster', 'events'] };
+    return { ...checkNodes(spaceAdvice + drain), alsoLook: ['cluster', 'events'] };
   },
   breaks: 'disk',
 });
@@ -203,5 +203,5 @@ export const diskLowRow = nodeRow({
   title: ({ node }) => `${node} is low on disk space`,
   state: 'low on disk',
   details: (facts) => [`Only ${sizeWords(facts.freeBytes)} are free.`, ...fillerWords(facts)],
-  advise: (facts) => checkNodes(roomWords(facts)),
+  advise: (facts) => checkNodes(freeSpaceAdvice(facts)),
 });

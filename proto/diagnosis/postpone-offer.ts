@@ -124,7 +124,7 @@ function halfOfSlots(culprits: readonly Culprit[]): number | undefined {
   return slow && Math.max(1, Math.floor((slow.slots ?? slow.of) / 2));
 }
 
-/** The options that postpone all culprits. Undefined if the rule has no room for their searches. */
+/** The options that postpone all culprits. Undefined if the rule cannot hold their searches. */
 function optionsWithConditions(
   culprits: readonly Culprit[],
   rule: KnownRule | undefined,

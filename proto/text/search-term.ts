@@ -174,7 +174,7 @@ export type SearchField =
   | { readonly header: string }
   | { readonly json: readonly string[] };
 
-/** The longest term that is written. It leaves room for a second term. */
+/** The longest term that is written. It leaves space for a second term. */
 const termLengthMax = limits.searchLengthMax / 2 - 1;
 
 const ifShort = (term: string): string | undefined =>

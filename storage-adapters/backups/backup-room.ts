@@ -31,7 +31,7 @@ interface Limit {
  * Watches the two disks that a backup fills. One gets the backup's file. The other holds the store,
  * which must keep the old version of each changed row until the backup ends.
  */
-export class BackupRoom {
+export class BackupSpaceGuard {
   readonly #file: string;
   readonly #target: Limit;
   /** Undefined if the store is on the target's disk, or on another machine. */
@@ -43,16 +43,16 @@ export class BackupRoom {
     this.#store = store;
   }
 
-  static async measure(file: string, store: StoreDisk | undefined): Promise<BackupRoom> {
+  static async measure(file: string, store: StoreDisk | undefined): Promise<BackupSpaceGuard> {
     const path = dirname(file);
     if (store !== undefined && statSync(store.path).dev === statSync(path).dev) {
       const bytes = store.refusalBytes + store.marginBytes;
-      return new BackupRoom(file, { path, bytes }, undefined);
+      return new BackupSpaceGuard(file, { path, bytes }, undefined);
     }
 
     const { totalBytes } = await measureDisk(path);
     const bytes = Math.min(spare.bytesMax, totalBytes * spare.share);
-    return new BackupRoom(file, { path, bytes }, store && limitOf(store));
+    return new BackupSpaceGuard(file, { path, bytes }, store && limitOf(store));
   }
 
   /** Throws `full` if a disk is low, or would be low after `comingBytes` more of the file. */

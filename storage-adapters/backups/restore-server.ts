@@ -145,14 +145,14 @@ export class LockedDatabase {
 
   /** Rejects if the restore would fail halfway, as far as that can be known. Changes nothing. */
   async requireReady(backup: string): Promise<void> {
-    await this.#requireRoom(backup);
+    await this.#requireSpace(backup);
     await this.#replacement.rehearse().catch((error) => {
       throw explainObstacle(error);
     });
   }
 
-  /** Rejects with `full` if the database's disk is known, and has no room for the backup. */
-  async #requireRoom(backup: string): Promise<void> {
+  /** Rejects with `full` if the database's disk is known, and has no space for the backup. */
+  async #requireSpace(backup: string): Promise<void> {
     const { size, disk } = await this.#measure();
     if (disk === undefined) {
       return;

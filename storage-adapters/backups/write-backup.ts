@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import Database from 'better-sqlite3';
 import { sqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
-import { BackupRoom, type StoreDisk } from './backup-room.ts';
+import { BackupSpaceGuard, type StoreDisk } from './backup-room.ts';
 import { createDraft, deleteKilledDrafts } from './draft.ts';
 
 const checkEveryMs = 25;
@@ -62,12 +62,12 @@ export async function writeBackup(
 ): Promise<void> {
   options.signal.throwIfAborted();
   deleteKilledDrafts(to);
-  const room = await BackupRoom.measure(to, source.disk);
+  const spaceGuard = await BackupSpaceGuard.measure(to, source.disk);
   using draft = createDraft(to);
   requireNewFile(to); // Another backup to this name may just have ended.
-  room.check(source.isSizeKnown ? source.bytes : 0);
+  spaceGuard.check(source.isSizeKnown ? source.bytes : 0);
 
-  await syncWhile(draft.path, copyWatched(source, draft.path, room, options));
+  await syncWhile(draft.path, copyWatched(source, draft.path, spaceGuard, options));
   if (options.edit !== undefined) {
     await editDraft(draft.path, options.edit);
   }
@@ -84,7 +84,7 @@ export async function writeBackup(
 async function copyWatched(
   source: BackupSource,
   draft: string,
-  room: BackupRoom,
+  spaceGuard: BackupSpaceGuard,
   options: BackupOptions,
 ): Promise<void> {
   const failed = new AbortController();
@@ -92,7 +92,7 @@ async function copyWatched(
   const check = () => {
     try {
       source.check?.();
-      room.check();
+      spaceGuard.check();
       options.onProgress(Math.min(source.bytes, statSync(draft).size), source.bytes);
     } catch (error) {
       failed.abort(error);

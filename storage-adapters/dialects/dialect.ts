@@ -13,7 +13,7 @@ export interface Dialect extends Pick<StorageAdapter, 'outage' | 'waitForLock' |
    * Memory into which one append at a time may be packed. The dialect no longer reads it once the
    * write has ended.
    */
-  readonly appendRoom?: SharedArrayBuffer;
+  readonly appendBuffer?: SharedArrayBuffer;
   /**
    * Locks the database, checks durability, migrates, records this start and drops work that a crash
    * interrupted.

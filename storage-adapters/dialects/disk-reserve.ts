@@ -87,7 +87,7 @@ export class DiskReserve {
     return this.release(allowsCopy ? bytesMissingForCopy : stepBytes);
   }
 
-  /** Makes room for the small files that SQLite and the node create at a start. */
+  /** Frees space for the small files that SQLite and the node create at a start. */
   releaseForStart(): void {
     if (this.size > 0 && diskFreeBytesSync(this.#databasePath) < stepBytes) {
       this.release();

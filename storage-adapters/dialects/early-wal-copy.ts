@@ -5,7 +5,7 @@ import { giveUpLog } from './sqlite-connection.ts';
 
 /** The disk is measured each time the write-ahead log has grown by this much. */
 const stepBytes = 256 * 1024;
-/** The room for the next transaction and for its copy. */
+/** The space for the next transaction and for its copy. */
 const marginBytes = 4 * 1024 * 1024;
 
 /**

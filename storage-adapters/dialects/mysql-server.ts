@@ -100,7 +100,7 @@ interface ReportedFiles {
 const startErrorMs = 2_000;
 const pageBytes = 16 * 1024;
 /** The space for rows in a page of InnoDB. */
-const pageRoomBytes = pageBytes - 200;
+const pageCapacityBytes = pageBytes - 200;
 /** The key, the other columns and the header of a row of the log. */
 const rowHeadBytes = 100;
 
@@ -245,9 +245,9 @@ export class MysqlServer extends DatabaseServer {
    */
   footprintOf(rowBytes: number): number {
     const bytes = rowBytes + rowHeadBytes;
-    const rowsPerPage = Math.floor(pageRoomBytes / bytes);
+    const rowsPerPage = Math.floor(pageCapacityBytes / bytes);
     const pages =
-      rowsPerPage >= 2 ? 1 / Math.ceil(rowsPerPage / 2) : Math.ceil(bytes / pageRoomBytes);
+      rowsPerPage >= 2 ? 1 / Math.ceil(rowsPerPage / 2) : Math.ceil(bytes / pageCapacityBytes);
     return Math.ceil(pages * pageBytes * (8 / 7));
   }
 

@@ -162,8 +162,8 @@ export class ServerDialect implements Dialect {
 
       const store = this.#store!;
       // This refusal leaves the writes behind it alone: acks must go on.
-      if (store.isDeletion(operation) && !(await this.#disk.hasRoomToDelete())) {
-        throw noRoomToDelete();
+      if (store.isDeletion(operation) && !(await this.#disk.hasSpaceToDelete())) {
+        throw noSpaceToDelete();
       }
 
       try {
@@ -305,7 +305,9 @@ export class ServerDialect implements Dialect {
     await Promise.race([this.#reusable.running, pause(countWaitsMs, undefined, { ref: false })]);
   }
 
-  /** Deletes the rows of interrupted snapshots and removals, as far as the disk has room for that. */
+  /**
+   * Deletes the rows of interrupted snapshots and removals, as far as the disk has space for that.
+   */
   async #dropLeftovers(): Promise<void> {
     let goesOn = true;
     while (goesOn) {
@@ -313,10 +315,10 @@ export class ServerDialect implements Dialect {
     }
   }
 
-  /** Deletes one batch of those rows. Returns false if there are none, or the disk lacks room. */
+  /** Deletes one batch of those rows. Returns false if there are none, or the disk lacks space. */
   async #dropLeftover(): Promise<boolean> {
     const store = this.#store!;
-    if (this.#isClosing || !store.hasLeftovers || !(await this.#disk.hasRoomToDelete())) {
+    if (this.#isClosing || !store.hasLeftovers || !(await this.#disk.hasSpaceToDelete())) {
       return false;
     }
 
@@ -328,7 +330,7 @@ export class ServerDialect implements Dialect {
   async #makeWayFor(operation: WriteOperation): Promise<void> {
     while (this.#store!.meetsLeftover(operation)) {
       if (!(await this.#dropLeftover())) {
-        throw noRoomToDelete();
+        throw noSpaceToDelete();
       }
     }
   }
@@ -531,5 +533,5 @@ export class ServerDialect implements Dialect {
   }
 }
 
-const noRoomToDelete = () =>
+const noSpaceToDelete = () =>
   new StorageError('full', "the disk has no room for deletions in the database's binary log");

@@ -14,7 +14,13 @@ interface Disk {
 }
 
 /** The space that a store may fill. All sizes are in MiB. */
-function roomOn({ free, reusable = 0, used = 0, walMax, hasBinaryLog = false }: Disk): number {
+function usableBytesOn({
+  free,
+  reusable = 0,
+  used = 0,
+  walMax,
+  hasBinaryLog = false,
+}: Disk): number {
   const bytes = freeBytesOn({
     totalBytes: 100_000 * mebibyte,
     freeBytes: free * mebibyte,
@@ -26,39 +32,39 @@ function roomOn({ free, reusable = 0, used = 0, walMax, hasBinaryLog = false }: 
   return bytes / mebibyte;
 }
 
-const refusesSends = (disk: Disk) => lacksDiskSpace(roomOn(disk) * mebibyte);
+const refusesSends = (disk: Disk) => lacksDiskSpace(usableBytesOn(disk) * mebibyte);
 
 test('a store that has only grown refuses sends below 192 MiB of free disk space', () => {
   assert.equal([refusesSends({ free: 192 }), refusesSends({ free: 191 })], [false, true]);
 });
 
 test('after a purge, the space in the files counts, also if the undo log has grown meanwhile', () => {
-  assert.is(roomOn({ free: 170, reusable: 5_000 }), 5_042);
-  assert.is(roomOn({ free: 170 - 64, reusable: 5_000 }), 4_978);
+  assert.is(usableBytesOn({ free: 170, reusable: 5_000 }), 5_042);
+  assert.is(usableBytesOn({ free: 170 - 64, reusable: 5_000 }), 4_978);
 });
 
 test('below the floor, sends are refused however much space the files have', () => {
   assert.ok(refusesSends({ free: 63, reusable: 5_000 }));
 });
 
-test('a nearly full disk keeps some room for a replica that must catch up with a purge', () => {
+test('a nearly full disk keeps some space for a replica that must catch up with a purge', () => {
   assert.equal(
-    [96, 40, 0].map((free) => roomOn({ free })),
+    [96, 40, 0].map((free) => usableBytesOn({ free })),
     [24, 10, 0],
   );
 });
 
 test('with a binary log, the space in the files counts only as far as the log can follow', () => {
-  assert.is(roomOn({ free: 300, reusable: 5_000, hasBinaryLog: true }), 300);
+  assert.is(usableBytesOn({ free: 300, reusable: 5_000, hasBinaryLog: true }), 300);
 });
 
-test('PostgreSQL keeps room in its write-ahead log for deleting what the store holds', () => {
-  assert.is(roomOn({ free: 2_000, used: 100, walMax: 1_024 }), 1_772);
-  assert.is(roomOn({ free: 2_000, used: 50_000, walMax: 1_024 }), 848);
+test('PostgreSQL keeps space in its write-ahead log for deleting what the store holds', () => {
+  assert.is(usableBytesOn({ free: 2_000, used: 100, walMax: 1_024 }), 1_772);
+  assert.is(usableBytesOn({ free: 2_000, used: 50_000, walMax: 1_024 }), 848);
 });
 
-test('InnoDB keeps room in its undo log for deleting a large store', () => {
-  assert.is(roomOn({ free: 2_000, used: 64_000 }), 872);
+test('InnoDB keeps space in its undo log for deleting a large store', () => {
+  assert.is(usableBytesOn({ free: 2_000, used: 64_000 }), 872);
 });
 
 test.run();

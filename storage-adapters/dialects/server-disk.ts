@@ -41,25 +41,25 @@ const listingMs = 1_000;
 
 /** Returns the free space of a database server's disk that a store may never fill. */
 export function reserveBytesFor(usedBytes: number, walBytesMax: number | undefined): number {
-  // A purge needs room in the logs. PostgreSQL writes the whole page of each deleted row.
+  // A purge needs space in the logs. PostgreSQL writes the whole page of each deleted row.
   const purgeBytes = walBytesMax ?? Math.ceil(usedBytes * undoShare);
   return reserveBytes + Math.min(purgeBytes, usedBytes);
 }
 
 /** Returns the bytes that a store may still fill on a database server's disk. */
 export function freeBytesOn(disk: DiskFacts): number {
-  // A replica that lags needs some room for the acks and purges that free its disk.
+  // A replica that lags needs some space for the acks and purges that free its disk.
   const leastBytes = Math.min(Math.floor(disk.freeBytes / 4), catchUpBytesMax);
   if (disk.freeBytes < floorBytes) {
     return leastBytes;
   }
 
   const keptBytes = reserveBytesFor(disk.usedBytes, disk.walBytesMax);
-  const roomBytes = disk.freeBytes + disk.reusableBytes - keptBytes;
+  const headroomBytes = disk.freeBytes + disk.reusableBytes - keptBytes;
   const loggableBytes = disk.hasBinaryLog
     ? disk.freeBytes - floorBytes + limits.freeBytesReserve
     : Number.POSITIVE_INFINITY;
-  return Math.max(leastBytes, Math.min(roomBytes, loggableBytes));
+  return Math.max(leastBytes, Math.min(headroomBytes, loggableBytes));
 }
 
 /** Measures the disk of a database server, if the server is shown to be on this machine. */
@@ -97,7 +97,7 @@ export class ServerDisk {
   }
 
   /** Whether rows may be deleted now. */
-  async hasRoomToDelete(): Promise<boolean> {
+  async hasSpaceToDelete(): Promise<boolean> {
     const location = this.#location;
     if ('unknown' in location || location.binaryLog === undefined) {
       return true;

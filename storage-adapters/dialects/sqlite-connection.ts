@@ -95,7 +95,7 @@ export function logBytesOf(path: string): number {
 
 /**
  * Whether a write-ahead log is longer than usual, and above half of the free space. Its copy needs
- * as much room again.
+ * as much space again.
  */
 export function isLogTooLong(logBytes: number, diskFreeBytes: number): boolean {
   return logBytes > Math.max(walFileBytesMax, diskFreeBytes / 2);

@@ -53,7 +53,7 @@ async function fillDisk(store: OpenStore): Promise<number> {
   }
 }
 
-test('a full disk is `full`: nothing was written, reading goes on, and so does writing once there is room', () =>
+test('a full disk is `full`: nothing was written, reading goes on, and so does writing once there is space', () =>
   withSmallStore(async (store, directory) => {
     const end = await fillDisk(store);
     assert.ok(end > 500);
@@ -79,7 +79,7 @@ async function gainOfPruning({ adapter }: OpenStore): Promise<number> {
   return (await adapter.stats()).freeBytes! - before;
 }
 
-test('free pages inside the file count as free space only while the write-ahead log has room', async () => {
+test('free pages inside the file count as free space only while the write-ahead log has space', async () => {
   await withSmallDisk('40m', (directory) =>
     withStore(directory, async (store) => assert.ok((await gainOfPruning(store)) > 500_000)),
   );

@@ -45,7 +45,7 @@ export class SqliteSession {
   /**
    * Copies as much of the write-ahead log into the database as is possible without blocking others.
    * Returns the bytes that it had to leave, because a read still needs the pages that they replace,
-   * or because the disk has no room.
+   * or because the disk has no space.
    */
   copyWal(): number {
     return this.#walCheckpoint(this.bytesMissingForCopy() === 0 ? 'PASSIVE' : 'NOOP').uncopied;

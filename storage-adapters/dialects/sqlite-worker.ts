@@ -27,7 +27,7 @@ import {
   takeLock,
 } from './sqlite-connection.ts';
 import { SqliteSession, type WalLength } from './sqlite-session.ts';
-import { WalRoom } from './wal-room.ts';
+import { WalPreallocator } from './wal-room.ts';
 
 /**
  * Measuring the write-ahead log takes a tenth of a small commit. So it is done only after this many
@@ -88,7 +88,7 @@ function readerCalls(session: SqliteSession) {
  * Locks and migrates the SQLite file, and returns the functions that the main thread may call on
  * this worker.
  */
-async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
+async function openForWriting(path: string, appendBuffer: SharedArrayBuffer) {
   const lock = takeLock(path);
   let connection: Database | undefined;
   const close = () => {
@@ -105,7 +105,7 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
     if (!isUpToDate(applied)) {
       await migrateSqlite(connection);
     }
-    const calls = writerCalls(connection, path, appendRoom);
+    const calls = writerCalls(connection, path, appendBuffer);
     return { ...calls, durability: () => durability, close };
   } catch (error) {
     close();
@@ -130,8 +130,8 @@ function beginStore(
 }
 
 /**
- * The further room for the copy after shrinking. The shrinking may have taken the disk's last byte,
- * and a copy can then fail although the database's file does not grow.
+ * The further space for the copy after shrinking. The shrinking may have taken the disk's last
+ * byte, and a copy can then fail although the database's file does not grow.
  */
 const copyMarginBytes = 256 * 1024;
 
@@ -172,7 +172,7 @@ function shrinkUntilLogFits(
   return released;
 }
 
-function writerCalls(connection: Database, path: string, appendRoom: SharedArrayBuffer) {
+function writerCalls(connection: Database, path: string, appendBuffer: SharedArrayBuffer) {
   const session = new SqliteSession(connection);
   const reserve = new DiskReserve(path);
   const release = () => reserve.releaseForCleaning(session.bytesMissingForCopy());
@@ -187,14 +187,14 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
   };
   const store = beginStore(session, withReserve);
   let fullCount = 0;
-  const room = new WalRoom(path);
+  const preallocator = new WalPreallocator(path);
   const earlyCopier = new EarlyWalCopier(connection, reserve);
-  const bytes = new Uint8Array(appendRoom);
+  const bytes = new Uint8Array(appendBuffer);
   const unmeasured = { commits: 0, bytes: 0 };
   const pruneSteps = new PruneSteps();
   const measureWal = () => {
     const wal = session.walLength();
-    room.committed(wal.bytes, unmeasured.commits + 1);
+    preallocator.committed(wal.bytes, unmeasured.commits + 1);
     unmeasured.commits = unmeasured.bytes = 0;
     return earlyCopier.copyIfDue(wal.bytes) ? session.walLength() : wal;
   };
@@ -285,15 +285,16 @@ interface WriteResponse {
   readonly wal: WalLength;
 }
 
-type Opening = { open(path: string, appendRoom?: SharedArrayBuffer): void };
+type Opening = { open(path: string, appendBuffer?: SharedArrayBuffer): void };
 export type WriterCalls = Awaited<ReturnType<typeof openForWriting>> & Opening;
 export type ReaderCalls = ReturnType<typeof openForReading> & Opening;
 export type Calls = Record<string, (...args: never[]) => unknown>;
 export type ThreadResponse = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
 
 const callsWhileClosed: Calls = {
-  async open(path: string, appendRoom: SharedArrayBuffer) {
-    calls = workerData === 'writer' ? await openForWriting(path, appendRoom) : openForReading(path);
+  async open(path: string, appendBuffer: SharedArrayBuffer) {
+    calls =
+      workerData === 'writer' ? await openForWriting(path, appendBuffer) : openForReading(path);
   },
 };
 /**

@@ -35,7 +35,7 @@ const readsOnWriterMax = 200;
  * use free pages. So they count as free space only from `least` on, and below `wanted` they are
  * returned to the disk at once.
  */
-const walRoomBytes = { least: 8 * 1024 * 1024, wanted: 24 * 1024 * 1024 };
+const walHeadroomBytes = { least: 8 * 1024 * 1024, wanted: 24 * 1024 * 1024 };
 /** The longest file of the write-ahead log that a store keeps while it is low on space. */
 const shortWalBytes = 4 * 1024 * 1024;
 /**
@@ -71,7 +71,7 @@ let idleThreads: { readonly writer: Writer; readonly readers: Reader[] } | undef
 export class SqliteDialect implements Dialect {
   readonly supports = { freeBytes: true, exactBytes: true, onServer: false };
   /** Holds the journal's usual transactions. Only the pages that were used take memory. */
-  readonly appendRoom = new SharedArrayBuffer(3 * 1024 * 1024);
+  readonly appendBuffer = new SharedArrayBuffer(3 * 1024 * 1024);
   #path: string;
   /**
    * The database file, for syncing it. It is open only while this store holds the lock, and closes
@@ -136,7 +136,7 @@ export class SqliteDialect implements Dialect {
       worker.ref();
     }
     try {
-      await this.#writer.call('open', [this.#path, this.appendRoom]);
+      await this.#writer.call('open', [this.#path, this.appendBuffer]);
       this.#file = openSync(this.#path, 'r+');
       await Promise.all(this.#readers.map((reader) => reader.call('open', [this.#path])));
       this.#durability = await this.#writer.call('durability', []);
@@ -194,7 +194,7 @@ export class SqliteDialect implements Dialect {
     try {
       const writer = this.#openWriter();
       const result = await (operation.kind === 'append' &&
-      operation.packed.bytes.buffer === this.appendRoom
+      operation.packed.bytes.buffer === this.appendBuffer
         ? writer.call('append', [fullSeen, operation.packed.bytes.length, operation.packed.numbers])
         : writer.call('write', [operation, fullSeen], transfer));
       if (operation.kind !== 'append') {
@@ -227,10 +227,13 @@ export class SqliteDialect implements Dialect {
       const size = await measureDisk(this.#path);
       const diskFree = size.freeBytes;
       // A log that cannot be copied cannot be used again.
-      const walRoom = bytesMissingForCopy > 0 ? -bytesMissingForCopy : diskFree + wal.size;
+      const walHeadroom = bytesMissingForCopy > 0 ? -bytesMissingForCopy : diskFree + wal.size;
       const reusableBytes = freePages * pageSize;
-      const freeBytes = diskFree + (walRoom >= walRoomBytes.least ? reusableBytes : 0);
-      const needed = Math.min(freePages, Math.ceil((walRoomBytes.wanted - walRoom) / pageSize));
+      const freeBytes = diskFree + (walHeadroom >= walHeadroomBytes.least ? reusableBytes : 0);
+      const needed = Math.min(
+        freePages,
+        Math.ceil((walHeadroomBytes.wanted - walHeadroom) / pageSize),
+      );
       const spare = Math.max(needed, this.#sparePages.look(freePages, performance.now()));
       if (performance.now() >= (this.#clearAt ?? Number.POSITIVE_INFINITY)) {
         this.#releasing ??= this.#clearRemains(freePages);
@@ -301,7 +304,7 @@ export class SqliteDialect implements Dialect {
 
   /**
    * Lets a running deletion end. Shrinking would move pages that it is about to free, and each move
-   * takes room in the log.
+   * takes space in the log.
    */
   async #waitForPruning(): Promise<void> {
     const giveUpAt = performance.now() + pruning.waitMsMax;

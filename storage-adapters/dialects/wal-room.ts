@@ -18,7 +18,7 @@ const freeBytesMin = 4 * stepBytes;
  * fast in a file that does not grow. SQLite ignores frames that it did not write. Only the writer
  * thread may use this, between two commits.
  */
-export class WalRoom {
+export class WalPreallocator {
   readonly #path: string;
   #used = 0;
   #size = 0;

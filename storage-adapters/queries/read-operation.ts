@@ -85,7 +85,7 @@ class Tally {
     this.#limit = limit;
   }
 
-  /** Counts an entry of this size. Returns whether there is room for another one. */
+  /** Counts an entry of this size. Returns whether there is capacity for another one. */
   add(bytes: number): boolean {
     this.#rows += 1;
     this.bytes += bytes;

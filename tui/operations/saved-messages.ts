@@ -10,7 +10,7 @@ import { bytesText } from '../text/numbers.ts';
 import { isJson, utf8Of } from '../text/payload-text.ts';
 import { safeJson } from '../text/safe-text.ts';
 
-/** The longest line. It has room for the largest payload in each of its forms. */
+/** The longest line. It has space for the largest payload in each of its forms. */
 export const savedLineBytesMax = 4 * limits.payloadBytesMax;
 
 /** The fields that describe the original message. A copy does not inherit them. */

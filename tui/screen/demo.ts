@@ -47,12 +47,12 @@ class Demo {
     }
     const { text, isTrouble, cure } = this.#line;
     const label = span(' Demo ', isTrouble ? 'warn' : 'ok');
-    const room = width - label.text.length - 1;
-    const rows: Line[] = wrapWords(text, room).map((words) => [span(words)]);
+    const freeWidth = width - label.text.length - 1;
+    const rows: Line[] = wrapWords(text, freeWidth).map((words) => [span(words)]);
     if (cure !== undefined) {
       const hint = this.#hint(cure);
       const last = rows.pop()!;
-      const isFitting = lineWidth(last) + lineWidth(hint) < room;
+      const isFitting = lineWidth(last) + lineWidth(hint) < freeWidth;
       rows.push(...(isFitting ? [[...last, span(' '), ...hint]] : [last, hint]));
     }
     const lines = rows.map(

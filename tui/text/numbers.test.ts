@@ -52,7 +52,7 @@ test('rates and counts are formatted for people', () => {
   assert.equal([countText(1, 'message'), countText(0, 'message')], ['1 message', '0 messages']);
 });
 
-test('counts are grouped, and short where room is scarce', () => {
+test('counts are grouped, and short where space is scarce', () => {
   assert.is(thousandsText(1234567), '1,234,567');
   assert.equal(
     [0, 7, 999, 1000, 9949, 9951, 12_345, 999_499, 999_500, 5_600_000].map((value) =>

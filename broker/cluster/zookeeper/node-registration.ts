@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { hasRoomFor } from '../../core/controller/counted-nodes.ts';
+import { mayRegister } from '../../core/controller/counted-nodes.ts';
 import {
   ownerOfForeignStore,
   reasonForNewStorageId,
@@ -134,7 +134,7 @@ export class NodeRegistration {
     }
 
     const nodes = registeredNodes(readings);
-    if (!hasRoomFor(this.#node, nodes, absentNodes(readings, nodes))) {
+    if (!mayRegister(this.#node, nodes, absentNodes(readings, nodes))) {
       return { type: 'full' };
     }
 

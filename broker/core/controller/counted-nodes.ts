@@ -19,7 +19,7 @@ export function wantedReplicaCount(replicationFactor: number, nodes: Nodes, abse
 }
 
 /** Whether the cluster lets `node` register (docs/internals/replication.md, rule 56). */
-export function hasRoomFor(node: string, nodes: Nodes, absent: Nodes): boolean {
+export function mayRegister(node: string, nodes: Nodes, absent: Nodes): boolean {
   const isKnown = nodes.has(node) || absent.has(node);
   return isKnown || nodes.size + missingNodes(absent).length < limits.nodesMax;
 }

@@ -210,7 +210,7 @@ test('a partition that cannot commit may use half the minimum of a spare node', 
   assert.ok(world.all.every(({ inSync }) => inSync.some(({ node }) => node === 'n4')));
 });
 
-test('a paused replica moves to another zone if its own has no room, and returns later', () => {
+test('a paused replica moves to another zone if its own has no space, and returns later', () => {
   const world = worldOf(4);
   for (const [index, zone] of ['a', 'b', 'c', 'a'].entries()) {
     world.zones.set(names[index]!, zone);
@@ -267,11 +267,11 @@ test('moves come to rest whichever disks fill, and a partition lacks a replica o
     const world = play(history);
     world.rest();
 
-    const roomy = [...world.nodes]
+    const nodesWithSpace = [...world.nodes]
       .filter(([name, { isDraining }]) => !isDraining && world.freeBytes(name) >= 264 * mebibyte)
       .map(([name]) => name);
     for (const { replicas, leader } of lacking(world)) {
-      const spare = roomy.filter((name) => !replicas.includes(name));
+      const spare = nodesWithSpace.filter((name) => !replicas.includes(name));
       assert.ok(spare.length === 0 || leader === undefined, `${spare} could join ${replicas}`);
     }
   });

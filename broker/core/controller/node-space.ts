@@ -3,7 +3,7 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { emergencyFloorBytes } from '../replica/room-for-entries.ts';
 import type { ControllerView } from './controller-view.ts';
 import { isPaused, liveMembersOf } from './move-slots.ts';
-import type { Room } from './place-replicas.ts';
+import type { NodeCapacity } from './place-replicas.ts';
 
 /** For each purpose of a new replica: whether its node would keep enough free bytes. */
 const leavesEnough = {
@@ -36,15 +36,15 @@ export class NodeSpace {
     }
   }
 
-  roomFor(purpose: Purpose): Room {
+  capacityFor(purpose: Purpose): NodeCapacity {
     return {
-      has: (partition, node) => this.#hasRoom(partition, node, purpose),
+      has: (partition, node) => this.#hasSpace(partition, node, purpose),
       reserve: (partition, node) => this.#reserve(partition, node),
     };
   }
 
-  /** Whether a node has room for twice a replica. The replica grows while it is copied. */
-  #hasRoom(partition: number, node: string, purpose: Purpose): boolean {
+  /** Whether a node has space for twice a replica. The replica grows while it is copied. */
+  #hasSpace(partition: number, node: string, purpose: Purpose): boolean {
     if (isPaused(this.#view, partition, node)) {
       return false;
     }

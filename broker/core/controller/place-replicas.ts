@@ -14,25 +14,25 @@ export interface Placement {
   readonly zones?: Zones;
   /** Whether a replica may move only because it shares its zone with another. Default: true. */
   readonly mayMoveForZones?: boolean;
-  /** Default: every node has room. */
-  readonly room?: Room;
+  /** Default: every node has capacity. */
+  readonly capacity?: NodeCapacity;
   /** Partition → the nodes whose replicas are paused. Default: none. */
   readonly paused?: ReadonlyMap<number, ReadonlyMap<string, unknown>>;
 }
 
 /** The space that the nodes have for new replicas. */
-export interface Room {
+export interface NodeCapacity {
   has(partition: number, node: string): boolean;
   reserve(partition: number, node: string): void;
 }
 
-const unlimitedRoom: Room = { has: () => true, reserve: () => {} };
+const unlimitedCapacity: NodeCapacity = { has: () => true, reserve: () => {} };
 
 /** The state of a placement while it is computed. */
 export interface Plan {
   readonly loads: NodeLoads;
   readonly zones: Zones;
-  readonly room: Room;
+  readonly capacity: NodeCapacity;
 }
 
 interface BalancingPlan extends Plan {
@@ -54,7 +54,7 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
     stepsMax = Number.POSITIVE_INFINITY,
     zones = new Map(),
     mayMoveForZones = true,
-    room = unlimitedRoom,
+    capacity = unlimitedCapacity,
     paused = new Map(),
   } = placement;
   const sorted = [...nodes].sort((a, b) => (a < b ? -1 : 1));
@@ -62,7 +62,7 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
   const ids = [...partitions.keys()].sort((a, b) => a - b);
   const keptOf = (id: number) => partitions.get(id)!.filter((node) => sorted.includes(node));
   const placed = new Map(ids.map((id) => [id, keptOf(id).slice(0, wanted)]));
-  const plan = { loads: new NodeLoads(sorted, placed), zones, room, paused };
+  const plan = { loads: new NodeLoads(sorted, placed), zones, capacity, paused };
 
   for (const [partition, replicas] of placed) {
     while (replicas.length < wanted) {
@@ -72,7 +72,7 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
       }
       replicas.push(node);
       plan.loads.add(partition, node);
-      room.reserve(partition, node);
+      capacity.reserve(partition, node);
     }
     if (mayMoveForZones) {
       spreadOverZones(partition, replicas, plan);
@@ -84,17 +84,17 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
 }
 
 /**
- * The least loaded node with room and without one of the `replicas`, in the zones that have the
+ * The least loaded node with capacity and without one of the `replicas`, in the zones that have the
  * fewest of them. The `avoided` nodes are the last choice in those zones.
  */
 export function bestSpare(
   partition: number,
   replicas: readonly string[],
-  { loads, zones, room }: Plan,
+  { loads, zones, capacity }: Plan,
   avoided: readonly string[] = [],
 ): string | undefined {
   return lowestBy(
-    loads.nodes.filter((node) => !replicas.includes(node) && room.has(partition, node)),
+    loads.nodes.filter((node) => !replicas.includes(node) && capacity.has(partition, node)),
     (node) => countInZoneOf(node, replicas, zones),
     (node) => Number(avoided.includes(node)),
     (node) => loads.count(node),
@@ -154,14 +154,14 @@ function crowdingChange(
  * zones.
  */
 function level(placed: ReadonlyMap<number, string[]>, plan: BalancingPlan, stepsMax: number): void {
-  const { loads, zones, room, paused } = plan;
+  const { loads, zones, capacity, paused } = plan;
   const pausedNodes = new Set([...paused.values()].flatMap((nodes) => [...nodes.keys()]));
 
   // The pairs of nodes between which nothing could move. Searching them again after each move would
   // be slow.
   const blocked = new Set<string>();
   const partitions = [...placed];
-  const takers = loads.nodes.filter((node) => partitions.some(([id]) => room.has(id, node)));
+  const takers = loads.nodes.filter((node) => partitions.some(([id]) => capacity.has(id, node)));
   const moveOne = (): boolean => {
     for (const [from, to] of unevenPairs(loads, takers, pausedNodes)) {
       if (blocked.has(`${from} ${to}`)) {
@@ -171,7 +171,7 @@ function level(placed: ReadonlyMap<number, string[]>, plan: BalancingPlan, steps
         ([partition, replicas]) =>
           replicas.includes(from) &&
           !replicas.includes(to) &&
-          room.has(partition, to) &&
+          capacity.has(partition, to) &&
           movableOf(partition, replicas, plan).includes(from) &&
           crowdingChange(replicas, from, to, zones) <= 0,
       );
@@ -228,9 +228,9 @@ function moveReplica(
   replicas: string[],
   from: string,
   to: string,
-  { loads, room }: Plan,
+  { loads, capacity }: Plan,
 ): void {
   replicas[replicas.indexOf(from)] = to;
   loads.move(partition, from, to);
-  room.reserve(partition, to);
+  capacity.reserve(partition, to);
 }

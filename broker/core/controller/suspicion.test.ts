@@ -16,7 +16,7 @@ test('a leader that its members cannot reach is replaced, and is in sync no more
   assert.not(world.records.get(led[0]!)!.record.inSync.some(({ node }) => node === 'n1'));
 });
 
-test('a leader that refuses sends hands over to nodes that have room, but still count as full', () => {
+test('a leader that refuses sends hands over to nodes that have free space, but still count as full', () => {
   const leadsAfter = (leaderMiB: number, othersMiB: number) => {
     const world = bornWorld(['n1', 'n2', 'n3']);
     for (const [node, freeMiB] of Object.entries({ n1: leaderMiB, n2: othersMiB, n3: othersMiB })) {

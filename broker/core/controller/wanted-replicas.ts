@@ -67,7 +67,7 @@ function balancing(view: ControllerView, now: number): Map<number, WantedReplica
     zones,
     mayMoveForZones,
     stepsMax,
-    room: new NodeSpace(view).roomFor('balance'),
+    capacity: new NodeSpace(view).capacityFor('balance'),
     paused: view.pausedSince,
   });
   const moves = changesTo(placed);
@@ -104,8 +104,8 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
   const wanted = new Map<number, WantedReplicas>();
 
   for (const [partition, { record }] of weakestFirst(view)) {
-    const room = space.roomFor(cannotCommit(view, record) ? 'urgentRepair' : 'repair');
-    const plan = { loads, zones: view.zones, room };
+    const capacity = space.capacityFor(cannotCommit(view, record) ? 'urgentRepair' : 'repair');
+    const plan = { loads, zones: view.zones, capacity };
 
     // Keeping a source cancels the move. But a missing replica must not depend on a running copy,
     // which may be stuck.
@@ -118,7 +118,7 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
       const node = source ?? bestSpare(partition, staying, plan, avoided);
       if (node !== undefined) {
         loads.add(partition, node);
-        room.reserve(partition, node);
+        capacity.reserve(partition, node);
       }
       return node;
     };

@@ -180,7 +180,7 @@ test('a few lasting ids among many expired ones take little memory', () => {
 });
 
 for (const idsMax of [1_500, 100_000]) {
-  test(`with room for ${idsMax} ids, a copy that restarts folds like one that runs, and no duplicate is false`, () => {
+  test(`with capacity for ${idsMax} ids, a replica that restarts applies entries like one that runs, and no duplicate is false`, () => {
     const random = new Random(idsMax);
     const replicas = [new Partition(idsMax), new Partition(idsMax)] as const;
     const windows = [0, 60_000, 60_000, 60_000];

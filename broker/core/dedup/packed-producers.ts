@@ -104,7 +104,10 @@ export class PackedProducers {
     this.#index.set([this.#hashAt(at), at]);
   }
 
-  /** Writes a record after the last one, and returns its position. The buffer must have room. */
+  /**
+   * Writes a record after the last one, and returns its position. The buffer must have enough free
+   * space.
+   */
   #append(id: string, { fingerprint, runs, decidedBelow }: Producer): number {
     const charBytes = charBytesOf(id);
     const view = this.#view;
@@ -168,7 +171,7 @@ export class PackedProducers {
     return this.#producerAt(at);
   }
 
-  /** Copies the live records into a new buffer, with room for `bytes` and for a quarter more. */
+  /** Copies the live records into a new buffer, with space for `bytes` and for a quarter more. */
   #rebuild(bytes: number): void {
     const source = new Uint8Array(this.#view.buffer);
     const target = new Uint8Array(Math.ceil((this.#liveBytes + bytes) * 1.25));

@@ -213,11 +213,11 @@ export class AttemptRecord {
   #close(own: GroupAttempts, now: number): void {
     this.#bytes += own.bytes;
     if (this.#bytes > attemptBytesMax) {
-      this.#makeRoom(now);
+      this.#evictToFit(now);
     }
   }
 
-  #makeRoom(now: number): void {
+  #evictToFit(now: number): void {
     const isTooLarge = () => this.#bytes > bytesAfterCut;
     this.#forgetWhile(() => isTooLarge() && this.#groups.size > groupsSharing);
     for (let fraction = 1; fraction >= 1 / 8 && isTooLarge(); fraction /= 2) {

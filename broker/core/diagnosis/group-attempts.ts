@@ -62,7 +62,7 @@ type Round = Attempt<RecordedWorker>[];
 export const attemptsKeptMs = 86_400_000;
 const roundLength = 8;
 
-/** The most that a group keeps of each thing. A partition that lacks room keeps a fraction. */
+/** The most that a group keeps of each thing. A partition that lacks memory keeps a fraction. */
 export const groupLimits = {
   latestRounds: 64,
   mixedRounds: 64,
@@ -79,7 +79,7 @@ const bytesOf = { group: 800, round: 1_200, worker: 500, cause: 500 };
 
 export class GroupAttempts {
   rounds: Round[] = [];
-  /** The date of the newest attempt that was dropped for lack of room. */
+  /** The date of the newest attempt that was dropped for lack of memory. */
   droppedUntil: number | undefined;
   lastAt = 0;
   readonly workers = new Map<string, RecordedWorker>();

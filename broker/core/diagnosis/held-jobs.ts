@@ -10,7 +10,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 
 /** The time in which a worker tries a job after a hold, and asks for the next hold. */
 export const probeMs = 5_000;
-/** The most jobs that are followed in a group. The one that was nacked first makes room. */
+/** The most jobs that are followed in a group. The one that was nacked first is evicted. */
 const jobsMax = 10_000;
 
 /** A job on hold. Times are ms since 1970. */

@@ -11,7 +11,7 @@ const groupWith = (id: number, until: number) => ({
 });
 const begin = { group: 9, kind: 'late', since: 50 } as const;
 
-test('at a full budget, the incident that ended first makes room', () => {
+test('at a full budget, the incident that ended first is evicted', () => {
   const groups = new Set([groupWith(1, 30), groupWith(2, 20), groupWith(3, 0)]);
   assert.equal(withinBudget(groups, [begin], 3_300), [begin]);
   assert.equal(withinBudget(groups, [begin], 3_000), [

@@ -133,8 +133,8 @@ const bytesOf = ({ figures = '', findings = '' }: Partial<StoredIncident>): numb
   recordBytes + figures.length + findings.length;
 
 /**
- * Fits changes into a partition's budget. The incidents that ended first make room. If that is not
- * enough, new incidents and findings are left out.
+ * Fits changes into a partition's budget. The incidents that ended first are evicted. If that is
+ * not enough, new incidents and findings are left out.
  */
 export function withinBudget(
   groups: ReadonlySet<Keeper>,
@@ -144,11 +144,11 @@ export function withinBudget(
   const keyOf = (group: number, { kind, since }: IncidentChange | StoredIncident) =>
     `${group} ${kind} ${since}`;
   const stored = new Map<string, { group: number; incident: StoredIncident }>();
-  let room = bytesMax;
+  let freeBytes = bytesMax;
   for (const { id: group, incidents } of groups) {
     for (const incident of incidents) {
       stored.set(keyOf(group, incident), { group, incident });
-      room -= bytesOf(incident);
+      freeBytes -= bytesOf(incident);
     }
   }
 
@@ -161,14 +161,14 @@ export function withinBudget(
   for (const change of changes) {
     const known = stored.get(keyOf(change.group, change))?.incident;
     const growth = bytesOf({ ...known, ...change }) - (known ? bytesOf(known) : 0);
-    while (growth > Math.max(0, room) && spare.length > 0) {
+    while (growth > Math.max(0, freeBytes) && spare.length > 0) {
       const { group, incident } = spare.pop()!;
       fitting.push(droppingOf(group, incident));
-      room += bytesOf(incident);
+      freeBytes += bytesOf(incident);
     }
-    if (growth <= Math.max(0, room)) {
+    if (growth <= Math.max(0, freeBytes)) {
       fitting.push(change);
-      room -= growth;
+      freeBytes -= growth;
     }
   }
   return fitting;

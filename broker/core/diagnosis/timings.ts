@@ -11,7 +11,7 @@ const timingLimits = {
    */
   series: 128,
   /**
-   * A series of readings makes room for another group's after its empty group has run no job for
+   * A series of readings is evicted for another group's after its empty group has run no job for
    * this long.
    */
   replacedAfterMs: 60_000,
@@ -49,7 +49,7 @@ export class GroupTimings {
   /** Like `meanRunMs`, of the jobs that were acked. */
   meanAckedRunMs: number | undefined;
   returns: ReturnTimes | undefined;
-  /** Undefined if the partition has no room for it. */
+  /** Undefined if the partition has no memory for it. */
   log: WorkLog | undefined;
   /** The messages that arrived at the time `arrivedAt`. */
   #batch = 0;
@@ -189,7 +189,7 @@ export class Timings {
       }
     }
     if (this.#logged.size === timingLimits.series) {
-      this.#makeRoom((group) => isEmpty(stateOf(group)));
+      this.#evictIdle((group) => isEmpty(stateOf(group)));
     }
   }
 
@@ -208,7 +208,7 @@ export class Timings {
    * Frees an eighth of the series for other groups: those of the empty groups that have rested
    * longest.
    */
-  #makeRoom(isEmpty: (group: number) => boolean): void {
+  #evictIdle(isEmpty: (group: number) => boolean): void {
     const resting = [...this.#logged].filter(
       ([group, { workedAt }]) =>
         this.#sweptAt - workedAt > timingLimits.replacedAfterMs && isEmpty(group),

@@ -27,14 +27,14 @@ interface GroupLimit {
   /** Undefined for a limit that lasts only a moment, and so explains no wait. */
   readonly name: Limit | undefined;
   /** The number of messages that the limit allows now. */
-  room(limited: Limited, context: LimitContext): number;
+  capacity(limited: Limited, context: LimitContext): number;
 }
 
 /** A limit on the messages of each key. Messages of other keys pass. */
 interface KeyLimit {
   readonly name: Limit;
   /** The number of messages that the limit allows a key now. */
-  roomOfKey(limited: Limited, context: LimitContext, key: number): number;
+  capacityOfKey(limited: Limited, context: LimitContext, key: number): number;
   /** The number of ready messages that the limit keeps back. */
   keptBack(limited: Limited, context: LimitContext): number;
 }
@@ -51,40 +51,40 @@ const unlimited = Number.POSITIVE_INFINITY;
 const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
   {
     name: 'pause',
-    room: ({ group }) => (group.definition.paused ? 0 : unlimited),
+    capacity: ({ group }) => (group.definition.paused ? 0 : unlimited),
   },
   {
     // An operation such as a purge, a change of leader, or the check of an earlier leader's tokens.
     name: undefined,
-    room: ({ group, isCheckingTokens }, { locks }) =>
+    capacity: ({ group, isCheckingTokens }, { locks }) =>
       isCheckingTokens || locks.isFrozen(group.id) ? 0 : unlimited,
   },
   {
     name: 'hold',
-    room: (limited, context) => (isHeld(limited, context, wholeGroup) ? 0 : unlimited),
+    capacity: (limited, context) => (isHeld(limited, context, wholeGroup) ? 0 : unlimited),
   },
   {
     name: 'rate',
-    room: ({ group }, { rateLimits, now }) => rateLimits.leftOfRate(group, now),
+    capacity: ({ group }, { rateLimits, now }) => rateLimits.leftOfRate(group, now),
   },
   {
     name: 'maxLeased',
-    room: ({ group, leases }) => maxLeasedOf(group) - leases.running,
+    capacity: ({ group, leases }) => maxLeasedOf(group) - leases.running,
   },
   {
     name: 'hold',
-    roomOfKey: (limited, context, key) => (isHeld(limited, context, key) ? 0 : unlimited),
+    capacityOfKey: (limited, context, key) => (isHeld(limited, context, key) ? 0 : unlimited),
     keptBack: heldCount,
   },
   {
     name: 'maxLeasedPerKey',
-    roomOfKey: ({ leases }, _, key) => leases.roomUnderKeyLimit(key),
+    capacityOfKey: ({ leases }, _, key) => leases.capacityUnderKeyLimit(key),
     keptBack: (limited, context) => sumOf(keysOverLimit(limited, context), ({ excess }) => excess),
   },
   {
     // The group's `DeliveryOrder` offers only the first message of each key.
     name: 'keyOrder',
-    roomOfKey: ({ leases }, _, key) => leases.roomInKeyOrder(key),
+    capacityOfKey: ({ leases }, _, key) => leases.capacityInKeyOrder(key),
     keptBack(limited, context) {
       const { group, leases } = limited;
       if (group.definition.ordered !== 'key') {
@@ -97,34 +97,38 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
   },
 ];
 
-export const groupLimits = deliveryLimits.filter((limit) => 'room' in limit);
-export const keyLimits = deliveryLimits.filter((limit) => 'roomOfKey' in limit);
+export const groupLimits = deliveryLimits.filter((limit) => 'capacity' in limit);
+export const keyLimits = deliveryLimits.filter((limit) => 'capacityOfKey' in limit);
 
 // A message that passes the holds (`passing-pick.ts`) obeys all other limits.
 const groupLimitsOfPassing = groupLimits.filter(({ name }) => name !== 'hold');
 const keyLimitsOfPassing = keyLimits.filter(({ name }) => name !== 'hold');
 
 /** The number of messages that the limits of a group allow now. */
-export function roomOfGroup(limited: Limited, context: LimitContext, passesHolds = false): number {
-  let room = unlimited;
+export function groupCapacity(
+  limited: Limited,
+  context: LimitContext,
+  passesHolds = false,
+): number {
+  let capacity = unlimited;
   for (const limit of passesHolds ? groupLimitsOfPassing : groupLimits) {
-    room = Math.min(room, limit.room(limited, context));
+    capacity = Math.min(capacity, limit.capacity(limited, context));
   }
-  return Math.max(0, room);
+  return Math.max(0, capacity);
 }
 
 /** The number of messages that the limits of a key allow now. */
-export function roomOfKey(
+export function keyCapacity(
   limited: Limited,
   context: LimitContext,
   key: number,
   passesHolds = false,
 ): number {
-  let room = unlimited;
+  let capacity = unlimited;
   for (const limit of passesHolds ? keyLimitsOfPassing : keyLimits) {
-    room = Math.min(room, limit.roomOfKey(limited, context, key));
+    capacity = Math.min(capacity, limit.capacityOfKey(limited, context, key));
   }
-  return Math.max(0, room);
+  return Math.max(0, capacity);
 }
 
 export const maxLeasedOf = ({ definition }: DeliveryGroup): number =>
@@ -144,7 +148,7 @@ export function keysOverLimit(limited: Limited, context: LimitContext) {
 
   const lane = group.index.order.main;
   return firstOf(lane.keys(), countedKeysMax)
-    .map((key) => ({ key, excess: lane.countOfKey(key) - leases.roomUnderKeyLimit(key) }))
+    .map((key) => ({ key, excess: lane.countOfKey(key) - leases.capacityUnderKeyLimit(key) }))
     .filter(({ key, excess }) => excess > 0 && !isHeld(limited, context, key));
 }
 

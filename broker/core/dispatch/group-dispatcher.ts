@@ -7,7 +7,7 @@ import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';
-import { roomOfGroup, roomOfKey } from './delivery-limits.ts';
+import { groupCapacity, keyCapacity } from './delivery-limits.ts';
 import type { Act, DispatchAction, DispatchContext } from './dispatch-step.ts';
 import { grantLease, type Taken } from './grant-lease.ts';
 import { HeadCheck } from './head-check.ts';
@@ -18,7 +18,7 @@ import { MessagePicker } from './message-picker.ts';
 import type { Candidate } from './offset-window.ts';
 import { expiredAmong, pairWithRows, type ReadRow } from './read-rows.ts';
 import { ruleTestOf } from './rule-test.ts';
-import { WaiterRooms } from './waiter-rooms.ts';
+import { ReceiveMemory } from './waiter-rooms.ts';
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
 export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined): number {
@@ -56,7 +56,7 @@ export class GroupDispatcher {
    */
   readonly ending = new Set<number>();
   readonly waiters = new BusyMap<number, Waiter>();
-  readonly rooms: WaiterRooms;
+  readonly receiveMemory: ReceiveMemory;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;
   /**
@@ -80,7 +80,7 @@ export class GroupDispatcher {
     const act: Act = (action) => this.#act(action);
     this.group = group;
     this.leases = new LeaseTable(group);
-    this.rooms = new WaiterRooms(this.waiters, act);
+    this.receiveMemory = new ReceiveMemory(this.waiters, act);
     this.#fold = fold;
     this.#picker = new MessagePicker(this, fold.knownOffsets, act);
   }
@@ -233,15 +233,17 @@ export class GroupDispatcher {
     if (picked?.type === 'scan') {
       this.#scan(picked.backlog);
     } else if (picked?.type === 'messages') {
-      this.#readWithRoom(picked.choices, picked.inOrder, context.now);
+      this.#readWithinMemory(picked.choices, picked.inOrder, context.now);
     }
   }
 
-  /** Starts reading the picked messages for which consumers have room, and puts the others back. */
-  #readWithRoom(picked: Choice[], inOrder: boolean, now: number): void {
-    if (!this.rooms.isSmallRead(this.group, picked.length)) {
+  /**
+   * Starts reading the picked messages for which consumers have memory, and puts the others back.
+   */
+  #readWithinMemory(picked: Choice[], inOrder: boolean, now: number): void {
+    if (!this.receiveMemory.isSmallRead(this.group, picked.length)) {
       const waiters = this.#picker.consumers(now);
-      const count = this.rooms.reserveForRead(this.group, waiters, picked.length, now);
+      const count = this.receiveMemory.reserveForRead(this.group, waiters, picked.length, now);
       const kept = count > 0 && this.#picker.readsAhead ? picked.length : count;
       for (const candidate of picked.splice(kept)) {
         this.#putBack(candidate);
@@ -305,7 +307,7 @@ export class GroupDispatcher {
     for (const candidate of unread) {
       this.#putBack(candidate);
     }
-    this.rooms.endRead();
+    this.receiveMemory.endRead();
   }
 
   /** Puts back the messages that a rule has taken over while they were read. */
@@ -331,7 +333,7 @@ export class GroupDispatcher {
     const byKey = Map.groupBy(taken, ({ candidate }) => candidate.turn?.key ?? 0);
     const excess = new Set(
       [...byKey].flatMap(([key, own]) =>
-        own.slice(roomOfKey(this, context, key, own.every(passesHolds))),
+        own.slice(keyCapacity(this, context, key, own.every(passesHolds))),
       ),
     );
 
@@ -344,14 +346,19 @@ export class GroupDispatcher {
   /** Shares the messages among the waiting consumers, and returns how many were delivered. */
   #share(taken: readonly Taken[], context: DispatchContext): number {
     const { now } = context;
-    const allowed = taken.slice(0, roomOfGroup(this, context, taken.every(passesHolds)));
+    const allowed = taken.slice(0, groupCapacity(this, context, taken.every(passesHolds)));
     const sizes = allowed.map(({ message }) => messageSize(message));
 
-    const given = this.rooms.share(this.#picker.receivers(now), sizes, now, (waiter, from, to) => {
-      const grants = taken.slice(from, to).map((one) => grantLease(this, one, waiter, context));
-      this.waiters.delete(waiter.id);
-      this.#act({ type: 'answer', waiter, grants });
-    });
+    const given = this.receiveMemory.share(
+      this.#picker.receivers(now),
+      sizes,
+      now,
+      (waiter, from, to) => {
+        const grants = taken.slice(from, to).map((one) => grantLease(this, one, waiter, context));
+        this.waiters.delete(waiter.id);
+        this.#act({ type: 'answer', waiter, grants });
+      },
+    );
 
     context.rateLimits.delivered(this.group, given, now);
     this.#picker.delivered(taken, given, now);

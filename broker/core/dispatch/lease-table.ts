@@ -129,7 +129,7 @@ export class LeaseTable extends BusyMap<number, Lease> {
    * The number of further leases that `maxLeasedPerKey` allows a key. Messages without a key have
    * the hash 0, and no limit.
    */
-  roomUnderKeyLimit(key: number): number {
+  capacityUnderKeyLimit(key: number): number {
     const max = this.#group.definition.maxLeasedPerKey;
     if (max === undefined || key === 0) {
       return Number.POSITIVE_INFINITY;
@@ -138,15 +138,15 @@ export class LeaseTable extends BusyMap<number, Lease> {
   }
 
   /** 0 while a cancelled job of an ordered key still runs. The order itself has forgotten it. */
-  roomInKeyOrder(key: number): number {
+  capacityInKeyOrder(key: number): number {
     const isWaiting = this.#cancelledOf(key) > 0 && this.#group.definition.ordered === 'key';
     return isWaiting ? 0 : Number.POSITIVE_INFINITY;
   }
 
   /** Whether the key of the message at this offset may get a further lease. */
-  hasRoomFor(offset: number): boolean {
+  hasCapacityFor(offset: number): boolean {
     const key = this.#keyAt(offset);
-    return this.roomUnderKeyLimit(key) > 0 && this.roomInKeyOrder(key) > 0;
+    return this.capacityUnderKeyLimit(key) > 0 && this.capacityInKeyOrder(key) > 0;
   }
 
   /** The offset of one of a key's running jobs, and the number of those that are cancelled. */

@@ -76,8 +76,8 @@ const nine = 57;
 const dot = 46;
 
 /**
- * Room for the characters of one token, which is written from its end. Joining strings takes twice
- * as long.
+ * A buffer for the characters of one token, which is written from its end. Joining strings takes
+ * twice as long.
  */
 const characters = new Uint8Array(fields * (digitsMax + 1) + tagLength);
 const decoder = new TextDecoder();

@@ -54,10 +54,10 @@ interface Settling {
 }
 
 /** The memory that a consumer's node gives to the response of one receive. */
-export interface Room {
-  /** The room cannot grow, because the consumer is at another node. */
+export interface MemoryReservation {
+  /** The reservation cannot grow, because the consumer is at another node. */
   readonly isFixed?: boolean;
-  /** Makes the room this large if the node has the memory, or smaller. Returns its size. */
+  /** Makes the reservation this large if the node has the memory, or smaller. Returns its size. */
   reserve(bytes: number): number;
 }
 
@@ -80,8 +80,8 @@ export interface Waiter extends LeaseHolder {
   /** Whether the consumer takes no postponed message. */
   readonly readyOnly?: boolean | undefined;
   /** Absent for the consumers at a node of release 0.3.0 or older, which reserves nothing. */
-  readonly room?: Room | undefined;
-  /** The consumer was sent away to reserve room, and has come back with it. */
+  readonly room?: MemoryReservation | undefined;
+  /** The consumer was sent away to reserve memory, and has come back with it. */
   readonly hasReserved?: boolean | undefined;
 }
 

@@ -12,10 +12,10 @@ import { usesKeys } from '../groups/delivery-lane.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import {
   groupLimits,
+  keyCapacity,
   keyLimits,
   type LimitContext,
   type Limited,
-  roomOfKey,
 } from './delivery-limits.ts';
 import { RateMeter, rateWindowMs } from './rate-meter.ts';
 
@@ -77,7 +77,9 @@ export class LimitWatch {
     return times.some((at) => isRecent(at, now));
   }
 
-  /** Whether a poll has just ended with room left, so that its consumer is about to poll again. */
+  /**
+   * Whether a poll has just ended with capacity left, so that its consumer is about to poll again.
+   */
   isBetweenPolls(group: DeliveryGroup, now: number): boolean {
     return Math.abs(now - (this.#pollEndedAt.get(group) ?? Number.NEGATIVE_INFINITY)) < pollGapMs;
   }
@@ -89,12 +91,12 @@ export class LimitWatch {
       return 'workers';
     }
 
-    // The acks that wait for their commit are about to make room.
+    // The acks that wait for their commit are about to free capacity.
     const isSteady = [...leases.values()].every(({ settling }) => settling === undefined);
     const wasMet = (obstacle: Obstacle) => this.#wasMet(group, obstacle, context.now);
 
-    for (const { name, room } of groupLimits) {
-      if (name && (wasMet(name) || (isSteady && room(limited, context) <= 0))) {
+    for (const { name, capacity } of groupLimits) {
+      if (name && (wasMet(name) || (isSteady && capacity(limited, context) <= 0))) {
         return name;
       }
     }
@@ -155,7 +157,7 @@ function obstacleAfterPick(limited: Limited, context: LimitContext): Obstacle | 
     return undefined;
   }
 
-  const reached = groupLimits.find(({ room }) => room(limited, context) <= 0);
+  const reached = groupLimits.find(({ capacity }) => capacity(limited, context) <= 0);
   if (reached !== undefined) {
     return reached.name;
   }
@@ -171,7 +173,7 @@ function hasFreeKey(limited: Limited, context: LimitContext): boolean {
 
   return group.index.order.main.hasChoice({
     isTaken: (offset) => leases.has(offset),
-    roomOf: (key) => roomOfKey(limited, context, key),
+    capacityOf: (key) => keyCapacity(limited, context, key),
   });
 }
 

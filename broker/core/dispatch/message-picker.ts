@@ -8,7 +8,7 @@ import type { KnownOffsets } from '../groups/known-offsets.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader } from './backlog-reader.ts';
-import { type Limited, roomOfGroup, roomOfKey } from './delivery-limits.ts';
+import { groupCapacity, keyCapacity, type Limited } from './delivery-limits.ts';
 import type { Act, DispatchContext } from './dispatch-step.ts';
 import type { Taken } from './grant-lease.ts';
 import { wholeGroup } from './holds.ts';
@@ -16,12 +16,12 @@ import type { Waiter } from './lease.ts';
 import type { Candidate } from './offset-window.ts';
 import { PassingPick } from './passing-pick.ts';
 import type { StagedGate } from './staged-gate.ts';
-import type { WaiterRooms } from './waiter-rooms.ts';
+import type { ReceiveMemory } from './waiter-rooms.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends Limited {
   readonly waiters: BusyMap<number, Waiter>;
-  readonly rooms: WaiterRooms;
+  readonly receiveMemory: ReceiveMemory;
   /** Whether a message is leased, or is about to end. */
   isTaken(offset: number): boolean;
 }
@@ -99,7 +99,7 @@ export class MessagePicker {
 
   /** The waiting consumers of the present audience. */
   consumers(now: number): Waiter[] {
-    const all = this.#served.rooms.served(now);
+    const all = this.#served.receiveMemory.served(now);
     const audience = this.#audience;
     return audience
       ? all.filter(({ hiddenRoutes }) => hiddenRoutes === audience.hiddenRoutes)
@@ -115,7 +115,10 @@ export class MessagePicker {
   /** Picks as many messages as the consumers want and the limits allow. */
   pick(context: DispatchContext): Picked | undefined {
     const isHeld = context.rateLimits.holds.has(this.#group.id, wholeGroup, context.now);
-    const wanted = Math.min(this.#demand(context.now), roomOfGroup(this.#served, context, isHeld));
+    const wanted = Math.min(
+      this.#demand(context.now),
+      groupCapacity(this.#served, context, isHeld),
+    );
     if (wanted === 0) {
       return undefined;
     }
@@ -134,8 +137,8 @@ export class MessagePicker {
   }
 
   #demand(now: number): number {
-    const { waiters, rooms } = this.#served;
-    const areAllServed = this.#audience === undefined && !rooms.isKeeping(now);
+    const { waiters, receiveMemory } = this.#served;
+    const areAllServed = this.#audience === undefined && !receiveMemory.isKeeping(now);
 
     let demand = 0;
     for (const waiter of areAllServed ? waiters.values() : this.consumers(now)) {
@@ -191,7 +194,7 @@ export class MessagePicker {
       isIdle,
       leases: this.#served.leases,
       now: context.now,
-      roomOf: (key) => roomOfKey(this.#served, context, key),
+      capacityOf: (key) => keyCapacity(this.#served, context, key),
       isTaken: (offset) => this.#isWithheld(offset),
       passesOver: (offset) => Boolean(hidden?.has(offset) || passesOver?.(offset)),
     });
@@ -320,7 +323,7 @@ export class MessagePicker {
       below: seek?.next ?? Number.POSITIVE_INFINITY,
       isTaken: (offset) => this.#isWithheld(offset),
       passesOver,
-      roomOf: (key) => passing?.roomOf(key) ?? roomOfKey(this.#served, context, key),
+      capacityOf: (key) => passing?.capacityOf(key) ?? keyCapacity(this.#served, context, key),
       hasPlain: () => plain.length > 0,
       takePlain: () => {
         const next = plain.pop()!;

@@ -1,7 +1,7 @@
 import { firstOf } from '../first-of.ts';
 import type { Choice } from '../groups/delivery-lane.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
-import { type LimitContext, type Limited, roomOfKey } from './delivery-limits.ts';
+import { keyCapacity, type LimitContext, type Limited } from './delivery-limits.ts';
 import type { Hold, PassingMessage } from './holds.ts';
 
 /**
@@ -44,10 +44,10 @@ export class PassingPick {
   }
 
   /** The number of messages that a key may get now. A held key gets only passing ones. */
-  roomOf(key: number): number {
+  capacityOf(key: number): number {
     const hold = this.#holds.get(key);
     if (hold === undefined) {
-      return roomOfKey(this.#limited, this.#context, key);
+      return keyCapacity(this.#limited, this.#context, key);
     }
 
     if (!this.#ofKeys.has(key)) {
@@ -56,7 +56,10 @@ export class PassingPick {
     return this.#ofKeys.get(key)!.length;
   }
 
-  /** Gives the turns of held keys to their passing messages. `roomOf` must have limited the turns. */
+  /**
+   * Gives the turns of held keys to their passing messages. `capacityOf` must have limited the
+   * turns.
+   */
   fillTurns(choices: readonly Choice[]): Choice[] {
     const passingOf = ({ turn }: Choice) => this.#ofKeys.get(turn!.key);
     for (const { offset } of choices.filter(passingOf)) {
@@ -73,28 +76,32 @@ export class PassingPick {
     });
   }
 
-  /** Yields the messages that can be delivered through these holds, as far as their keys have room. */
+  /**
+   * Yields the messages that can be delivered through these holds, as far as their keys have
+   * capacity.
+   */
   *#deliverable(holds: Iterable<Hold>): Generator<Choice> {
     const isOrdered = this.#limited.group.definition.ordered === 'key';
-    const roomLeft = new Map<number, number>();
+    const capacityLeft = new Map<number, number>();
     const yielded = new Set<number>();
 
     for (const message of this.#passingNow(holds)) {
       const { key } = message;
-      const room = roomLeft.get(key) ?? roomOfKey(this.#limited, this.#context, key, true);
-      roomLeft.set(key, room);
-      if (room === 0 || !this.#isReady(message)) {
+      const capacity =
+        capacityLeft.get(key) ?? keyCapacity(this.#limited, this.#context, key, true);
+      capacityLeft.set(key, capacity);
+      if (capacity === 0 || !this.#isReady(message)) {
         continue;
       }
 
       const first = this.#firstInLine(message);
       if (this.#isReady(first) && !this.#skips(first.offset) && !yielded.has(first.offset)) {
         yielded.add(first.offset);
-        roomLeft.set(key, room - 1);
+        capacityLeft.set(key, capacity - 1);
         yield first;
       }
       if (isOrdered && key !== 0) {
-        roomLeft.set(key, 0);
+        capacityLeft.set(key, 0);
       }
     }
   }

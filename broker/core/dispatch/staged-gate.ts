@@ -16,7 +16,7 @@ interface Admission extends Choice {
 }
 
 /** One pick of messages for the waiting consumers. */
-export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver' | 'roomOf'> {
+export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver' | 'capacityOf'> {
   readonly wanted: number;
   /** Whether no other message can be delivered. */
   readonly isIdle: boolean;
@@ -108,7 +108,10 @@ export class StagedGate {
   /** The offsets of the matches that a rule will deliver next, whether they are staged or not. */
   upcoming(ruleId: number, isTaken: Chooser['isTaken']): number[] {
     const { index } = this.#group;
-    const firsts = this.#choose(ruleId, stagedAhead, [], { isTaken, roomOf: () => stagedAhead });
+    const firsts = this.#choose(ruleId, stagedAhead, [], {
+      isTaken,
+      capacityOf: () => stagedAhead,
+    });
     for (const { offset } of firsts) {
       index!.order.putBack(offset);
     }
@@ -125,13 +128,13 @@ export class StagedGate {
   }
 
   #admitOf(conditions: RuleConditions, count: number, request: GateRequest): void {
-    const { isTaken, passesOver, roomOf } = request;
+    const { isTaken, passesOver, capacityOf } = request;
     const { id } = conditions.rule;
     const order = this.#group.index?.order;
 
     const skips = (offset: number) => isTaken(offset) || Boolean(passesOver?.(offset));
     const plain = this.#plainStaged(id, count, skips);
-    const choices = this.#choose(id, count, plain, { isTaken, passesOver, roomOf });
+    const choices = this.#choose(id, count, plain, { isTaken, passesOver, capacityOf });
 
     // A match that is not staged keeps its turn, so the ones after it wait too.
     const lacking: number[] = [];
@@ -155,7 +158,7 @@ export class StagedGate {
     ruleId: number,
     count: number,
     plain: readonly number[],
-    chooser: Pick<Chooser, 'isTaken' | 'passesOver' | 'roomOf'>,
+    chooser: Pick<Chooser, 'isTaken' | 'passesOver' | 'capacityOf'>,
   ): Choice[] {
     const { index, seek } = this.#group;
     const candidates = plain.map((offset) => ({ offset, from: offset }));

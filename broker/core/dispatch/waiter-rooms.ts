@@ -1,35 +1,38 @@
 import type { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Act } from './dispatch-step.ts';
-import type { Room, Waiter } from './lease.ts';
+import type { MemoryReservation, Waiter } from './lease.ts';
 
 /** The bytes that a delivery takes beside its payload, key and headers, roughly. */
 const envelopeBytes = 300;
 /**
- * A read of up to `small` bytes gets its room afterwards, before the leases start. No read should
- * exceed `max`.
+ * A read of up to `small` bytes gets its reservation afterwards, before the leases start. No read
+ * should exceed `max`.
  */
 const readBytes = { small: 64 * 1024, max: 8 * 1024 * 1024 };
-/** How long messages stay for a consumer of another node that is reserving room for them. */
+/** How long messages stay for a consumer of another node that is reserving memory for them. */
 const keptMs = 50;
 
-/** The room that messages of these sizes need on their way to a consumer. */
-export const roomFor = (bytes: number, count: number): number => bytes + count * envelopeBytes;
+/** The memory that messages of these sizes need on their way to a consumer. */
+export const memoryFor = (bytes: number, count: number): number => bytes + count * envelopeBytes;
 
 /**
- * The room of a consumer of another node. Its node has named the size, and only that node can
- * enlarge it.
+ * The reservation of a consumer of another node. Its node has named the size, and only that node
+ * can enlarge it.
  */
-export const fixedRoom = (bytes: number): Room => ({ isFixed: true, reserve: () => bytes });
+export const fixedReservation = (bytes: number): MemoryReservation => ({
+  isFixed: true,
+  reserve: () => bytes,
+});
 
 /**
  * Shares a group's messages among its waiting consumers, as far as their nodes have memory for
- * them. A consumer without room for its first message is sent away to reserve it.
+ * them. A consumer without memory for its first message is sent away to reserve it.
  */
-export class WaiterRooms {
+export class ReceiveMemory {
   readonly #waiters: BusyMap<number, Waiter>;
   readonly #act: Act;
-  /** The consumers that have reserved room for the running read. */
+  /** The consumers that have reserved memory for the running read. */
   #readFor: Waiter[] = [];
   /**
    * The number of consumers of other nodes that were sent away and are expected back by
@@ -55,7 +58,10 @@ export class WaiterRooms {
     return this.#expected > 0;
   }
 
-  /** Adds a waiting consumer. One that comes back with room gets its place at the front again. */
+  /**
+   * Adds a waiting consumer. One that comes back with a reservation gets its position at the front
+   * again.
+   */
   add(waiter: Waiter): void {
     const others = waiter.hasReserved ? [...this.#waiters.values()] : [];
     if (waiter.hasReserved) {
@@ -82,8 +88,8 @@ export class WaiterRooms {
   }
 
   /**
-   * Reserves room for `count` unread messages of the group's average size. Returns how many of them
-   * have room.
+   * Reserves memory for `count` unread messages of the group's average size. Returns how many of
+   * them fit.
    */
   reserveForRead(
     group: DeliveryGroup,
@@ -96,7 +102,7 @@ export class WaiterRooms {
     return this.share(waiters, sizes, now, (waiter) => this.#readFor.push(waiter));
   }
 
-  /** Frees the room of the consumers that got nothing from the read, and wait on. */
+  /** Frees the memory of the consumers that got nothing from the read, and wait on. */
   endRead(): void {
     if (this.#readFor.length === 0) {
       return;
@@ -125,9 +131,9 @@ export class WaiterRooms {
         break;
       }
       const due = Math.min(waiter.max, Math.ceil(left / (waiters.length - at)));
-      const bytes = roomFor(bytesBetween(sizes, given, given + due), due);
-      const room = waiter.room?.reserve(bytes) ?? bytes;
-      const count = room >= bytes ? due : countWithin(sizes, given, room);
+      const bytes = memoryFor(bytesBetween(sizes, given, given + due), due);
+      const freeBytes = waiter.room?.reserve(bytes) ?? bytes;
+      const count = freeBytes >= bytes ? due : countWithin(sizes, given, freeBytes);
       if (count > 0) {
         give(waiter, given, given + count);
       } else {
@@ -142,7 +148,7 @@ export class WaiterRooms {
   #sendToReserve(waiter: Waiter, bytes: number, now: number): void {
     this.#waiters.delete(waiter.id);
     this.#act({ type: 'sendAway', waiter, neededBytes: bytes });
-    // A consumer of this node has no room now, so the messages go to the others at once.
+    // A consumer of this node has no memory now, so the messages go to the others at once.
     if (!waiter.room?.isFixed) {
       return;
     }
@@ -161,9 +167,13 @@ function bytesBetween(sizes: readonly number[], from: number, to: number): numbe
 }
 
 /** The number of messages from index `from` on that fit into `room`. Not all of them fit. */
-function countWithin(sizes: readonly number[], from: number, room: number): number {
+function countWithin(sizes: readonly number[], from: number, freeBytes: number): number {
   let count = 0;
-  for (let bytes = sizes[from]!; roomFor(bytes, count + 1) <= room; bytes += sizes[from + count]!) {
+  for (
+    let bytes = sizes[from]!;
+    memoryFor(bytes, count + 1) <= freeBytes;
+    bytes += sizes[from + count]!
+  ) {
     count += 1;
   }
   return count;

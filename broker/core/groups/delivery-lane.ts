@@ -108,7 +108,7 @@ export interface Chooser {
   /** Whether a message stays where it is, because the consumers want other messages now. */
   readonly passesOver?: ((offset: number) => boolean) | undefined;
   /** The number of further leases that the key with this hash may get. */
-  roomOf(key: number): number;
+  capacityOf(key: number): number;
   /** Whether the ordinary backlog, which has priority 0, has a message to deliver. */
   hasPlain(): boolean;
   takePlain(): Choice;
@@ -197,7 +197,7 @@ export class DeliveryLane {
     const choices: Choice[] = [];
     const chosenOfKey = new Map<number, number>();
     const isAllowed = (key: number, offset: number) =>
-      offset < chooser.below && chooser.roomOf(key) > (chosenOfKey.get(key) ?? 0);
+      offset < chooser.below && chooser.capacityOf(key) > (chosenOfKey.get(key) ?? 0);
 
     while (choices.length < wanted && waiting.length > 0) {
       const [priority, shareAfter] = nextPriority(waiting, share);
@@ -208,7 +208,7 @@ export class DeliveryLane {
       if (next !== undefined) {
         share = shareAfter;
         lastKeys[priority] = next.key;
-        if (Number.isFinite(chooser.roomOf(next.key))) {
+        if (Number.isFinite(chooser.capacityOf(next.key))) {
           chosenOfKey.set(next.key, (chosenOfKey.get(next.key) ?? 0) + 1);
         }
         choices.push({
@@ -225,19 +225,19 @@ export class DeliveryLane {
     return choices;
   }
 
-  /** Whether the lane has a message that is not taken, and whose key has room. */
-  hasChoice({ isTaken, roomOf }: Pick<Chooser, 'isTaken' | 'roomOf'>): boolean {
+  /** Whether the lane has a message that is not taken, and whose key has capacity. */
+  hasChoice({ isTaken, capacityOf }: Pick<Chooser, 'isTaken' | 'capacityOf'>): boolean {
     for (const table of this.#deliverable.values()) {
       let row = table.first([0]);
       while (row !== undefined) {
         const [turnKey, offset] = row as [number, number];
-        const hasRoom = roomOf(this.#messageAt(offset)!.key) > 0;
-        if (hasRoom && !isTaken(offset)) {
+        const hasCapacity = capacityOf(this.#messageAt(offset)!.key) > 0;
+        if (hasCapacity && !isTaken(offset)) {
           return true;
         }
 
         // The rows of a key are adjacent if keys take turns, so one step skips them all.
-        const skipsKey = !hasRoom && turnKey !== 0;
+        const skipsKey = !hasCapacity && turnKey !== 0;
         row = table.first(skipsKey ? [turnKey + 1] : [turnKey, offset + 1]);
       }
     }

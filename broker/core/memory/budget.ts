@@ -55,7 +55,7 @@ export class Tally {
   }
 }
 
-/** A user who had no room for these bytes. */
+/** A user who had no capacity for these bytes. */
 export interface Refused {
   readonly user: string;
   readonly bytes: number;
@@ -107,7 +107,7 @@ export class Budget extends Tally {
 
   /**
    * Takes bytes until the result is disposed. @throws BrokerError with this `code` if the user has
-   * no room.
+   * no capacity.
    */
   hold(user: string, bytes: number, code?: ErrorCode): Holding {
     const holding = new Holding(this, user);
@@ -134,7 +134,7 @@ export class Holding implements Disposable {
     return this.#budget.hasRoom(this.#user, bytes);
   }
 
-  /** Takes more bytes. @throws BrokerError with this `code` if the user has no room. */
+  /** Takes more bytes. @throws BrokerError with this `code` if the user has no capacity. */
   take(bytes: number, code: ErrorCode = 'limit_reached'): void {
     if (bytes > 0 && !this.hasRoom(bytes)) {
       throw this.#budget.refuse(this.#user, bytes, code);

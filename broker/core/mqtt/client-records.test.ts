@@ -40,7 +40,7 @@ test('the wildcard limit does not apply to one topic, to QoS 0, or to a session 
   assert.not.ok(records.exceedsWildcards(filters('#'), filters('#', '*/b')));
 });
 
-test('a wildcard session that unsubscribes or ends makes room for another', () => {
+test('a wildcard session that unsubscribes or ends frees capacity for another', () => {
   const changes: ((records: ClientRecords) => void)[] = [
     (records) => records.set(session('0', 't/#')),
     (records) => records.delete(session('0')),

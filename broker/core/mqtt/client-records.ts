@@ -18,8 +18,8 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
    */
   #wildcards = new Tally();
 
-  /** Whether the user's share of the cluster's sessions has room for another. */
-  hasRoomFor(user: string): boolean {
+  /** Whether the user's share of the cluster's sessions has capacity for another. */
+  hasCapacityFor(user: string): boolean {
     return this.#all.hasShare(user, limits.clientSessionsMax);
   }
 

@@ -33,7 +33,7 @@ export class Inboxes {
   /** The MQTT sessions that queued the most recently applied topic message. */
   reached = none;
   /**
-   * The number of old messages that full MQTT sessions dropped to make room for the latest topic
+   * The number of old messages that full MQTT sessions dropped to free space for the latest topic
    * message.
    */
   displaced = 0;

@@ -332,7 +332,7 @@ export class RetainedIndex {
    * Whether the topic's limit of retained messages allows this one. Replacing or clearing one is
    * always allowed.
    */
-  hasRoomFor({ stream, address, payload }: IMessage): boolean {
+  hasCapacityFor({ stream, address, payload }: IMessage): boolean {
     const { count = 0, length = 0 } = this.#topics.get(stream!) ?? {};
     if (
       count < limits.retainedMax &&

@@ -85,7 +85,7 @@ class Column {
     }
   }
 
-  /** Makes room for a value at `index`, in a column of `count` values. */
+  /** Makes space for a value at `index`, in a column of `count` values. */
   open(index: number, count: number): void {
     const cells = this.#cells;
     if (cells?.length === count) {

@@ -168,7 +168,7 @@ class Run {
             this.#waitsForCancelled(find(this.#queue, offset).key),
             'a purged job of its key runs',
           );
-          assert.ok(this.#leaseRoom >= 0, 'too many leases');
+          assert.ok(this.#leaseCapacity >= 0, 'too many leases');
           const isNewPeriod = this.#deliveredAt.length - this.#forgotten < perSecond;
           assert.ok(isNewPeriod || this.#rateAllows(1_000), 'too many deliveries in a second');
           this.#deliveredAt.push(leader.now);
@@ -177,7 +177,7 @@ class Run {
     );
   }
 
-  get #leaseRoom(): number {
+  get #leaseCapacity(): number {
     const { group, partition } = this.#leader;
     return (
       (group.definition.maxLeased ?? limits.leasedMax) - partition.leased - this.#cancelled.length
@@ -207,7 +207,7 @@ class Run {
     this.#finishIo();
     this.#checkBlocking();
     const before = this.#held.length;
-    const mayDeliver = this.#leaseRoom > 0 && this.#rateAllows(1_020);
+    const mayDeliver = this.#leaseCapacity > 0 && this.#rateAllows(1_020);
     const hasOthers = this.#leader.partition.dispatcher(1)?.waiters.size;
     const deliverable = this.#deliverable();
     if (hasOthers) {

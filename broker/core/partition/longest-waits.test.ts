@@ -113,7 +113,7 @@ test('a job that waits for a retry is replaced, and its replacement begins a new
   assert.equal(runsDuring(leader, 30), [25]);
 });
 
-test('a job whose longest wait was forgotten for lack of room keeps its due time', () => {
+test('a job whose longest wait was forgotten for lack of memory keeps its due time', () => {
   const { longestWaitsMax } = limits;
   Object.assign(limits, { longestWaitsMax: 1 });
   try {

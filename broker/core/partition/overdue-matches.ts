@@ -70,16 +70,16 @@ function pressingMatches(leader: LeaderState, group: DeliveryGroup, isFree: IsFr
     return [];
   }
 
-  const { timeFor, room } = paceOf(leader, group, rest);
+  const { timeFor, headroom } = paceOf(leader, group, rest);
   const pressing: number[] = [];
   visitExpiring(group, (offset, dueAt) => {
     // The message lives at least this long.
     const lifeMs = (dueAt - leader.now) / postponedShare;
-    if (timeFor(rest) * safety >= lifeMs && pressing.length < room && isFree(offset)) {
+    if (timeFor(rest) * safety >= lifeMs && pressing.length < headroom && isFree(offset)) {
       pressing.push(offset);
     }
     rest -= 1;
-    return pressing.length < room;
+    return pressing.length < headroom;
   });
   return pressing;
 }
@@ -88,7 +88,7 @@ interface Pace {
   /** The time in which the workers would finish so many matches, if these were ready. */
   timeFor(count: number): number;
   /** The number of further ready matches that keep the workers busy. */
-  readonly room: number;
+  readonly headroom: number;
 }
 
 /**
@@ -117,11 +117,11 @@ function paceOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Pa
   // The freed messages may all have one key. So their number doubles while workers are there.
   const supplied = Math.max(0, group.returned.unpostponed - leased);
   const doubles = usesKeys(group.definition) && (leased > 0 || now - workedAt < supplyMs);
-  const room = slots + supplyMs / jobMs + (doubles ? supplied : -supplied);
+  const headroom = slots + supplyMs / jobMs + (doubles ? supplied : -supplied);
 
   return {
     timeFor: (count) => Math.max(count * matchMs + keyMs, byRate(count)),
-    room: Math.min(room, leader.sliceMax),
+    headroom: Math.min(headroom, leader.sliceMax),
   };
 }
 

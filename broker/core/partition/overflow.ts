@@ -95,14 +95,14 @@ export class Overflow extends PartitionPart {
    */
   enforce(): void {
     const { due } = this.leader.limited;
-    let room = sliceMax;
+    let remaining = sliceMax;
     for (const limited of due) {
-      if (room === 0) {
+      if (remaining === 0) {
         return;
       }
       due.delete(limited);
       if (!this.leader.locks.isRemoving(limited.group.id)) {
-        room -= this.#dropOldest(limited, room);
+        remaining -= this.#dropOldest(limited, remaining);
       }
     }
   }

@@ -383,12 +383,12 @@ export class Postponing extends PartitionPart {
     }
 
     const dispatcher = leader.dispatcherOf(group);
-    let room = this.#scheduledMax - group.scheduled.count - dispatcher.ending.size;
+    let capacity = this.#scheduledMax - group.scheduled.count - dispatcher.ending.size;
     const messages: PostponedMessage[] = [];
     for (const { message, rule } of covered.filter((one) => isAsTested(dispatcher, one.message))) {
       const { offset, from, size, publishedAt } = message;
-      const needsRoom = message.dueAt === undefined;
-      if (needsRoom && room < 1) {
+      const needsCapacity = message.dueAt === undefined;
+      if (needsCapacity && capacity < 1) {
         left.overLimit += 1;
         continue;
       }
@@ -403,8 +403,8 @@ export class Postponing extends PartitionPart {
         continue;
       }
 
-      if (needsRoom) {
-        room -= 1;
+      if (needsCapacity) {
+        capacity -= 1;
       }
       const attempts = group.attemptsOfLive(offset)!;
       const isReturned = !group.isWaitingInOrder(offset);

@@ -709,7 +709,7 @@ export class Publishing extends PartitionPart {
     if (overQuota !== undefined && !item.passesQuota) {
       return overQuota;
     }
-    if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) {
+    if (message.retain && !this.leader.fold.retained.hasCapacityFor(message)) {
       return tooManyRetained;
     }
 

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Waiter } from '../dispatch/lease.ts';
-import { fixedRoom } from '../dispatch/waiter-rooms.ts';
+import { fixedReservation } from '../dispatch/waiter-rooms.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { dismiss, pump } from './delivering.ts';
 import type { LeaderState } from './leader-state.ts';
@@ -61,7 +61,7 @@ export class Receiving extends PartitionPart {
     this.leader.gates
       .get(group.id)
       ?.pace.asked(waiter.max, dispatcher.waiters.size, this.leader.now);
-    dispatcher.rooms.add(waiter);
+    dispatcher.receiveMemory.add(waiter);
     pump(this.leader, dispatcher);
 
     // A request without a wait gets a response at once, unless a read is running for it.
@@ -140,7 +140,7 @@ export class Receiving extends PartitionPart {
       process: input.process,
       retries: input.retries,
       readyOnly: input.readyOnly,
-      room: input.bytesMax === undefined ? input.room : fixedRoom(input.bytesMax),
+      room: input.bytesMax === undefined ? input.room : fixedReservation(input.bytesMax),
       hasReserved: input.hasReserved,
     };
     this.leader.waiterDeadlines.add(waiter, deadline);
@@ -148,8 +148,10 @@ export class Receiving extends PartitionPart {
   }
 
   #mayDeliverSoon(dispatcher: GroupDispatcher): boolean {
-    const { isReading, rooms, group } = dispatcher;
-    return isReading || rooms.isKeeping(this.leader.now) || this.#staging.isUnderWay(group.id);
+    const { isReading, receiveMemory, group } = dispatcher;
+    return (
+      isReading || receiveMemory.isKeeping(this.leader.now) || this.#staging.isUnderWay(group.id)
+    );
   }
 
   /**

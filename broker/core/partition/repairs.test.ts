@@ -98,7 +98,7 @@ test('a redrive that reads its ids gets a response when the leader steps down', 
   assert.equal(leader.response, { type: 'refused', refused: 'partition_unavailable' });
 });
 
-test('a correction in a full queue drops no other message, and is refused if it needs more room', () => {
+test('a correction in a full queue drops no other message, and is refused if it needs more space', () => {
   const leader = new OneQueueLeader({ maxLength: 3, maxBytes: 30, dropOldest: true });
   leader.reject(leader.lease(1));
   const [first, second, third] = [1, 2, 3].map(() => told(leader.send({})) as number);

@@ -18,9 +18,11 @@ export function resumeLeases(
 ): boolean {
   const { group, leases, ending } = dispatcher;
   const { maxLeased = limits.leasedMax } = group.definition;
-  const hasRoom = ({ action, claim }: SettleItem) =>
+  const hasCapacity = ({ action, claim }: SettleItem) =>
     action.kind === 'ack' ||
-    (action.kind === 'extend' && leases.running < maxLeased && leases.hasRoomFor(claim!.offset));
+    (action.kind === 'extend' &&
+      leases.running < maxLeased &&
+      leases.hasCapacityFor(claim!.offset));
   const resumed = new Map<Lease, SettleItem>();
   for (const item of input.items) {
     const expired = item.claim?.group === group.id && leader.lastEnds.expired(item.claim);
@@ -38,7 +40,7 @@ export function resumeLeases(
       leader.locks.isDeleting(group.id, offset);
     // A dead letter is not live, and a redriven one has no attempts.
     const isWaiting = group.attemptsOfLive(offset) === attempt && !leases.has(offset);
-    if (isWaiting && !isWithdrawn && hasRoom(item)) {
+    if (isWaiting && !isWithdrawn && hasCapacity(item)) {
       resumed.set(expired.lease, item);
     }
   }
@@ -57,7 +59,7 @@ export function resumeLeases(
   leader.afterCommit(input.id, entryOffset, () => {
     for (const [index, item] of [...resumed.values()].entries()) {
       // A purge, a seek or other deliveries may have come in between.
-      if (dispatcher.purgedBelow > entryOffset || !hasRoom(item)) {
+      if (dispatcher.purgedBelow > entryOffset || !hasCapacity(item)) {
         continue;
       }
       adoptLease(leader, dispatcher, {

@@ -313,7 +313,7 @@ test('a staged message is postponed for a deletion, a retry and a full queue', (
   assert.equal(counts(leader), { ready: 4, postponed: 0 });
 });
 
-test('a full queue drops each staged message once, also if it needs more room than they make', () => {
+test('a full queue drops each staged message once, also if it needs more space than they free', () => {
   const leader = queueWith({ maxLength: 3, dropOldest: true });
   leader.send(flood, other, other);
   postpone(leader, { whenIdle: true });

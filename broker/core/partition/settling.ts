@@ -35,7 +35,7 @@ const temporaryNackPauseMs = 1_000;
 const temporaryNackPauseMsMax = 60_000;
 
 /** The last free space is kept for plain acks, which are small. */
-const noRoomForResult = {
+const noSpaceForResult = {
   refused: 'storage_full',
   detail: 'The disk of the node is too full for results. Free some space, or ack without a result.',
 } as const;
@@ -74,7 +74,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
       return { refused: 'partition_unavailable' };
     }
     if (lease.settling === undefined && isDiskFull && hasResult(item)) {
-      return noRoomForResult;
+      return noSpaceForResult;
     }
 
     if (lease.settling === undefined) {

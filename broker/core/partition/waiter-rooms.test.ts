@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Room } from '../dispatch/lease.ts';
+import type { MemoryReservation } from '../dispatch/lease.ts';
 import type { InputOf } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 const large = { size: 200_000 };
 
-/** A room on the leader's node that can grow up to `bytesMax`. */
-function roomUpTo(bytesMax: number): Room & { bytes: number } {
+/** A reservation on the leader's node that can grow up to `bytesMax`. */
+function reservationUpTo(bytesMax: number): MemoryReservation & { bytes: number } {
   return {
     bytes: 0,
     reserve(bytes) {
@@ -41,7 +41,7 @@ function poll(leader: OneQueueLeader, more: Partial<InputOf<'receive'>>): () => 
 
 test('an idle poll reserves nothing, and a large message is reserved before it is read', () => {
   const leader = new OneQueueLeader();
-  const room = roomUpTo(1e6);
+  const room = reservationUpTo(1e6);
   const response = poll(leader, { room });
   assert.is(room.bytes, 0);
   leader.delaysReads = true;
@@ -51,28 +51,28 @@ test('an idle poll reserves nothing, and a large message is reserved before it i
   assert.is(response(), 'got 1');
 });
 
-test('a consumer without room causes no read and no lease, and the next one gets the message', () => {
+test('a consumer without memory causes no read and no lease, and the next one gets the message', () => {
   const leader = new OneQueueLeader();
   leader.send(large);
   leader.delaysReads = true;
-  const first = poll(leader, { room: roomUpTo(0) });
+  const first = poll(leader, { room: reservationUpTo(0) });
   assert.equal([first(), leader.reads.length], ['needs 200300', 0]);
-  const second = poll(leader, { room: roomUpTo(1e6) });
+  const second = poll(leader, { room: reservationUpTo(1e6) });
   leader.read();
   assert.equal([second(), leader.leased[0]!.lease.attempt], ['got 1', 1]);
 });
 
-test('a large message among many small ones gets no lease without room', () => {
+test('a large message among many small ones gets no lease without memory', () => {
   const leader = new OneQueueLeader();
   leader.send(large, ...Array.from({ length: 400 }, () => ({})));
-  assert.is(poll(leader, { room: roomUpTo(1_000) })(), 'needs 200300');
-  assert.is(poll(leader, { room: roomUpTo(1e6) })(), 'got 1');
+  assert.is(poll(leader, { room: reservationUpTo(1_000) })(), 'needs 200300');
+  assert.is(poll(leader, { room: reservationUpTo(1e6) })(), 'got 1');
   assert.is(leader.leased[0]!.lease.size, large.size);
 });
 
-test('the room for a message that is gone after its read is given back', () => {
+test('the memory for a message that is gone after its read is given back', () => {
   const leader = new OneQueueLeader({ ttlMs: 1_000 });
-  const room = roomUpTo(1e6);
+  const room = reservationUpTo(1e6);
   const response = poll(leader, { room });
   leader.delaysReads = true;
   leader.send(large);
@@ -106,7 +106,7 @@ test('a message goes to the next consumer if the first does not come back, also 
   const leader = new OneQueueLeader();
   poll(leader, { bytesMax: 1_000 });
   leader.send(large);
-  const next = poll(leader, { room: roomUpTo(1e6), waitMs: 0 });
+  const next = poll(leader, { room: reservationUpTo(1e6), waitMs: 0 });
   leader.pass(100);
   assert.is(next(), 'got 1');
 });

@@ -420,9 +420,11 @@ export class Leading {
     const { record } = this.view;
     const isSlow = ({ node }: Member) => node !== self.node && slowNodes.has(node);
     // A slow member is better than a full one, with which the partition would refuse sends.
-    const hasRoom = (member: Member) => !this.pauses.isFull(member);
-    const working = this.followers.working(record.inSync).filter(hasRoom);
-    const following = this.followers.all.filter((peer) => this.#isFollowing(peer) && hasRoom(peer));
+    const hasSpace = (member: Member) => !this.pauses.isFull(member);
+    const working = this.followers.working(record.inSync).filter(hasSpace);
+    const following = this.followers.all.filter(
+      (peer) => this.#isFollowing(peer) && hasSpace(peer),
+    );
 
     const fast = working.filter((member) => !isSlow(member));
     const slow = unionOfMembers(working, following).filter(isSlow);

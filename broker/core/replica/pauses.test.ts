@@ -171,7 +171,7 @@ test('a member below the minimum stays, and gets a response, if the other one ha
   assert.equal(rig.greet(0, 50), ['matched']);
 });
 
-test('a slow replica with room takes the place of a member below the minimum', () => {
+test('a slow replica with free space replaces a member below the minimum', () => {
   const rig = new Leader(['a', 'b']).commit(1);
   rig.tell({ type: 'slowNodes', nodes: new Set(['c']), slowest: new Set() });
   rig.greet(500);

@@ -78,9 +78,9 @@ export class Pauses {
     }
 
     const freeOf = ({ node }: Member) => this.#followers.stateOf(node)!.freeBytes!;
-    const roomiestFirst = full.toSorted((a, b) => freeOf(b) - freeOf(a));
+    const mostFreeFirst = full.toSorted((a, b) => freeOf(b) - freeOf(a));
     const lacking = this.#view.record.minInSync - (working.length - full.length);
-    return !isMember(roomiestFirst.slice(0, Math.max(0, lacking)), follower);
+    return !isMember(mostFreeFirst.slice(0, Math.max(0, lacking)), follower);
   }
 
   /**
@@ -97,14 +97,14 @@ export class Pauses {
     }
 
     const mustStay = pausedAt !== undefined && now - pausedAt < pauseMsMin && !this.#lacksMembers;
-    const room = mustStay ? Number.NEGATIVE_INFINITY : this.#roomOf(freeBytes);
+    const headroom = mustStay ? Number.NEGATIVE_INFINITY : this.#headroomOf(freeBytes);
     const isBelowFloor = end < log.floor;
-    if (!isBelowFloor && log.span.bytesFrom(end) <= room) {
+    if (!isBelowFloor && log.span.bytesFrom(end) <= headroom) {
       return 'resume';
     }
 
     const growthBytes = log.retainedBytes - freedBytesOf(hello, isBelowFloor);
-    const fits = growthBytes <= room && this.#mayTrySnapshot(node, hello);
+    const fits = growthBytes <= headroom && this.#mayTrySnapshot(node, hello);
     if (fits && (isBelowFloor || this.#lacksMembers)) {
       return 'replace';
     }
@@ -176,11 +176,11 @@ export class Pauses {
     if (freeBytes === undefined) {
       return true;
     }
-    return this.#context.log.span.bytesFrom(acked ?? next) <= this.#roomOf(freeBytes);
+    return this.#context.log.span.bytesFrom(acked ?? next) <= this.#headroomOf(freeBytes);
   }
 
   /** The bytes that a follower outside the in-sync set may still store. Negative if it is short. */
-  #roomOf(freeBytes: number): number {
+  #headroomOf(freeBytes: number): number {
     if (this.#lacksMembers) {
       return Math.max(freeBytes - emergencyFloorBytes, emergencyBytes);
     }

@@ -44,7 +44,7 @@ export class ReplicaContext {
   now = 0;
   /** The free space of this node's store. Undefined if it is unknown, and in the catalog. */
   freeBytes: number | undefined;
-  /** Whether deleting this replica would make room for a snapshot. */
+  /** Whether deleting this replica would free space for a snapshot. */
   deletionFreesSpace = true;
   /** Whether a leader may remove failed replicas from the in-sync set. */
   mayShrink = true;

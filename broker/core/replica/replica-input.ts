@@ -77,7 +77,7 @@ export type ReplicaInput =
   | {
       readonly type: 'space';
       readonly freeBytes: number | undefined;
-      /** False if deleting a replica makes no room for a snapshot, as with a binary log. */
+      /** False if deleting a replica frees no space for a snapshot, as with a binary log. */
       readonly deletionFreesSpace?: boolean;
     }
   /** New timeouts (docs/internals/replication.md, rule 62). */

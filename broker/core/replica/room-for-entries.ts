@@ -11,7 +11,7 @@ export const emergencyBytes = 256 * 1024;
  * With their free space sorted f1 ≥ f2 ≥ …: space = min(own, f(minInSync - 1)) Example: the leader
  * has 9 GB and its followers 5 GB and 1 GB. The space is 5 GB with `minInSync` 2, and 1 GB with 3.
  */
-export function roomForEntries(
+export function writableBytes(
   own: number,
   leader: string,
   { inSync, minInSync }: { readonly inSync: readonly string[]; readonly minInSync: number },

@@ -11,7 +11,7 @@ import { limitUploads } from './request-body.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
 /** Runs `body` with an app that allows one megabyte of concurrent uploads. */
-async function withRoom(body: (url: string) => Promise<void>): Promise<void> {
+async function withUploadBudget(body: (url: string) => Promise<void>): Promise<void> {
   const app = Fastify();
   limitUploads(app, new Budget('uploads', 1_333_333), () => '');
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
@@ -24,7 +24,7 @@ async function withRoom(body: (url: string) => Promise<void>): Promise<void> {
 }
 
 test('a large body is refused while other uploads fill the limit, and accepted after they end', () =>
-  withRoom(async (url) => {
+  withUploadBudget(async (url) => {
     const { port } = new URL(url);
     const slow = connect(Number(port), '127.0.0.1');
     const head = `POST / HTTP/1.1\r\nhost: x\r\ncontent-type: a/b\r\ncontent-length: 900000\r\n\r\n`;

@@ -53,7 +53,7 @@ export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
   /** Whether the response is packed, with its payloads after its JSON. */
   readonly isPacked?: boolean;
   /** The memory of the response. The transport gives it back. */
-  readonly room: Reservation;
+  readonly reservation: Reservation;
   /**
    * Set by `receive`, to end the wait and later to release the leased messages. The transport calls
    * it if the caller leaves without the response.
@@ -150,11 +150,11 @@ export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallRe
   call.onLeave = poll.leave;
   const request = { max, waitMs, leaseMs, consumer, process, readyOnly, outlivesNode: true };
   const deliveries = await edge.router.lines.receives.run(identity.user, () =>
-    source.receive(request, poll.signal, call.room),
+    source.receive(request, poll.signal, call.reservation),
   );
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
 
-  const turn = turnToBuild(call.room);
+  const turn = turnToBuild(call.reservation);
   if (turn) {
     await turn;
   }

@@ -72,7 +72,7 @@ class JsonChunks {
     return this.#buffer.subarray(0, this.#length);
   }
 
-  /** Writes the collected text, and leaves room for `more` bytes. */
+  /** Writes the collected text, and leaves space for `more` bytes. */
   #flush(more: number): void {
     // A UTF-16 unit takes at most three bytes.
     const needed = this.#length + this.#text.length * 3 + more;

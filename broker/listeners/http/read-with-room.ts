@@ -39,17 +39,17 @@ export interface ReadingCall {
  * Reserves `bytes`, and then reads and builds a response. Waits for memory up to `waitMs`, or for
  * the default time.
  */
-export async function readWithRoom(
+export async function readWithinBudget(
   call: ReadingCall,
   bytes: number,
   read: (signal: AbortSignal) => Promise<Buffer>,
   waitMs?: number,
 ) {
   const { edge, identity, reply } = call;
-  using room = edge.router.memory.answers.open(identity.user);
-  if (room.reserve(bytes) < bytes) {
+  using reservation = edge.router.memory.answers.open(identity.user);
+  if (reservation.reserve(bytes) < bytes) {
     using waiting = edge.waiting.begin(reply, identity, Number.POSITIVE_INFINITY);
-    if (!(await room.wait(bytes, waiting.signal, waitMs))) {
+    if (!(await reservation.wait(bytes, waiting.signal, waitMs))) {
       throw endOfWait(waiting.signal);
     }
   }
@@ -83,7 +83,7 @@ type Polled = { readonly response: Buffer } | { readonly neededBytes: number };
  * unknown. If the result then does not fit the budget, the poll drops it, waits for a reservation
  * of that size, and reads the result again.
  */
-export async function pollWithRoom<Found>(
+export async function pollWithinBudget<Found>(
   call: ReadingCall,
   repeatable: RepeatablePoll<Found>,
 ): Promise<Buffer> {
@@ -96,7 +96,7 @@ export async function pollWithRoom<Found>(
   // A call without a wait of its own waits for the default time.
   const leftMs = waitMs === 0 ? undefined : Math.max(1, until - call.edge.clock.steady());
   const readAgain = async () => toJson(await poll(0));
-  return readWithRoom(call, polled.neededBytes, readAgain, leftMs);
+  return readWithinBudget(call, polled.neededBytes, readAgain, leftMs);
 }
 
 /**
@@ -110,8 +110,8 @@ async function pollOnce<Found>(
   const { edge, identity, reply } = call;
   const found = await repeatable.poll(repeatable.waitMs);
   const bytes = repeatable.bytesOf(found);
-  const hasRoom = bytes === 0 || edge.router.memory.answers.admits(identity.user, bytes);
-  if (!hasRoom) {
+  const hasCapacity = bytes === 0 || edge.router.memory.answers.admits(identity.user, bytes);
+  if (!hasCapacity) {
     return { neededBytes: bytes };
   }
   return { response: countReserved(edge, identity.user, reply, repeatable.toJson(found)) };

@@ -25,7 +25,7 @@ export const freeInputBytes = 8 * 1024;
  */
 const smallInput = { bytes: 64 * 1024, part: 1 / 8 };
 
-/** Whether the user has room for input of this size while it arrives. */
+/** Whether the user has capacity for input of this size while it arrives. */
 export function admitsInput(budget: Budget, user: string, bytes: number): boolean {
   const reserve = bytes <= smallInput.bytes ? budget.bytesMax * smallInput.part : 0;
   return budget.hasRoom(user, bytes - reserve);

@@ -63,7 +63,7 @@ interface OpenCall {
   /** The caller. Null until the call's token is accepted. */
   identity: Identity | null;
   receive: ReceiveCall | undefined;
-  room: Reservation | undefined;
+  reservation: Reservation | undefined;
 }
 
 interface SocketOptions {
@@ -166,7 +166,7 @@ export class SocketCalls {
       begunAt: performance.now(),
       identity: null,
       receive: undefined,
-      room: undefined,
+      reservation: undefined,
     };
 
     this.#callsLeft -= 1;
@@ -224,8 +224,8 @@ export class SocketCalls {
 
     if (isReceive(kind)) {
       const isPacked = kind === frameKinds.receive;
-      const room = this.#edge.router.memory.answers.open(identity.user);
-      call.room = room;
+      const reservation = this.#edge.router.memory.answers.open(identity.user);
+      call.reservation = reservation;
       call.receive = {
         identity,
         body,
@@ -233,7 +233,7 @@ export class SocketCalls {
         name,
         pollId: head.requestId,
         isPacked,
-        room,
+        reservation,
         onLeave: undefined,
       };
       this.#await(call, receive(this.#edge, call.receive));
@@ -295,9 +295,9 @@ export class SocketCalls {
     const { partBytes } = callSocket;
     const pieces = piecesOf(body);
     const bytes = sumOf(pieces, ({ length }) => length);
-    const room =
-      call.room ?? this.#edge.router.memory.answers.open(call.identity?.user ?? this.#user);
-    this.#unsent.add(room, bytes);
+    const reservation =
+      call.reservation ?? this.#edge.router.memory.answers.open(call.identity?.user ?? this.#user);
+    this.#unsent.add(reservation, bytes);
 
     if (call.receive?.onLeave) {
       this.#acks.delivered();
@@ -321,7 +321,7 @@ export class SocketCalls {
     const rest = restFrom > 0 ? last.subarray(restFrom) : last;
     const frame = encodeFrame('node', frameKinds.answer, call.id, head, rest, status);
     this.#webSocket.write(frame, (error) => {
-      this.#unsent.written(room);
+      this.#unsent.written(reservation);
       this.#end(call, status, error);
     });
   }

@@ -6,10 +6,10 @@ import { admitsInput, freeInputBytes } from './request-body.ts';
 const pausedInputBytes = 128 * 1024;
 
 /**
- * Keeps one of the SDK's sockets within its user's budgets. The answer to a send, a settle or an
- * echo cannot wait for room. So while the user's share of `answers` is full, the node reads no
- * further calls from a client that has answers to read. If such sockets together use up even the
- * reserve for small answers, it closes them.
+ * Keeps one of the SDK's sockets within its user's budgets. The response to a send, a settle or an
+ * echo cannot wait for memory. So while the user's share of `answers` is full, the node reads no
+ * further calls from a client that has responses to read. If such sockets together use up even the
+ * reserve for small responses, it closes them.
  */
 export class SocketMemory {
   readonly #socket: Socket;
@@ -55,10 +55,10 @@ export class SocketMemory {
 
   #pauseUntilDrain(): void {
     const socket = this.#socket;
-    const room = this.#memory.answers.open(this.#user);
-    room.resize(pausedInputBytes);
+    const reservation = this.#memory.answers.open(this.#user);
+    reservation.resize(pausedInputBytes);
     const resume = () => {
-      room[Symbol.dispose]();
+      reservation[Symbol.dispose]();
       socket.off('drain', resume).off('close', resume).resume();
     };
     socket.on('drain', resume).on('close', resume).pause();

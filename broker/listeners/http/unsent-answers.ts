@@ -23,7 +23,7 @@ export class UnsentResponses implements ResponseReader {
   readonly #socket: Socket;
   readonly #progress: ReadProgress;
   /** The responses that are built and not written yet. */
-  readonly #rooms = new BusyMap<Reservation, true>();
+  readonly #reservations = new BusyMap<Reservation, true>();
 
   private constructor(budget: WaitingBudget, socket: Socket) {
     this.#socket = socket;
@@ -34,8 +34,8 @@ export class UnsentResponses implements ResponseReader {
     budget.readers.add(this);
     socket.once('close', () => {
       budget.readers.delete(this);
-      for (const room of this.#rooms.keys()) {
-        this.written(room);
+      for (const reservation of this.#reservations.keys()) {
+        this.written(reservation);
       }
     });
   }
@@ -50,22 +50,22 @@ export class UnsentResponses implements ResponseReader {
   }
 
   /** Counts a response with its real size, until it is `written`. */
-  add(room: Reservation, bytes: number): void {
+  add(reservation: Reservation, bytes: number): void {
     if (this.#socket.destroyed) {
-      room[Symbol.dispose]();
+      reservation[Symbol.dispose]();
     } else {
-      this.#rooms.set(room, true);
+      this.#reservations.set(reservation, true);
     }
-    room.resize(bytes + responseOverheadBytes);
+    reservation.resize(bytes + responseOverheadBytes);
   }
 
-  written(room: Reservation): void {
-    this.#rooms.delete(room);
-    room[Symbol.dispose]();
+  written(reservation: Reservation): void {
+    this.#reservations.delete(reservation);
+    reservation[Symbol.dispose]();
   }
 
   closeIfStalled(now: number): void {
-    if (this.#progress.isStalled(now, this.#rooms.size > 0)) {
+    if (this.#progress.isStalled(now, this.#reservations.size > 0)) {
       this.#socket.destroy();
     }
   }
@@ -97,10 +97,10 @@ export function countResponse(
   bytes: number,
 ): void {
   counted.add(raw);
-  const room = budget.open(user);
+  const reservation = budget.open(user);
   const unsent = UnsentResponses.of(budget, request.socket);
-  unsent.add(room, bytes);
-  raw.once('close', () => unsent.written(room));
+  unsent.add(reservation, bytes);
+  raw.once('close', () => unsent.written(reservation));
 }
 
 /** The routes of the API's reference, which anyone may read. */

@@ -44,7 +44,7 @@ export interface ConnectionHandler {
    * connection.
    */
   onBuffered?(bytes: number): void;
-  /** Called when a congested socket has room for messages again. */
+  /** Called when a congested socket has space for messages again. */
   onDrain?(): void;
   /**
    * Called once, when the connection closes. `error` is undefined if the client ended the

@@ -12,7 +12,7 @@ const dropReasons: Partial<Record<ReasonName, RefusalReason>> = {
 };
 
 /**
- * A symptom keeps only the start of its sentence, so a long name must leave room for the reason.
+ * A symptom keeps only the start of its sentence, so a long name must leave space for the reason.
  */
 const shownLengthMax = 100;
 

@@ -34,7 +34,7 @@ const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
 
 /**
  * Stores the messages that one client publishes, and acknowledges them in order after their commit.
- * A message that waits for room in a quota leaves that order, so that nothing waits behind it.
+ * A message that waits for capacity in a quota leaves that order, so that nothing waits behind it.
  */
 export class Incoming {
   readonly #client: ClientState;
@@ -56,7 +56,7 @@ export class Incoming {
    * rejects.
    */
   allResponded: Promise<unknown> = Promise.resolve();
-  /** The number of messages that wait for room in a quota. */
+  /** The number of messages that wait for capacity in a quota. */
   waitingForQuota = 0;
 
   constructor(client: ClientState, bridges: BridgeStates) {

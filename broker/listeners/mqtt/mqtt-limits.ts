@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 
 const mebibyte = 1024 * 1024;
 
-/** The size of a packet with this payload, and with room for its topic and properties. */
+/** The size of a packet with this payload, and with space for its topic and properties. */
 export const packetBytesOf = (payloadBytes: number): number => payloadBytes + 16 * 1024;
 
 /** The limits of the MQTT listener. Each applies to one connection, unless its name says `node`. */

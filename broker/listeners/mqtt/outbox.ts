@@ -19,7 +19,7 @@ export type AckStep = 'puback' | 'pubrec' | 'pubcomp' | 'refused';
  * subscription.
  */
 export interface MessageSupplier {
-  /** Called when the outbox has room again. */
+  /** Called when the outbox has capacity again. */
   pump(): void;
   /** Called with the client's response. The packet id stays in use until the source frees it. */
   acknowledged(packetId: number, step: AckStep): void;
@@ -103,12 +103,12 @@ export class Outbox {
   }
 
   /** The number of QoS 1 or 2 messages that may be sent now. */
-  get room(): number {
+  get freeSlots(): number {
     return this.#connection.takesMessages ? Math.max(0, this.inFlightMax - this.inFlight) : 0;
   }
 
-  hasRoomFor({ qos }: Sending): boolean {
-    return qos === 0 ? this.#connection.takesMessages : this.room > 0;
+  hasCapacityFor({ qos }: Sending): boolean {
+    return qos === 0 ? this.#connection.takesMessages : this.freeSlots > 0;
   }
 
   addSource(source: MessageSupplier): void {
@@ -220,7 +220,7 @@ export class Outbox {
   }
 
   /**
-   * Offers the free room to the sources. They take turns at being first, so a busy one cannot
+   * Offers the free slots to the sources. They take turns at being first, so a busy one cannot
    * starve the others.
    */
   pumpSoon(): void {

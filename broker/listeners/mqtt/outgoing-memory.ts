@@ -30,7 +30,7 @@ export function memoryOf(messages: Messages): number {
 
 interface Waiter {
   readonly bytes: number;
-  /** Whether the client has room, besides the bytes that earlier waiters are about to read. */
+  /** Whether the client has capacity, besides the bytes that earlier waiters are about to read. */
   mayRead(granted: number): boolean;
   resolve(): void;
 }
@@ -79,7 +79,7 @@ export class OutgoingMemory implements Disposable {
     this.#counts = counts;
   }
 
-  /** Whether any client waits for room in the budget. */
+  /** Whether any client waits for capacity in the budget. */
   get isAwaited(): boolean {
     return this.#line.size > 0 || this.#budget.isAwaited;
   }

@@ -17,7 +17,7 @@ export interface PumpedClient {
     Outbox,
     | 'inFlight'
     | 'inFlightMax'
-    | 'hasRoomFor'
+    | 'hasCapacityFor'
     | 'addSource'
     | 'reserve'
     | 'free'
@@ -277,8 +277,8 @@ class InboxSource implements MessageSupplier {
   get #hasWork(): boolean {
     const hasMessages = this.#hasMore || this.#buffer.length + this.#due.length > 0;
     return this.#retained.length > 0
-      ? this.#hasRoomFor(2)
-      : hasMessages && !this.#isPaused && this.#hasRoomFor(0);
+      ? this.#hasCapacityFor(2)
+      : hasMessages && !this.#isPaused && this.#hasCapacityFor(0);
   }
 
   /**
@@ -289,9 +289,9 @@ class InboxSource implements MessageSupplier {
     return this.#shared.pauses > 0 && this.#repeats.size === 0;
   }
 
-  #hasRoomFor(qos: number): boolean {
+  #hasCapacityFor(qos: number): boolean {
     const outbox = this.#outbox;
-    if (!outbox.hasRoomFor({ qos: 0, retain: false, subscriptionIds: [] })) {
+    if (!outbox.hasCapacityFor({ qos: 0, retain: false, subscriptionIds: [] })) {
       return false;
     }
     // Repeats hold their ids already, so they must not wait for free ones.
@@ -346,7 +346,7 @@ class InboxSource implements MessageSupplier {
     const batch: Prepared[] = [];
     // No message has offset 0, so the inbox records only the packet id.
     for (const { publication, how } of this.#retained) {
-      if (!this.#hasRoomFor(2)) {
+      if (!this.#hasCapacityFor(2)) {
         break;
       }
       batch.push({
@@ -370,10 +370,10 @@ class InboxSource implements MessageSupplier {
     // Cleared first, so that an arrival during the read causes another one.
     this.#hasMore = false;
     const { memory, outgoing } = this.#shared.client;
-    const hasRoom = () => memory.hasRoom() && !outgoing?.isShort;
-    const page = await this.#inbox.read(this.#next, hasRoom() ? pageMax : smallPageMax);
+    const hasCapacity = () => memory.hasRoom() && !outgoing?.isShort;
+    const page = await this.#inbox.read(this.#next, hasCapacity() ? pageMax : smallPageMax);
     // Many sessions read at once, so the memory may have run out meanwhile.
-    const messages = hasRoom() ? page.messages : page.messages.slice(0, smallPageMax);
+    const messages = hasCapacity() ? page.messages : page.messages.slice(0, smallPageMax);
     const wait = outgoing?.waitFor(messages);
     if (wait !== undefined) {
       this.#hasMore = true;
@@ -427,7 +427,7 @@ class InboxSource implements MessageSupplier {
     });
   }
 
-  /** Takes as many buffered messages as the client has room for, and gives them packet ids. */
+  /** Takes as many buffered messages as the client has capacity for, and gives them packet ids. */
   #prepare(): Prepared[] {
     const batch: Prepared[] = [];
     for (const message of this.#buffer) {
@@ -440,7 +440,7 @@ class InboxSource implements MessageSupplier {
         : this.#shared.client.subscriptions.match(publication, position);
       const repeat = this.#repeats.get(offset);
       const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
-      if (this.#isPaused || !this.#hasRoomFor(qos)) {
+      if (this.#isPaused || !this.#hasCapacityFor(qos)) {
         break;
       }
       const how = repeat && !message.isWithheld ? this.#repeating(publication, match, qos) : match;

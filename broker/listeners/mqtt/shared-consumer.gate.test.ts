@@ -7,8 +7,8 @@ import { waitUntil } from '../../test/rig/wait-until.ts';
 const scenario = testsOnOneNode();
 
 /**
- * Lets a message expire that was leased for a member without room for it. Then the member gets
- * room.
+ * Lets a message expire that was leased for a member without capacity for it. Then the member gets
+ * capacity.
  */
 async function expireAtMember(node: MqttNode, name: string, expiredTo: 'drop' | 'dead') {
   await node.router.topics.create(admin, name, {});

@@ -87,7 +87,7 @@ export class SharedConsumer implements MessageSupplier {
     if (this.#stopped.signal.aborted) {
       return;
     }
-    while (this.#unsent.length > 0 && this.#client.outbox.room > 0) {
+    while (this.#unsent.length > 0 && this.#client.outbox.freeSlots > 0) {
       this.#send(this.#unsent.shift()!);
     }
     if (this.#unsent.length === 0) {
@@ -97,13 +97,13 @@ export class SharedConsumer implements MessageSupplier {
     // A member without messages always asks for one. That shows the other nodes that the
     // subscription is in use.
     const { outbox } = this.#client;
-    const room = Math.min(
+    const capacity = Math.min(
       this.#batchSize,
       outbox.sharedMax - held,
-      outbox.room || Number(held === 0),
+      outbox.freeSlots || Number(held === 0),
     );
-    if (room > 0 && this.#unsent.length === 0 && !this.#isReceiving) {
-      this.#receive(room).catch((error) => this.#client.connection.close(error));
+    if (capacity > 0 && this.#unsent.length === 0 && !this.#isReceiving) {
+      this.#receive(capacity).catch((error) => this.#client.connection.close(error));
     }
   }
 
@@ -157,9 +157,9 @@ export class SharedConsumer implements MessageSupplier {
         hiddenRoutes,
         consumer: id.slice(0, limits.consumerLengthMax),
       };
-      using room = context.router.memory.outgoing.open(this.#client.actor.user);
-      room.onWait = () => counts.noteProblem(waitText);
-      await this.#source!.receive(request, signal, room).then((deliveries) =>
+      using capacity = context.router.memory.outgoing.open(this.#client.actor.user);
+      capacity.onWait = () => counts.noteProblem(waitText);
+      await this.#source!.receive(request, signal, capacity).then((deliveries) =>
         this.#takeAll(deliveries, max),
       );
     } catch (error) {
@@ -312,7 +312,7 @@ export class SharedConsumer implements MessageSupplier {
   }
 
   #extendLeases(): void {
-    // An unsent message goes back instead, because another member may have room for it.
+    // An unsent message goes back instead, because another member may have capacity for it.
     const release = this.#unsent.splice(0).map(({ lease }) => lease);
     const extend = [...this.#inFlight.values()].map(({ lease }) => ({ lease, leaseMs }));
     void this.#settle({ release, extend }).then(() => this.pump());

@@ -22,7 +22,7 @@ const log = ['home/a', 'home/a', 'home/b'].map(
  */
 async function catchUp(qos: Qos, topicWithGap: string) {
   const events: string[] = [];
-  let hasRoom = false;
+  let hasCapacity = false;
   const context = {
     now: () => 0,
     counts: new MqttCounts(),
@@ -38,7 +38,7 @@ async function catchUp(qos: Qos, topicWithGap: string) {
   };
   const outbox = {
     addSource() {},
-    hasRoomFor: () => hasRoom,
+    hasCapacityFor: () => hasCapacity,
     reserve: () => 1,
     publish: ({ topic }: Publication) => events.push(topic),
   };
@@ -75,7 +75,7 @@ async function catchUp(qos: Qos, topicWithGap: string) {
     subscriber.offer(new Publication(message), options, message);
   }
   subscriber.add({ ...options, filter: 'home/b' });
-  hasRoom = true;
+  hasCapacity = true;
   subscriber.pump();
   await new Promise(setImmediate);
   return { events, dropped: counts.dropped };

@@ -259,7 +259,7 @@ export class Subscriber implements MessageSupplier {
    */
   send(publication: Publication, how: Sending): void {
     const { outbox, connection } = this.#client;
-    if (this.#first === undefined && outbox.hasRoomFor(how)) {
+    if (this.#first === undefined && outbox.hasCapacityFor(how)) {
       this.#write(publication, how);
     } else if (!connection.isClosed) {
       const queued = { publication: publication.compact, how, next: undefined };
@@ -327,7 +327,7 @@ export class Subscriber implements MessageSupplier {
     const { outbox, connection } = this.#client;
     while (
       this.#first !== undefined &&
-      (connection.isClosed || outbox.hasRoomFor(this.#first.how))
+      (connection.isClosed || outbox.hasCapacityFor(this.#first.how))
     ) {
       const { publication, how, next } = this.#first;
       this.#first = next;

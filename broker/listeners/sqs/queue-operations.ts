@@ -220,10 +220,10 @@ async function listUrls(
   const token = call.fields.text('NextToken') ?? '';
   const urls: string[] = [];
   const addPage = async (kind: GroupKind, cursor: string) => {
-    const room = (max ?? pageMax) - urls.length;
-    const query = { ...filter, limit: room || 1, ...(cursor && { cursor }) };
+    const remaining = (max ?? pageMax) - urls.length;
+    const query = { ...filter, limit: remaining || 1, ...(cursor && { cursor }) };
     const page = await call.router.queueDefinitions.list(call.identity, query, kind);
-    if (page.items.length > room) {
+    if (page.items.length > remaining) {
       return pastQueues;
     }
     urls.push(...page.items.map((name) => urlOf(call, name, kind)));

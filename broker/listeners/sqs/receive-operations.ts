@@ -63,7 +63,7 @@ const receiveMessage: Operation = async (call) => {
     ignoresMaxAttempts,
   };
   const deliveries = await call.router.lines.receives.run(identity.user, () =>
-    groupsOf(call).receive(identity, queue.name, request, waiting.signal, call.room),
+    groupsOf(call).receive(identity, queue.name, request, waiting.signal, call.reservation),
   );
   if (deliveries.length === 0) {
     return {};
@@ -75,7 +75,7 @@ const receiveMessage: Operation = async (call) => {
       nack: deliveries.map(toNack),
     });
   }
-  await turnToBuild(call.room);
+  await turnToBuild(call.reservation);
   return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
 };
 

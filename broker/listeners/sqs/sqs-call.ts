@@ -29,7 +29,7 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   /** The request's `X-Amzn-Trace-Id`, if it is fit to be an `AWSTraceHeader`. */
   readonly trace: string | undefined;
   /** The memory of the messages that the call receives, until its response is built. */
-  readonly room: Reservation;
+  readonly reservation: Reservation;
   now(): number;
   /**
    * Registers a long poll. Its signal aborts when the client leaves, the key ends or the listener

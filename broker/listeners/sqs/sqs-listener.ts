@@ -171,8 +171,8 @@ class Exchange {
       throw new SqsError('InvalidAction', `SQS has no operation "${name}".`);
     }
     this.#operation = name;
-    using room = this.#context.router.memory.answers.open(identity.user);
-    const call = this.#callOf(identity, fields, room);
+    using reservation = this.#context.router.memory.answers.open(identity.user);
+    const call = this.#callOf(identity, fields, reservation);
     this.#call = call;
     if (name in changingOperations) {
       this.#audit = auditOf(name, call);
@@ -228,7 +228,11 @@ class Exchange {
     }
   }
 
-  #callOf(identity: Identity, fields: SqsCall['fields'], room: SqsCall['room']): SqsCall {
+  #callOf(
+    identity: Identity,
+    fields: SqsCall['fields'],
+    reservation: SqsCall['reservation'],
+  ): SqsCall {
     const { router, log, now = Date.now } = this.#context;
     const { headers, protocol, ip, url } = this.#request;
     const queueUrl = fields.text('QueueUrl') ?? url.split('?')[0]!;
@@ -238,7 +242,7 @@ class Exchange {
       now,
       identity,
       fields,
-      room,
+      reservation,
       region: this.#region,
       queueName: nameIn(queueUrl),
       kind: kindIn(queueUrl),

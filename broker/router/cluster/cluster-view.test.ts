@@ -45,14 +45,14 @@ function refusing(...given: Parameters<typeof describedCluster>): number[] {
 }
 
 test('sends are accepted with one of three replicas down, and refused with two', () => {
-  const room = gibibyte;
+  const freeSpace = gibibyte;
   assert.equal(
-    refusing({ n1: room, n2: room, n3: room }, ['n1', 'n2', 'n3']),
+    refusing({ n1: freeSpace, n2: freeSpace, n3: freeSpace }, ['n1', 'n2', 'n3']),
     [3],
     'the third has no leader',
   );
-  assert.equal(refusing({ n1: room, n2: room }, ['n1', 'n2']), [3]);
-  assert.equal(refusing({ n1: room }, ['n1', 'n2']), [1, 2, 3]);
+  assert.equal(refusing({ n1: freeSpace, n2: freeSpace }, ['n1', 'n2']), [3]);
+  assert.equal(refusing({ n1: freeSpace }, ['n1', 'n2']), [1, 2, 3]);
 });
 
 test('sends are refused where the disks that must have each message are full', () => {

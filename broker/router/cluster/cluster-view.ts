@@ -5,7 +5,7 @@ import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { missingNodes } from '../../core/controller/counted-nodes.ts';
-import { roomForEntries } from '../../core/replica/room-for-entries.ts';
+import { writableBytes } from '../../core/replica/room-for-entries.ts';
 import type {
   ClusterDescription,
   LedPartition,
@@ -217,7 +217,7 @@ function withRefusal(
   // A leader without the coordinator cannot remove a full member either (rule 26).
   const needed = live.get(leader)?.lacksCoordinator ? responsive.length : minInSync;
   const isFull = lacksDiskSpace(
-    roomForEntries(freeOf(leader), leader, { inSync: responsive, minInSync: needed }, freeOf),
+    writableBytes(freeOf(leader), leader, { inSync: responsive, minInSync: needed }, freeOf),
   );
   // The catalog takes no messages.
   const refusesSends =

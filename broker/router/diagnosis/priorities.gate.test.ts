@@ -139,7 +139,7 @@ scenario('a late queue with a few urgent jobs blames no priority', {}, async (q)
   assert.equal([cause, kinds], ['falling_behind', []]);
 });
 
-scenario('an urgent flood that leaves the others some room is not postponed', {}, async (q) => {
+scenario('an urgent flood that leaves the others some capacity is not postponed', {}, async (q) => {
   q.workers.push('web-5', 'web-6');
   await q.work(60, { count: 3 });
   await q.work(60, { count: 3 }, urgent);

@@ -4,7 +4,7 @@ import type {
   RefusalFacts,
 } from '../../../proto/diagnosis/client-causes.ts';
 
-/** The most clients with one symptom. Beyond it, each user still has room for a few. */
+/** The most clients with one symptom. Beyond it, each user still has capacity for a few. */
 export const trackedMax = { clients: 10_000, ofEachUser: 3 };
 const problemLengthMax = 300;
 /** A symptom lasts for so many of its intervals. That covers a retry delay that doubles. */
@@ -141,7 +141,7 @@ export class RecentSymptoms {
     }
   }
 
-  /** Forgets old counts. While there is room, an ended symptom keeps its count for `maxMs`. */
+  /** Forgets old counts. While there is capacity, an ended symptom keeps its count for `maxMs`. */
   sweep(): void {
     const now = this.#clock.steadyNow;
     const isFull = this.#size >= trackedMax.clients;

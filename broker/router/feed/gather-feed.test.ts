@@ -205,7 +205,7 @@ test('a standalone node gets the query unchanged, whatever cluster the cursor ca
   assert.equal(times(await poll('n1', opened.cursor)), [1], 'others have come');
 });
 
-test('a feed is refused if another node has no room for it', async () => {
+test('a feed is refused if another node has no capacity for it', async () => {
   const { nodes, poll } = cluster();
   nodes.n2.ask = () => Promise.reject(new BrokerError('limit_reached'));
   assert.is(await refusalOf(poll('n1')), 'limit_reached');

@@ -58,14 +58,14 @@ export class GroupConsumer {
   async receive(
     request: ReceiveRequest,
     signal: AbortSignal,
-    room?: Reservation,
+    reservation?: Reservation,
   ): Promise<readonly Delivery[]> {
     const deliveries = await this.#tools.calls.receive(
       this.#actor,
       this.#group,
       request,
       signal,
-      room,
+      reservation,
     );
     if (!signal.aborted) {
       return deliveries;

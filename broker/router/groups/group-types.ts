@@ -30,15 +30,15 @@ export interface GroupCalls {
   /**
    * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns
    * none if `signal` aborts. Release messages that you cannot pass on, so that no delivery attempt
-   * is counted. The messages count in `room` until you dispose it. Without one, they count in the
-   * budget `answers` until the call returns.
+   * is counted. The messages count in `reservation` until you dispose it. Without one, they count
+   * in the budget `answers` until the call returns.
    */
   receive(
     actor: Actor,
     name: string,
     request: ReceiveRequest,
     signal: AbortSignal,
-    room?: Reservation,
+    reservation?: Reservation,
   ): Promise<readonly Delivery[]>;
   /**
    * Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend,

@@ -117,7 +117,7 @@ export class RoutedGroups implements GroupCalls {
     const { after, memory, backlogs } = this.#catalog.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
     using own = given ? undefined : memory.answers.open(actor.user);
-    const room = given ?? own!;
+    const reservation = given ?? own!;
     const steady = this.#steady;
 
     return await this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
@@ -127,7 +127,7 @@ export class RoutedGroups implements GroupCalls {
         turn,
         after,
         steady,
-        room,
+        reservation,
         backlogs,
         giveBack,
       });

@@ -45,7 +45,7 @@ export function partitionContents(
   return { partitions: [...contents.values()] };
 }
 
-/** Counts a queue or topic, and keeps its name while there is room. A hidden one has no `name`. */
+/** Counts a queue or topic, and keeps its name while there is space. A hidden one has no `name`. */
 function count(content: ReturnType<typeof noNames>, name: string | undefined, max: number): void {
   if (name === undefined) {
     content.hidden += 1;

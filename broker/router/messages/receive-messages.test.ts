@@ -84,7 +84,7 @@ const tools = () => ({
   backlogs,
   signal: never,
   steady: () => clock.steady(),
-  room: new NodeMemory().answers.open('u'),
+  reservation: new NodeMemory().answers.open('u'),
 });
 
 const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefined = false) => {

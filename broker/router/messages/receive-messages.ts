@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Grant } from '../../core/dispatch/lease.ts';
-import { roomFor } from '../../core/dispatch/waiter-rooms.ts';
+import { memoryFor } from '../../core/dispatch/waiter-rooms.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Requests } from '../../runtime/partition/partition-runner.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
@@ -31,8 +31,8 @@ interface RunningReceive {
   readonly after: After;
   /** A monotonic clock, in ms. */
   readonly steady: () => number;
-  /** The room of the answer. It grows by each message that is leased. */
-  readonly room: Reservation;
+  /** The memory reservation of the response. It grows by each message that is leased. */
+  readonly reservation: Reservation;
   readonly backlogs: Pick<BacklogWatch, 'lineOf' | 'survey'>;
   /** The subscription's line at this node, if the receive may wait for several partitions. */
   readonly line?: WaitingLine;
@@ -47,7 +47,7 @@ interface RunningReceive {
  * A partition's response that it has messages, which need a reservation first. It is no `Error`,
  * because it needs no stack.
  */
-class NeededRoom {
+class NeededMemory {
   readonly port: PartitionPort;
   readonly bytes: number;
 
@@ -63,8 +63,8 @@ class NeededRoom {
  */
 const graceMs = 200;
 /**
- * How often a receive reserves room although its wait is over, if other consumers take the messages
- * first.
+ * How often a receive reserves memory although its wait is over, if other consumers take the
+ * messages first.
  */
 const turnsAfterDeadline = 4;
 /** The time that a notice may take. A shorter wait, or a younger line, does not rely on notices. */
@@ -83,15 +83,15 @@ export function receiveMessages(
 ): Promise<Granted[]> {
   const until = call.steady() + consumer.waitMs;
   return receiveOnce(target, consumer, call).catch((error) =>
-    receiveWithRoom(target, consumer, call, until, error),
+    receiveWithinBudget(target, consumer, call, until, error),
   );
 }
 
 /**
- * Waits for the room that a partition has asked for, and asks again. If the messages are gone, the
- * poll goes on.
+ * Waits for the memory that a partition has asked for, and asks again. If the messages are gone,
+ * the poll goes on.
  */
-async function receiveWithRoom(
+async function receiveWithinBudget(
   target: Target,
   consumer: Consumer,
   call: RunningReceive,
@@ -102,14 +102,14 @@ async function receiveWithRoom(
   let need = first;
   let bytes = 0;
 
-  for (let turn = 0; need instanceof NeededRoom; turn++) {
+  for (let turn = 0; need instanceof NeededMemory; turn++) {
     if (turn >= turnsAfterDeadline && leftMs() === 0) {
       return [];
     }
 
     // The first size may be an estimate. Keeping the largest one ends the asking.
     bytes = Math.max(bytes, need.bytes);
-    using reserved = call.room.another();
+    using reserved = call.reservation.another();
     let admission: ReturnType<Reservation['wait']>;
     if (consumer.waitMs === 0) {
       admission = reserved.wait(bytes, call.signal);
@@ -309,9 +309,9 @@ class LongPoll implements WaitingReceive {
 
   async #wait(port: PartitionPort, max: number): Promise<void> {
     const target = this.#target;
-    const { room, steady, giveBack } = this.#call;
+    const { reservation, steady, giveBack } = this.#call;
     const waitMs = Math.max(0, Math.ceil(this.#until - steady()));
-    const untilEnough = { signal: this.#enough.signal, room, line: this.#line };
+    const untilEnough = { signal: this.#enough.signal, reservation, line: this.#line };
     try {
       const response = receiveIn(target, port, { ...this.#consumer, max, waitMs }, untilEnough);
       const more = (await target.skipUnknown(response)) ?? [];
@@ -365,15 +365,15 @@ async function withinGrace(
 }
 
 /**
- * Asks one partition, and gives the room `reserved` back. Rejects with `NeededRoom` if its messages
- * do not fit.
+ * Asks one partition, and gives the memory `reserved` back. Rejects with `NeededMemory` if its
+ * messages do not fit.
  */
 async function receiveIn(
   { record }: Target,
   port: PartitionPort,
   consumer: Consumer,
-  { signal, room, line }: Pick<RunningReceive, 'signal' | 'room' | 'line'>,
-  reserved = room.another(),
+  { signal, reservation, line }: Pick<RunningReceive, 'signal' | 'reservation' | 'line'>,
+  reserved = reservation.another(),
 ): Promise<Granted[]> {
   const input: Requests<InputOf<'receive'>> = port.isLedHere
     ? { type: 'receive', group: record.id, room: reserved, ...consumer }
@@ -392,7 +392,7 @@ async function receiveIn(
   signal.removeEventListener('abort', cancel);
 
   if (value.type === 'received') {
-    room.resize(room.bytes + roomOfGrants(value.grants));
+    reservation.resize(reservation.bytes + bytesOfGrants(value.grants));
     noteBacklog?.(value.backlog ?? port.backlogOf(record.id));
   }
   reserved[Symbol.dispose]();
@@ -402,15 +402,15 @@ async function receiveIn(
   }
   const { grants, neededBytes } = expectReply('received', value);
   if (neededBytes !== undefined) {
-    throw new NeededRoom(port, neededBytes);
+    throw new NeededMemory(port, neededBytes);
   }
   return grants.map((grant) => ({ partition: port.partition, grant }));
 }
 
-function roomOfGrants(grants: readonly Grant[]): number {
+function bytesOfGrants(grants: readonly Grant[]): number {
   let bytes = 0;
   for (const { lease } of grants) {
     bytes += lease.size;
   }
-  return roomFor(bytes, grants.length);
+  return memoryFor(bytes, grants.length);
 }

@@ -69,7 +69,7 @@ export class ClientLog {
   async attach(connection: Connect, wasRecorded: () => boolean): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
     const known = this.catalog.clients.get(name);
-    if (known === undefined && !this.catalog.clients.hasRoomFor(connection.user!)) {
+    if (known === undefined && !this.catalog.clients.hasCapacityFor(connection.user!)) {
       throw tooMany(
         `The user's share of ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax) is used up.`,
       );

@@ -24,7 +24,8 @@ export interface ConnectionFacts {
   readonly inFlight: number;
   readonly waiting: number;
   /**
-   * The number of messages from the client that wait for room in a quota. Absent if there are none.
+   * The number of messages from the client that wait for capacity in a quota. Absent if there are
+   * none.
    */
   readonly waitingForQuota?: number;
   readonly dropped: number;

@@ -55,7 +55,7 @@ export interface MqttMessage {
 }
 
 /**
- * The result of a publish. If the message waits for room in a quota, `later` resolves with its
+ * The result of a publish. If the message waits for capacity in a quota, `later` resolves with its
  * final result.
  */
 export type MqttResult = SendResult & { readonly later?: Promise<SendResult> };
@@ -267,7 +267,7 @@ export class MqttTopics {
       );
     } else if (
       this.#held.size > 0 &&
-      waitsForRoom(pending) &&
+      waitsForQuota(pending) &&
       this.#held.has(quotaLineOf(name, actor))
     ) {
       this.#holdForQuota(name, pending);
@@ -383,7 +383,7 @@ export class MqttTopics {
     for (const pending of held) {
       if (isFull && pending.actor.user !== first.actor.user) {
         this.#route(pending);
-      } else if (isFull && waitsForRoom(pending)) {
+      } else if (isFull && waitsForQuota(pending)) {
         this.#holdForQuota(name, pending, error.detail);
       } else if (error instanceof BrokerError && !isTemporary(error.code)) {
         pending.finish(refusal(error.code, error.detail));
@@ -414,7 +414,7 @@ export class MqttTopics {
  * Whether a message must wait at a full quota. MQTT 3 cannot refuse it, and an ack would confirm
  * it.
  */
-const waitsForRoom = ({ sender, message }: PendingPublish): boolean =>
+const waitsForQuota = ({ sender, message }: PendingPublish): boolean =>
   sender === 'mqtt3' && message.qos > 0;
 
 /** The key of a user's messages that wait for the creation of a topic. No topic has such a name. */

@@ -124,16 +124,16 @@ export class ShareGroups {
   }
 
   /**
-   * Moves a group to a member with room in their quota, if there is one. Returns the payer, or ''
-   * without members.
+   * Moves a group to a member with capacity in their quota, if there is one. Returns the payer, or
+   * '' without members.
    */
   async repay(
     record: SubscriptionRecord,
     inSessions: Members,
-    hasRoom: (user: string) => boolean,
+    hasCapacity: (user: string) => boolean,
   ): Promise<string> {
     const users = await this.#usersOf(record, inSessions);
-    const change = this.#makerFor(users, record, hasRoom);
+    const change = this.#makerFor(users, record, hasCapacity);
     // The caller need not wait. If the change is lost, its next count repeats it.
     this.#change(record, change).catch(ignoreRefusal);
     return users.length === 0 ? '' : (change.maker ?? record.maker!);
@@ -197,14 +197,14 @@ export class ShareGroups {
   }
 
   /**
-   * The change that makes a member pay, and one with room if possible. The present payer is
+   * The change that makes a member pay, and one with capacity if possible. The present payer is
    * preferred.
    */
-  #makerFor(users: readonly string[], before?: Shared, hasRoom = (_: string) => true): Shared {
+  #makerFor(users: readonly string[], before?: Shared, hasCapacity = (_: string) => true): Shared {
     const members = this.#active(users).sort(
       (a, b) => Number(b === before?.maker) - Number(a === before?.maker),
     );
-    const maker = members.find(hasRoom) ?? members[0];
+    const maker = members.find(hasCapacity) ?? members[0];
     return maker === undefined || maker === before?.maker ? {} : { maker };
   }
 

@@ -26,7 +26,7 @@ interface FullQuota {
   use: StoredBytesUse | undefined;
   /** The last count that found the quota full, in monotonic ms. */
   fullAt: number;
-  /** The bytes of the wills that this node has seen since the quota last had room. */
+  /** The bytes of the wills that this node has seen since the quota last had capacity. */
   willBytes: number;
 }
 
@@ -36,8 +36,8 @@ interface FullQuota {
  */
 export const willBytesMax = 16 * 1024 * 1024;
 /**
- * A quota must have room for this long before an event says so. A busy queue reaches its quota many
- * times a minute.
+ * A quota must have capacity for this long before an event says so. A busy queue reaches its quota
+ * many times a minute.
  */
 const calmMs = 60_000;
 
@@ -114,7 +114,7 @@ export class FullQuotas {
     }
   }
 
-  /** Describes a user's full quota, or returns undefined if it has room. */
+  /** Describes a user's full quota, or returns undefined if it has capacity. */
   describe(user: string, isShown: IsShown) {
     const quota = this.#full(user);
     return (

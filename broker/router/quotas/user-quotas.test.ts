@@ -65,7 +65,7 @@ const withTeams = (body: (teams: Teams) => Promise<void>, options?: BrokerEdgeOp
     await body(teams);
   }, options);
 
-test('a full quota refuses sends to its owner only, and an ack makes room', () =>
+test('a full quota refuses sends to its owner only, and an ack frees capacity', () =>
   withTeams(async (teams) => {
     const { ana, ben } = teams;
     await ben('POST', '/v1/queues', { json: { name: 'other' } });

@@ -181,7 +181,7 @@ export class UserQuotas {
   }
 
   /**
-   * Charges the `$share` groups of users with a full quota to members who have room for them,
+   * Charges the `$share` groups of users with a full quota to members who have capacity for them,
    * before any is refused.
    */
   async #moveShares(partsByUser: Map<string, StoredPart[]>): Promise<void> {
@@ -201,11 +201,11 @@ export class UserQuotas {
           continue;
         }
         const othersOf = (member: string) => partsOf(member).filter(({ payer }) => payer !== id);
-        const hasRoom = (member: string) =>
+        const hasCapacity = (member: string) =>
           bytesIn(othersOf(member)) + bytesIn(parts) < limitOf(member);
         inSessions ??= membersInSessions(state);
         const repaid = this.#shares
-          .repay(record as SubscriptionRecord, inSessions, hasRoom)
+          .repay(record as SubscriptionRecord, inSessions, hasCapacity)
           .catch(ignoreRefusal);
         const next =
           (await withinTime(runtime.after, deadline - runtime.steadyNow, repaid)) ?? user;

@@ -62,12 +62,12 @@ export class AddressIndex {
   readonly #byKey = new Map<string, IndexedAddress>();
   #all: IndexedAddress[] = [];
   #sorted: IndexedAddress[] | undefined;
-  readonly #hasSpareRoom: () => boolean;
+  readonly #hasSpareCapacity: () => boolean;
 
   constructor({ runtime, ports }: CatalogService, topic: TopicRecord) {
     const budget = runtime.memory.addresses;
     this.memory = budget.hold(payerOf(topic), 0);
-    this.#hasSpareRoom = () => this.memory.hasRoom(budget.bytesMax / 2);
+    this.#hasSpareCapacity = () => this.memory.hasRoom(budget.bytesMax / 2);
     this.parts = ports.ofRecord(topic).map((port) => new PartitionIndexer(this, port, topic.id));
   }
 
@@ -109,7 +109,10 @@ export class AddressIndex {
       return known;
     }
     // Earlier values get only spare memory, so that they do not crowd out addresses.
-    const length = Math.min(limits.addressValuesMax, offsets.length + Number(this.#hasSpareRoom()));
+    const length = Math.min(
+      limits.addressValuesMax,
+      offsets.length + Number(this.#hasSpareCapacity()),
+    );
     const place = isHere ? offsets.findLastIndex((other) => other > offset) + 1 : 0;
     if (place < length) {
       known.offsets = isHere ? offsets.toSpliced(place, 0, offset).slice(0, length) : [offset];

@@ -28,7 +28,7 @@ export interface QueuedMessage {
   readonly signal: AbortSignal | undefined;
   /**
    * Reports the result of publishing this message. `partition_unavailable` means that its topic is
-   * being deleted. With `isWaiting`, the message waits for room in a quota, and another call
+   * being deleted. With `isWaiting`, the message waits for capacity in a quota, and another call
    * follows. Undefined after the last call.
    */
   finish: ((result: SendResult, isWaiting?: true) => void) | undefined;
@@ -79,8 +79,8 @@ export class PublishQueue {
     batchRules,
   );
   /**
-   * The messages that wait for room in a quota, in order, by `lineOf`. Other messages do not wait
-   * for them.
+   * The messages that wait for capacity in a quota, in order, by `lineOf`. Other messages do not
+   * wait for them.
    */
   readonly #waiting = new Map<
     string,
@@ -184,8 +184,8 @@ export class PublishQueue {
   }
 
   /**
-   * Whether a message that meets a full quota waits for room. A will meets one only at a leader of
-   * an older release.
+   * Whether a message that meets a full quota waits for capacity. A will meets one only at a leader
+   * of an older release.
    */
   #mayWait({ message, sender, passesQuota }: QueuedMessage): boolean {
     if (passesQuota) {
@@ -212,7 +212,7 @@ export class PublishQueue {
     );
   }
 
-  /** Sets a message aside until its quota has room, and tells its publisher. */
+  /** Sets a message aside until its quota has capacity, and notifies its publisher. */
   #wait(queued: QueuedMessage, detail?: string): void {
     if (this.#waiting.size === 0) {
       this.#resumeLater();

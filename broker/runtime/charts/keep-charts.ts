@@ -109,12 +109,15 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
 }
 
 /**
- * Halves the period of the replica with the most chart data, unless all of it fits in `room` bytes.
- * The dropped time is a gap.
+ * Halves the period of the replica with the most chart data, unless all of it fits in `capacity`
+ * bytes. The dropped time is a gap.
  */
-export function shortenLargest(allCharts: readonly PartitionCharts[], room = bytesMax): boolean {
+export function shortenLargest(
+  allCharts: readonly PartitionCharts[],
+  capacity = bytesMax,
+): boolean {
   const sizes = allCharts.map(({ byId }) => sumOf([...byId.values()], bytesOf));
-  if (sumOf(sizes) <= room) {
+  if (sumOf(sizes) <= capacity) {
     return false;
   }
   const largest = allCharts[sizes.indexOf(Math.max(...sizes))]!;

@@ -178,7 +178,7 @@ const scratch = new Uint8Array(
 );
 
 /**
- * Replaces the rows of a series, merged into the steps that their age allows. It leaves room for
+ * Replaces the rows of a series, merged into the steps that their age allows. It leaves space for
  * more rows.
  */
 function repack(
@@ -207,7 +207,7 @@ function repack(
     merged.failed += row.failed;
     merged.growth += row.growth;
   });
-  // The room varies, so that equally busy queues are not all repacked in the same second.
+  // The spare space varies, so that equally busy queues are not all repacked in the same second.
   const packed = new Uint8Array(
     merged.length + 64 + Math.floor((Math.random() * merged.length) / 8),
   );

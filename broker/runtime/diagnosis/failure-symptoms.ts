@@ -107,7 +107,7 @@ export function recentErrors(source: QuerySource, group: DeliveryGroup) {
     return [];
   }
 
-  // The record of attempts forgets a group when it lacks room.
+  // The record of attempts forgets a group when it lacks capacity.
   const latest = { id: causeIdOf(lastRetry.error), error: errorLine(lastRetry.error) };
   const others = leader.attempts
     .causesOf(group.id)

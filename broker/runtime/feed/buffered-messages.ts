@@ -33,7 +33,7 @@ export class BufferedMessages {
     this.#count(feed, () => feed.dropAll());
   }
 
-  /** Chooses a user of the largest size class, and prefers the one who needs the room. */
+  /** Chooses a user of the largest size class, and prefers the one who needs the space. */
   #userToTrim(user: string): string {
     const largest = this.#usersBySize.findLast(({ size }) => size > 0)!;
     return largest.has(user) ? user : largest.values().next().value!;

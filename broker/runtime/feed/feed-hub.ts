@@ -17,7 +17,7 @@ const bytesOf = ({ name }: FeedSubject): number => 1_000 + filterBytes(name);
 /**
  * Holds this node's live feeds: in-memory buffers of new messages that clients watch without
  * consuming them. Readers of the same queue or filter share one feed, which closes when nobody
- * polls it, and never to make room. Feeds cover only partitions led here.
+ * polls it, and never to free memory. Feeds cover only partitions led here.
  */
 export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;
@@ -49,7 +49,7 @@ export class FeedHub {
 
   /**
    * Returns the live message feed of a queue, subscription or filter, and starts one if there is
-   * none. Throws `limit_reached` if the user's share of memory has no room for it.
+   * none. Throws `limit_reached` if the user's share of memory has no capacity for it.
    */
   open(user: string, subject: FeedSubject): FeedBuffer {
     const known =

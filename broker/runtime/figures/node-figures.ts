@@ -62,7 +62,7 @@ export function partitionStats(hosted: HostedPartitions, replicationFactor: numb
 /** The number of partitions that refuse sends now, by cause. */
 export function refusingSends(
   { data }: HostedPartitions,
-  { clusterState, roomFor }: Pick<Membership, 'clusterState' | 'roomFor'>,
+  { clusterState, freeSpaceFor }: Pick<Membership, 'clusterState' | 'freeSpaceFor'>,
   freeBytes = Number.POSITIVE_INFINITY,
 ) {
   const led = data.filter(({ leading }) => leading !== undefined);
@@ -74,7 +74,7 @@ export function refusingSends(
      * The number of partitions led here that refuse sends because a required replica is out of disk
      * space.
      */
-    room: led.filter(({ partition }) => lacksDiskSpace(roomFor(partition, freeBytes))).length,
+    room: led.filter(({ partition }) => lacksDiskSpace(freeSpaceFor(partition, freeBytes))).length,
     /**
      * The number of partitions without a leader, in the whole cluster. Only the controller counts
      * them.

@@ -20,7 +20,7 @@ import {
   remainingMembers,
   type VersionedRecord,
 } from '../../core/replica/partition-record.ts';
-import { roomForEntries } from '../../core/replica/room-for-entries.ts';
+import { writableBytes } from '../../core/replica/room-for-entries.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';
@@ -484,7 +484,7 @@ export class Membership {
    * Returns the disk space that a partition led here can use on its replicas. `own` is this node's
    * free space.
    */
-  readonly roomFor = (partition: number, own: number): number => {
+  readonly freeSpaceFor = (partition: number, own: number): number => {
     const known = this.leaders.record(partition);
     const vitals = this.#options.cluster?.network.vitals;
     if (known === undefined || vitals === undefined) {
@@ -495,7 +495,7 @@ export class Membership {
     const mustKeepAll =
       this.#options.hosted.runnerOf(partition)?.leading?.mayRemoveMembers === false;
     const minInSync = mustKeepAll ? inSync.length : known.record.minInSync;
-    return roomForEntries(
+    return writableBytes(
       own,
       this.#options.name,
       { inSync: inSync.map(({ node }) => node), minInSync },

@@ -6,7 +6,7 @@ import { ignoreFullDisk } from '../store/journal.ts';
 
 const limitText = `a cluster can have at most ${limits.nodesMax} nodes`;
 
-/** The error of a new node that its cluster has no room for. */
+/** The error of a new node that its cluster has no capacity for. */
 export class ClusterFull extends StorageError {
   constructor(node: string) {
     super(

@@ -23,17 +23,17 @@ export async function readInboxes(
 ): Promise<QueryResults['inboxes']> {
   const { fold, highWatermark: end } = source.log;
   const wanted = new Set<number>();
-  let room = readAtOnce.bytes;
+  let bytesLeft = readAtOnce.bytes;
   const fitting = (messages: readonly InboxMessage[]) => {
     const offsets: number[] = [];
     let bytes = 0;
     for (const { offset, size } of messages) {
       const isNew = !wanted.has(offset);
-      if (bytes > pageBytesMax || (isNew && room <= 0)) {
+      if (bytes > pageBytesMax || (isNew && bytesLeft <= 0)) {
         break;
       }
       if (isNew) {
-        room -= size + entryBytes;
+        bytesLeft -= size + entryBytes;
       }
       bytes += size;
       wanted.add(offset);

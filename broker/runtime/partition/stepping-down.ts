@@ -14,8 +14,7 @@ const readMs = 500;
 /** How long a stopping node waits for its open requests to be committed. */
 const finishRequestsMs = 1_000;
 /**
- * The free heap that one lease needs while it is logged and written to a checkpoint, with room to
- * spare.
+ * The free heap that one lease needs while it is logged and written to a checkpoint, with headroom.
  */
 const loggedLeaseBytes = 3_000;
 

@@ -78,7 +78,7 @@ test('purges free their space in every partition while no checkpoint fits, also 
   }, options);
 });
 
-test('a trim that the full disk has refused is repeated when there is room again', () => {
+test('a trim that the full disk has refused is repeated when there is free space again', () => {
   const storage = new FillingStorage();
   return withRuntime(
     async (rig) => {

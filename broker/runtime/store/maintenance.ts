@@ -335,7 +335,7 @@ export class Maintenance {
 
   async #round(everything: boolean): Promise<void> {
     let fullDisk: unknown;
-    // A checkpoint that does not fit must not stop the deletes that make room for it.
+    // A checkpoint that does not fit must not stop the deletes that free space for it.
     const goOn = (error: unknown) => {
       if (error instanceof PruningAborted) {
         return;
@@ -358,8 +358,8 @@ export class Maintenance {
       if (isDue) {
         await this.#checkpoint(partition, progress).catch(goOn);
       }
-      const lacksRoom = fullDisk !== undefined;
-      if ((!isDue || lacksRoom) && this.#isSweepDue(partition, progress, lacksRoom)) {
+      const lacksSpace = fullDisk !== undefined;
+      if ((!isDue || lacksSpace) && this.#isSweepDue(partition, progress, lacksSpace)) {
         await this.#sweep(partition, progress, log.fold as GroupFold).catch(goOn);
       }
     }
@@ -398,15 +398,15 @@ export class Maintenance {
   #isSweepDue(
     { log: { fold } }: MaintainedPartition,
     { sweepAt }: Progress,
-    lacksRoom: boolean,
+    lacksSpace: boolean,
   ): boolean {
     // Even a few messages may be large. After a start their number is unknown (infinite), and the
-    // first scan follows a checkpoint instead, unless the disk has no room for checkpoints.
+    // first scan follows a checkpoint instead, unless the disk has no space for checkpoints.
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) {
       return false;
     }
     const { sharedEnded } = fold.garbage;
-    if (lacksRoom) {
+    if (lacksSpace) {
       return sharedEnded > 0;
     }
     return (

@@ -58,8 +58,8 @@ class Ahead {
  * They are committed, so no truncation or new leader can change them.
  *
  * All groups share one byte limit for their messages and running reads. A group reads a quarter of
- * the room that the others leave, so its two batches take half. Some room therefore remains for the
- * next group, and none evicts the messages of another. A slow group's messages expire.
+ * the capacity that the others leave, so its two batches take half. Some capacity therefore remains
+ * for the next group, and none evicts the messages of another. A slow group's messages expire.
  */
 export class ReadAhead {
   readonly #storage: Store;
@@ -71,7 +71,7 @@ export class ReadAhead {
    */
   readonly #groups = new Map<string, Ahead>();
   #reads = 0;
-  /** The size of all batches, and the room that is reserved for running reads. */
+  /** The size of all batches, and the capacity that is reserved for running reads. */
   bytes = 0;
 
   constructor(storage: Store, clock: Pick<Clock, 'steady'>, bytesMax: number) {
@@ -112,8 +112,8 @@ export class ReadAhead {
   }
 
   /**
-   * Prefetches the next messages of a group, unless enough are left or there is no room. `served`
-   * are the messages that its last request got.
+   * Prefetches the next messages of a group, unless enough are left or there is no capacity.
+   * `served` are the messages that its last request got.
    */
   async readOn(partition: number, group: number, served: readonly ReadRow[]): Promise<void> {
     this.#forgetExpired();
@@ -156,7 +156,7 @@ export class ReadAhead {
     }
   }
 
-  /** The size of a group's next read. Undefined if there is no room for half a request. */
+  /** The size of a group's next read. Undefined if there is no capacity for half a request. */
   #sizeOfRead(ahead: Ahead, served: readonly ReadRow[]): ReadSize | undefined {
     const rows = Math.max(ahead.count, served.length);
     const largest = Math.max(largestOf(served), ahead.count > 0 ? ahead.last.largest : 0);
@@ -184,7 +184,9 @@ export class ReadAhead {
     this.#add(ahead, rows);
   }
 
-  /** Keeps the messages of a prefetch, unless a large one at its end leaves no room for them. */
+  /**
+   * Keeps the messages of a prefetch, unless a large one at its end leaves no capacity for them.
+   */
   #add(ahead: Ahead, rows: readonly ReadRow[]): void {
     const bytes = bytesOf(rows);
     ahead.last = { count: rows.length, largest: largestOf(rows) };
@@ -198,7 +200,9 @@ export class ReadAhead {
     this.bytes += bytes;
   }
 
-  /** Drops a group's messages before `rest`, and frees the room of the batches that are gone. */
+  /**
+   * Drops a group's messages before `rest`, and frees the capacity of the batches that are gone.
+   */
   #keepOnly(ahead: Ahead, rest: readonly ReadRow[]): void {
     const firstOffset = rest[0]?.offset ?? Number.POSITIVE_INFINITY;
     this.bytes -= ahead.bytes;

@@ -7,7 +7,7 @@ import { LargeRows, largeRowBytes } from './large-rows.ts';
 const fields = { baseOffset: 0, count: 8, ends: 12 };
 const endBytes = 4;
 
-/** The room that a batch takes in the cache. */
+/** The space that a batch takes in the cache. */
 export const cachedBytes = (entryBytes: number, entries: number): number =>
   fields.ends + endBytes * entries + entryBytes;
 
@@ -44,7 +44,7 @@ export class RowCache {
       return;
     }
 
-    const position = this.#makeRoom(bytes);
+    const position = this.#allocate(bytes);
     this.#write(position % this.#ring.length, baseOffset, entries);
 
     const positions = this.#positions.get(partition) ?? [];
@@ -82,8 +82,8 @@ export class RowCache {
     positions.length = this.#countBefore(positions, from);
   }
 
-  /** Takes the room for a batch, in one piece, and returns its position. */
-  #makeRoom(bytes: number): number {
+  /** Takes the space for a batch, in one piece, and returns its position. */
+  #allocate(bytes: number): number {
     const size = this.#ring.length;
     const nextLap = Math.ceil(this.#end / size) * size;
     if (this.#end + bytes > nextLap) {

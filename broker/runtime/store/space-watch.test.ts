@@ -83,14 +83,14 @@ test('the space that a low disk has freed for a snapshot counts only after the c
 });
 
 test('a disk counts as full until clearly more space is free', async () => {
-  const room = { freeBytes: 0 };
-  const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });
+  const space = { freeBytes: 0 };
+  const stats = () => Promise.resolve({ bytes: 0, ...space, durability: {} });
   const watch = new SpaceWatch(
     { stats } as unknown as StorageAdapter,
     { handedInBytes: 0 } as Journal,
   );
   const isFullWith = async (mebibytes: number, now: number) => {
-    room.freeBytes = mebibytes * mebibyte;
+    space.freeBytes = mebibytes * mebibyte;
     await watch.measure(now);
     return watch.isFull;
   };

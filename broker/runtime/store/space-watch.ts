@@ -57,7 +57,7 @@ export class SpaceWatch {
     return freeBytes && Math.min(freeBytes, ...this.#freeBeforeSnapshots);
   }
 
-  /** Whether a deletion makes room for new rows. A binary log gets a copy of each of them. */
+  /** Whether a deletion frees space for new rows. A binary log gets a copy of each of them. */
   get deletionFreesSpace(): boolean {
     return this.stats.disk?.hasBinaryLog !== true;
   }

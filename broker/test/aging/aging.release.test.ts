@@ -48,7 +48,7 @@ async function expectLevel(node: AgingNode, earlier: readonly Holdings[]): Promi
 }
 
 /**
- * Fails if the node has refused a request for lack of room. The SDK would have hidden that by a
+ * Fails if the node has refused a request for lack of capacity. The SDK would have hidden that by a
  * retry.
  */
 async function expectNoRefusal({ process }: AgingNode): Promise<void> {

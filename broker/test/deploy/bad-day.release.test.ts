@@ -110,7 +110,7 @@ async function fillLaptop(day: Day): Promise<void> {
   const [oldest, ...others] = setsIn(laptop);
   const disk = join(laptop.clone, 'backups');
   const usedBytes = Number.parseInt(await onLaptop(laptop, 'du -sB1 backups'), 10);
-  // A large old set, so that its deletion makes room for a set that has grown since.
+  // A large old set, so that its deletion frees space for a set that has grown since.
   const padding = 64 * mebibyte;
   await onLaptop(laptop, `head -c ${padding} /dev/zero >> ${oldest}/n1.db`);
 

@@ -12,7 +12,7 @@ import { type Scene, withScene } from './scene.ts';
 const mebibyte = 1024 * 1024;
 const diskBytes = 200 * mebibyte;
 /** The size of a disk that is not low on space. */
-const roomyDisk = `${2_000 * mebibyte}`;
+const largeDisk = `${2_000 * mebibyte}`;
 
 type DiskIncident = Incident<[node: NodeProcess]>;
 
@@ -22,7 +22,7 @@ function fillDisk(disk: string, leftBytes: number): void {
   writeFileSync(join(disk, 'another-program.log'), Buffer.alloc(bavail * bsize - leftBytes));
 }
 
-const untilRoom = () =>
+const untilSpaceIsFree = () =>
   waitUntil('the disk has room', async () => !(await type('why')).text.includes('is full'));
 
 const fullDisk: DiskIncident = {
@@ -37,8 +37,8 @@ const fullDisk: DiskIncident = {
       async repair(why) {
         (await why.follow('cluster status')).says(/full/i);
         why.says(/Enlarge the disk, or delete other files/);
-        resizeDisk(data, roomyDisk);
-        await untilRoom();
+        resizeDisk(data, largeDisk);
+        await untilSpaceIsFree();
       },
     };
   },
@@ -68,11 +68,11 @@ const fullAfterRestart: DiskIncident = {
         const largestPart = async () =>
           (await why.follow('cluster events')).says(/the subscription (\w+), with 9\d MiB/);
         await type('sub', 'purge', await waitUntil('an event names the backlog', largestPart));
-        await untilRoom();
+        await untilSpaceIsFree();
         await client.topic('camera').publish('door', picture);
         await client.subscription('archive').remove();
         (await type('why')).says(/low on disk space.*Enlarge the disk/s);
-        resizeDisk(node.data, roomyDisk);
+        resizeDisk(node.data, largeDisk);
       },
     };
   },

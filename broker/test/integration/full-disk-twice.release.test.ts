@@ -83,7 +83,7 @@ class Scene {
   }
 
   /** Purges the backlog, and the binary log as long as the deletions fill it. */
-  async makeRoom(): Promise<void> {
+  async freeSpace(): Promise<void> {
     assert.is((await this.#backlog.ask('POST', queuePaths.purge('backlog'), {})).status, 200);
 
     const isHealthy = async () => (await this.#diskCauses()).length === 0;
@@ -135,7 +135,7 @@ class Scene {
     return (await response.text()).match(/\bdisk_\w+/g) ?? [];
   }
 
-  /** Checks that the disk has room left for other programs. */
+  /** Checks that the disk has space left for other programs. */
   #checkDisk(): void {
     const { bavail, bsize } = statfsSync(this.#store.disk);
     assert.ok(bavail * bsize > 32 * mebibyte, `${bavail * bsize} bytes are free`);
@@ -150,7 +150,7 @@ function fillTwice(store: Store): Promise<void> {
     for (let round = 0; round < 2; round++) {
       await scene.fill();
       await scene.ackAndRestart();
-      await scene.makeRoom();
+      await scene.freeSpace();
     }
     await scene.checkOrders();
   });

@@ -76,7 +76,7 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
         return response;
       };
       await asker.create(limits.leaseMsMax);
-      // The acks of these messages must use up the room that the write-ahead log keeps ahead.
+      // The acks of these messages must use up the space that the write-ahead log keeps ahead.
       for (let i = 0; i < 300; i++) {
         await trySend();
       }

@@ -64,8 +64,8 @@ function readMessage(stream: Readable): Promise<void> {
 }
 
 /**
- * Makes a request on a connection of its own. A call that gets no room or no leader in time is
- * repeated, as clients do.
+ * Makes a request on a connection of its own. A call that gets no memory reservation or no leader
+ * in time is repeated, as clients do.
  */
 async function open(
   url: string,

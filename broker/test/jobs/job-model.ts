@@ -288,7 +288,8 @@ export class JobModel {
    */
   compare(): void {
     const { group } = this.leader;
-    // A drop may come before an expiry that would have made room, or after a lease has expired.
+    // A drop may come before an expiry that would have freed capacity, or after a lease has
+    // expired.
     this.#followDrops();
     for (const job of this.jobs) {
       if (job.state !== this.actual(job)) {

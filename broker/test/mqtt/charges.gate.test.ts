@@ -81,7 +81,7 @@ testUsers(
 );
 
 testUsers(
-  'a group moves to a member with room before it drops a message',
+  'a group moves to a member with capacity before it drops a message',
   async (node, eve, fay, cam) => {
     await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 20_000 });
     for (const person of [eve, fay]) {

@@ -51,7 +51,7 @@ testOnNode(
     }
     const sent = [await nextPublish(first), await nextPublish(first)];
     const second = await resume(node, 'again', 1);
-    // The retained message needs the room that the repeats hold, so they must not wait for it.
+    // The retained message needs the capacity that the repeats hold, so they must not wait for it.
     await second.subscribe('again/state');
     for (const message of sent) {
       assert.equal(await nextPublish(second), { ...message, dup: true });

@@ -159,7 +159,7 @@ test('a device comes back at a full quota: its will is stored, and its waiting m
     );
   }));
 
-test('wills pass a full quota only up to a limit, which begins again when the quota has had room', () =>
+test('wills pass a full quota only up to a limit, which begins again when the quota has had capacity', () =>
   withFullQuota({}, async (node) => {
     const will = {
       name: 'full/a',

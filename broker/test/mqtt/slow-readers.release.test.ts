@@ -60,7 +60,7 @@ for (const [way, open] of Object.entries(ways)) {
       const { outgoing } = node.router.memory;
       using _small = replace(outgoing, 'bytesMax', budgetBytes);
       const readers = await open(node);
-      // A member holds only messages that it has room for, so other clients fill the share.
+      // A member holds only messages that it has capacity for, so other clients fill the share.
       using others = outgoing.hold('ana', 0);
       if (way === 'shared') {
         others.add(budgetBytes);

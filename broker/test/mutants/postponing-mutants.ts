@@ -94,8 +94,8 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: a rule fills the limit of scheduled messages',
-    find: 'if (needsRoom && room < 1)',
-    replace: 'if (needsRoom && room < -1e9)',
+    find: 'if (needsCapacity && capacity < 1)',
+    replace: 'if (needsCapacity && capacity < -1e9)',
     killer: { test: 'partition/postponing.test' },
   },
   {

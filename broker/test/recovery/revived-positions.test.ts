@@ -51,7 +51,7 @@ class Cluster {
     const outbox: PumpedClient['outbox'] = {
       inFlight: 0,
       inFlightMax: 100,
-      hasRoomFor: () => true,
+      hasCapacityFor: () => true,
       addSource() {},
       reserve: (source) => owners.push(source),
       free() {},

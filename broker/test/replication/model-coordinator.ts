@@ -6,7 +6,7 @@ import type {
   RegisteredNodes,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
-import { hasRoomFor } from '../../core/controller/counted-nodes.ts';
+import { mayRegister } from '../../core/controller/counted-nodes.ts';
 import type {
   Announcement,
   CoordinatorView,
@@ -177,7 +177,7 @@ export class ModelCoordinator {
     if (owner !== undefined) {
       return { type: 'foreignStore', node: owner };
     }
-    if (!hasRoomFor(node, nodes, absentNodes(this.now))) {
+    if (!mayRegister(node, nodes, absentNodes(this.now))) {
       return { type: 'full' };
     }
     const reason = reasonForNewStorageId(store, stores.get(node));

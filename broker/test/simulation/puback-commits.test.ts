@@ -17,7 +17,7 @@ function ackingClient(): PumpedClient {
   const outbox: PumpedClient['outbox'] = {
     inFlight: 0,
     inFlightMax: 20,
-    hasRoomFor: () => true,
+    hasCapacityFor: () => true,
     addSource: (added) => (source = added),
     reserve: () => ++lastId,
     free() {},

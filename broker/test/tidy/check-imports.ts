@@ -1,6 +1,6 @@
 import { builtinModules } from 'node:module';
 import { posix } from 'node:path';
-import { type Room, rooms } from './import-rules.ts';
+import { type Layer, layers } from './import-rules.ts';
 import { type Import, readImports } from './read-imports.ts';
 
 export interface Source {
@@ -14,17 +14,17 @@ export function findForbiddenImports({ path, text }: Source): string[] {
   if (/\.test\.tsx?$|\/test\//.test(path)) {
     return [];
   }
-  const room = roomOf(path);
-  if (room === undefined) {
+  const layer = layerOf(path);
+  if (layer === undefined) {
     return [`${path}: belongs to no room of broker/test/tidy/import-rules.ts`];
   }
   return readImports(text)
-    .filter((found) => !mayImport(room, path, found))
-    .map((found) => `${path}: ${room.at[0]} may not import ${found.specifier} (${found.kind})`);
+    .filter((found) => !mayImport(layer, path, found))
+    .map((found) => `${path}: ${layer.at[0]} may not import ${found.specifier} (${found.kind})`);
 }
 
-function roomOf(path: string): Room | undefined {
-  return rooms.find(({ at }) => at.some((place) => isWithin(path, place)));
+function layerOf(path: string): Layer | undefined {
+  return layers.find(({ at }) => at.some((place) => isWithin(path, place)));
 }
 
 /** Resolves a relative import to a path from the repository root. Undefined for packages. */
@@ -46,24 +46,24 @@ export function packageOf(specifier: string): string | undefined {
     .join('/');
 }
 
-function mayImport(room: Room, path: string, found: Import): boolean {
+function mayImport(layer: Layer, path: string, found: Import): boolean {
   const { specifier } = found;
   if (specifier === '(computed)') {
-    return room.packages.includes(specifier);
+    return layer.packages.includes(specifier);
   }
   if (isNodeModule(specifier)) {
-    return typeof room.node === 'boolean' ? room.node : room.node.includes(specifier);
+    return typeof layer.node === 'boolean' ? layer.node : layer.node.includes(specifier);
   }
   const target = resolveImport(path, specifier);
   if (target === undefined) {
-    return isAllowed(room.packages, found.kind, (place) => place === packageOf(specifier));
+    return isAllowed(layer.packages, found.kind, (place) => place === packageOf(specifier));
   }
   if (/\.test\.tsx?$/.test(target)) {
     return false;
   }
   return (
-    room.at.some((place) => isWithin(target, place)) ||
-    isAllowed(room.ours, found.kind, (place) => isWithin(target, place))
+    layer.at.some((place) => isWithin(target, place)) ||
+    isAllowed(layer.ours, found.kind, (place) => isWithin(target, place))
   );
 }
 

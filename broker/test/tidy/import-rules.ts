@@ -3,7 +3,7 @@
  * set applies. Its files may import each other and the listed modules only. Tests and `test/`
  * directories may import anything.
  */
-export interface Room {
+export interface Layer {
   readonly at: readonly string[];
   /**
    * Repository paths that may be imported. The prefix `type:` allows only type imports, `dynamic:`
@@ -35,7 +35,7 @@ const belowScreen = [
   ...belowCommands,
 ];
 
-export const rooms: readonly Room[] = [
+export const layers: readonly Layer[] = [
   { at: ['proto/'], ours: [], packages: ['typebox', 'protobufjs'], node: false },
   { at: ['broker/core/'], ours: ['proto/'], packages: [], node: false },
   {

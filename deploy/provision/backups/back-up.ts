@@ -17,7 +17,7 @@ import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, defaultDirectory, fileIn, verifyFiles } from './backup-set.ts';
 import { recordBackup, setText } from './last-backup.ts';
 import { Progress } from './progress.ts';
-import { requireLaptopRoom } from './room.ts';
+import { requireLaptopSpace } from './room.ts';
 import { judgeFiles, type MissingNode, missingText } from './sufficient-files.ts';
 import { type Task, unlessHung } from './tasks.ts';
 import { closingTogether, WorkDirectory } from './work-directory.ts';
@@ -145,12 +145,12 @@ async function fetchFiles(servers: readonly Server[], run: Run) {
   const begunAt = new Date().toISOString();
   const written = await onEach(prepared, run, { what: 'the backup' }, writeFile);
 
-  makeRoom(written, run);
+  freeUpSpace(written, run);
   const sources = written.map(({ work }) => work);
   return { begunAt, nodes: await onEach(sources, run, { what: 'the copy' }, copyFile) };
 }
 
-function makeRoom(files: readonly WrittenFile[], { draft, missing, progress }: Run): void {
+function freeUpSpace(files: readonly WrittenFile[], { draft, missing, progress }: Run): void {
   const clusters = files.flatMap(({ cluster }) => cluster ?? []);
   for (const cluster of clusters) {
     draft.requireCluster(cluster);
@@ -160,7 +160,7 @@ function makeRoom(files: readonly WrittenFile[], { draft, missing, progress }: R
   if (cluster !== undefined) {
     const isPartial = missing.length > 0 || clusters.length < files.length;
     progress.clear();
-    draft.makeRoom({ cluster, bytes: sumOf(files, ({ bytes }) => bytes), isPartial });
+    draft.freeUpSpace({ cluster, bytes: sumOf(files, ({ bytes }) => bytes), isPartial });
   }
 }
 
@@ -246,7 +246,7 @@ async function copyFile(
   let copied = 0;
   await work.download(async (chunk) => {
     // Other programs may fill the disk meanwhile.
-    requireLaptopRoom(draft.path, size - copied);
+    requireLaptopSpace(draft.path, size - copied);
     await file.writeFile(chunk);
 
     copied += chunk.length;

@@ -20,7 +20,7 @@ import {
   writeManifest,
 } from './backup-set.ts';
 import { expendableSets, expiredSets, freedBytesOf, isComplete } from './retention.ts';
-import { missingLaptopBytes, requireLaptopRoom } from './room.ts';
+import { missingLaptopBytes, requireLaptopSpace } from './room.ts';
 
 const workName = '.chasqui-backup';
 const setName = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
@@ -127,7 +127,7 @@ export class DraftSet implements Disposable {
   }
 
   /** Deletes old sets, but only if the new files fit afterwards. @throws Failure */
-  makeRoom({ cluster, bytes, isPartial }: ComingSet): void {
+  freeUpSpace({ cluster, bytes, isPartial }: ComingSet): void {
     const sets = expendableSets(listSets(this.#directory), cluster);
     const expendable = sets.filter((set) => !(isPartial && isComplete(set)));
 
@@ -145,7 +145,7 @@ export class DraftSet implements Disposable {
         this.#delete(set, 'to make room');
       }
     }
-    requireLaptopRoom(this.#directory, bytes);
+    requireLaptopSpace(this.#directory, bytes);
   }
 
   /** Makes this the newest set, and deletes expired ones. Its files must be verified and synced. */

@@ -35,7 +35,7 @@ import { examineStore, getsNewStore, type OldStore } from './old-store.ts';
 import { Progress } from './progress.ts';
 import { recover, resetZooKeeper } from './recover.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
-import { requireServerRoom } from './room.ts';
+import { requireServerSpace } from './room.ts';
 import { together } from './tasks.ts';
 import { uploadFiles } from './upload-files.ts';
 import { closingTogether, WorkDirectory } from './work-directory.ts';
@@ -62,7 +62,7 @@ export async function restore(
     await requireLevel(server, level);
 
     const old = await examineStore(serverPlan);
-    await requireServerRoom(server, fileOf(set, server)?.bytes ?? 0, old.bytes);
+    await requireServerSpace(server, fileOf(set, server)?.bytes ?? 0, old.bytes);
     stores.set(server, old);
   }
   await confirmRestore(set, stores, isYes);

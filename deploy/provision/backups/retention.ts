@@ -15,14 +15,14 @@ export function isComplete({ path, files, partial }: BackupSet): boolean {
   return partial === undefined && files.every(({ node, bytes }) => sizeOf(node) === bytes);
 }
 
-/** The sets of a cluster that may make room for a new one, the oldest first. */
+/** The sets of a cluster that may be deleted to free space for a new one, the oldest first. */
 export function expendableSets(sets: readonly BackupSet[], cluster: string): BackupSet[] {
   const own = sets.filter((set) => set.cluster === cluster);
   const kept = own.filter(isComplete).slice(0, keptSets);
   return own.filter((set) => !kept.includes(set) && !isProtected(set)).reverse();
 }
 
-/** The sets of a cluster that are deleted even if there is room, the oldest first. */
+/** The sets of a cluster that are deleted even if there is enough space, the oldest first. */
 export function expiredSets(sets: readonly BackupSet[], cluster: string, now: number): BackupSet[] {
   const complete = sets.filter((set) => set.cluster === cluster && isComplete(set));
   const days = [...Map.groupBy(complete, utcDayOf).values()];

@@ -21,10 +21,10 @@ const withFullDisk = (body: (directory: string) => void) =>
     body(directory);
   });
 
-function makeRoom(directory: string, mebibytes: number, facts: Partial<ComingSet> = {}) {
+function freeUpSpace(directory: string, mebibytes: number, facts: Partial<ComingSet> = {}) {
   using draft = new DraftSet(directory);
   const coming = { cluster: 'c1', bytes: mebibytes * mebibyte, isPartial: false, ...facts };
-  return printedBy(() => draft.makeRoom(coming));
+  return printedBy(() => draft.freeUpSpace(coming));
 }
 
 const hoursIn = (directory: string) =>
@@ -32,28 +32,28 @@ const hoursIn = (directory: string) =>
 
 test('a full disk loses only as many of its oldest sets as the new one needs', () =>
   withFullDisk((directory) => {
-    assert.equal(makeRoom(directory, 0.5), []);
+    assert.equal(freeUpSpace(directory, 0.5), []);
 
-    assert.match(makeRoom(directory, 4).join(), /^Deleted .*T010000Z, to make room.*T020000Z/);
+    assert.match(freeUpSpace(directory, 4).join(), /^Deleted .*T010000Z, to make room.*T020000Z/);
     assert.equal(hoursIn(directory), [5, 4, 3]);
   }));
 
 test('no set is deleted if the new one would not fit beside two complete sets', () =>
   withFullDisk((directory) => {
-    assert.throws(() => makeRoom(directory, 8), /is too full. Free 7/);
+    assert.throws(() => freeUpSpace(directory, 8), /is too full. Free 7/);
 
     // A file with a second link frees nothing.
     linkSync(fileIn(listSets(directory).at(-1)!.path, 'n1'), join(directory, 'mine.db'));
-    assert.throws(() => makeRoom(directory, 6), /is too full/);
+    assert.throws(() => freeUpSpace(directory, 6), /is too full/);
     assert.equal(hoursIn(directory), [5, 4, 3, 2, 1]);
   }));
 
-test("neither a partial set nor another cluster's takes the room of a complete one", () =>
+test("neither a partial set nor another cluster's takes the space of a complete one", () =>
   withFullDisk((directory) => {
-    assert.throws(() => makeRoom(directory, 2, { cluster: 'c2' }), /is too full/);
-    assert.throws(() => makeRoom(directory, 4, { isPartial: true }), /is too full/);
+    assert.throws(() => freeUpSpace(directory, 2, { cluster: 'c2' }), /is too full/);
+    assert.throws(() => freeUpSpace(directory, 4, { isPartial: true }), /is too full/);
 
-    makeRoom(directory, 2, { isPartial: true });
+    freeUpSpace(directory, 2, { isPartial: true });
     assert.equal(hoursIn(directory), [5, 4, 3, 1]);
   }));
 

@@ -1,4 +1,4 @@
-// Checks that the laptop and the servers have room for a set.
+// Checks that the laptop and the servers have enough free space for a set.
 import { dirname } from 'node:path';
 import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space.ts';
 import { bytesText } from '../../../tui/text/numbers.ts';
@@ -19,7 +19,7 @@ export const missingLaptopBytes = (directory: string, bytes: number): number =>
   bytes + spareBytes - diskFreeBytesSync(directory);
 
 /** Fails if the laptop's disk would be low after `bytes` more in `directory`. @throws Failure */
-export function requireLaptopRoom(directory: string, bytes: number): void {
+export function requireLaptopSpace(directory: string, bytes: number): void {
   const missing = missingLaptopBytes(directory, bytes);
   if (missing > 0) {
     throw new Failure(`The disk of ${directory} is too full. Free ${bytesText(missing)} there.`);
@@ -27,10 +27,10 @@ export function requireLaptopRoom(directory: string, bytes: number): void {
 }
 
 /**
- * Checks that a server has room to replace its store with a file. `oldBytes` is the size of that
- * store, or undefined if it is unknown. @throws Refusal
+ * Checks that a server has enough free space to replace its store with a file. `oldBytes` is the
+ * size of that store, or undefined if it is unknown. @throws PreflightError
  */
-export async function requireServerRoom(
+export async function requireServerSpace(
   server: Server,
   fileBytes: number,
   oldBytes: number | undefined,

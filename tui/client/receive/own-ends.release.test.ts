@@ -152,7 +152,7 @@ test("a job goes on after an ack of its lease from outside, but not after anothe
     const aborts = await abortsAfter(rig, {
       outside: ({ lease }) => rig.ackOutside(lease),
       'taken back': async ({ id }) => {
-        // The worker has no room for the second delivery.
+        // The worker has no free slot for the second delivery.
         await queue.takeBack(id);
         const [again] = await queue.receiveBatch({ waitMs: 30_000 });
         await again!.ack();

@@ -60,9 +60,9 @@ export class Prefetcher {
   }
 
   /**
-   * How many messages to fetch. The consumer can start `now` messages immediately, and has room for
-   * `max` including prefetched ones. `soon` is how many it can probably start soon. The default is
-   * the number that it has settled in the last `windowMs`.
+   * How many messages to fetch. The consumer can start `now` messages immediately, and has capacity
+   * for `max` including prefetched ones. `soon` is how many it can probably start soon. The default
+   * is the number that it has settled in the last `windowMs`.
    */
   sizeOf(now: number, max: number, soon?: number): number {
     if (this.#sawRedelivery || max === now) {

@@ -49,7 +49,7 @@ test('the first line of a failure has its type, code, message and causes', () =>
   }
 });
 
-test('a long message leaves room for its cause and the stack', () => {
+test('a long message leaves space for its cause and the stack', () => {
   const text = failureText(
     new RangeError('😀'.repeat(5_000), { cause: new Error('я'.repeat(5_000)) }),
   );

@@ -131,7 +131,7 @@ export class Worker implements WorkerControls {
   #oneByOne = false;
   /** Frees the places of the acks that left in this turn. */
   readonly #leftAcks: (() => void)[] = [];
-  /** Wakes the worker's fetch loop when it has room for another message. */
+  /** Wakes the worker's fetch loop when it has capacity for another message. */
   #wake: () => void = () => {};
 
   constructor(handler: BatchHandler, options: WorkerOptions) {

@@ -13,7 +13,7 @@ import {
   type SendAndWaitOptions,
   withEnds,
 } from '../send/send-and-wait.ts';
-import { afterRoom, type SendOne, sendToQueue } from '../send/send-call.ts';
+import { type SendOne, sendToQueue, withBackpressure } from '../send/send-call.ts';
 import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
@@ -54,7 +54,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    * Sends one message or a list. Resolves when they are durable. Retries never create duplicates.
    * Concurrent sends share a request and keep their order. While a send waits for a `cancel` of its
    * id, the rest of its list and the later sends with its id or its key stay behind it. A list
-   * waits for room in the send buffer. A refused message does not stop the rest of a list: the
+   * waits for space in the send buffer. A refused message does not stop the rest of a list: the
    * error's `results` has the outcome of each. With `wait: true` it resolves when the messages are
    * finished, with their states and results.
    * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`,
@@ -87,7 +87,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
 
     const sendWith = (sendOne: SendOne) => sendToQueue({ ...call, send: sendOne }, this.name, one);
     // The rest of the list may have filled the send buffer.
-    const callAgain = { ...call, send: afterRoom(sender, send) };
+    const callAgain = { ...call, send: withBackpressure(sender, send) };
     const resend = (message: OutgoingMessage) =>
       sendToQueue(callAgain, this.name, message) as Promise<Receipt>;
     const keepsIds = async () => (await this.info()).options.keepAckedIds === true;

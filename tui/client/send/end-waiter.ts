@@ -119,7 +119,7 @@ export class EndWaiter {
     }
     const partition = Number(digits);
     for (const poll of this.#polls) {
-      if (poll.partition === partition && poll.hasRoom) {
+      if (poll.partition === partition && poll.hasCapacity) {
         return poll;
       }
     }
@@ -194,7 +194,7 @@ class SharedPoll {
     });
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#callers.size < limits.endsPerCallMax;
   }
 

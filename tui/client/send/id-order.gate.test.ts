@@ -209,7 +209,7 @@ for (const [kind, options] of Object.entries({
     }));
 }
 
-test('a long list behind a cancel leaves room for the send that this cancel waits for', () =>
+test('a long list behind a cancel leaves space for the send that this cancel waits for', () =>
   withQueue(
     async ({ client, queue, stored }) => {
       const rest = Array.from({ length: 50 }, (_, payload) => ({ payload }));
@@ -306,7 +306,7 @@ test('a waiting call ends at its timeout or its signal without effect, and the o
     await first;
   }));
 
-test('waiting sends fill the send buffer, and lists wait for room', () =>
+test('waiting sends fill the send buffer, and lists wait for space', () =>
   withQueue(
     async ({ queue, delay, stored }) => {
       const passCancel = delay(cancelPath);

@@ -71,7 +71,7 @@ for (const [keepAckedIds, expected] of [
     }));
 }
 
-test('the jobs of a list whose results have gone wait for room in the send buffer', () =>
+test('the jobs of a list whose results have gone wait for space in the send buffer', () =>
   withNodeAndClient(async (client, node) => {
     await client.queues.create(keeping);
     const children = [0, 1, 2].map((place) => ({ payload: place, dedupId: `parent/${place}` }));
@@ -83,7 +83,7 @@ test('the jobs of a list whose results have gone wait for room in the send buffe
     await using parent = await connect({ nodes: node.url, token, unsentBytesMax: 1 });
     const jobs = parent.queue('jobs');
 
-    // All results go at the same moment, so the buffer has room for only the first job.
+    // All results go at the same moment, so the buffer has space for only the first job.
     const info = await jobs.info();
     jobs.info = async () => info;
     const gone = Promise.withResolvers<never>();

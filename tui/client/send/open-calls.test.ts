@@ -40,7 +40,7 @@ for (const [kind, schema] of Object.entries(schemas)) {
       client.topic('t', { schema }).publish('a', list),
   };
   for (const [verb, send] of Object.entries(senders)) {
-    test(`with ${kind} schema, a list to ${verb} waits for room, and close waits for the list`, () => {
+    test(`with ${kind} schema, a list to ${verb} waits for space, and close waits for the list`, () => {
       const log = new ScriptedLog();
       log.makeTopic('t', 1);
       return withClient(

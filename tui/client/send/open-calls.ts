@@ -1,7 +1,7 @@
 // How `close()` waits for sends, and when it gives them up.
 //
 // A call of `send` or `publish` may reach the send buffer late: after its schema check, after its
-// Blob is read, or when the buffer has room for the rest of its list. So `close()` waits for the
+// Blob is read, or when the buffer has space for the rest of its list. So `close()` waits for the
 // whole call, and the buffer takes its messages although the client is closed.
 //
 // In an outage, that wait could last one timeout for each buffer's worth of a list. So a closing

@@ -30,10 +30,10 @@ interface CheckedMessages {
 }
 
 /** Makes `send` wait while the send buffer is full, instead of failing. */
-export function afterRoom(sender: Sender, send: SendOne): SendOne {
+export function withBackpressure(sender: Sender, send: SendOne): SendOne {
   return async (message, turn, open) => {
-    while (sender.mustWaitForRoom(turn, open)) {
-      await sender.roomFreed(open);
+    while (sender.mustWaitForCapacity(turn, open)) {
+      await sender.capacityFreed(open);
     }
     return send(message, turn, open);
   };
@@ -135,9 +135,9 @@ async function sendList(
     const refusal = refusals[sent.length];
     const readable = hasBlob(message) && !refusal ? await readBlob(message) : message;
 
-    // Another list may take the room first.
-    while (sender.mustWaitForRoom(turn, open)) {
-      await sender.roomFreed(open);
+    // Another list may take the space first.
+    while (sender.mustWaitForCapacity(turn, open)) {
+      await sender.capacityFreed(open);
     }
     const receipt = refusal ? Promise.reject(refusal.error) : send(readable, turn, open);
 

@@ -99,16 +99,17 @@ export class Sender {
   }
 
   /**
-   * Whether a message of a list must wait for room in the send buffer. Behind a cancel, a list takes
-   * only half of the buffer, because that cancel may wait for an earlier send that needs room.
+   * Whether a message of a list must wait for space in the send buffer. Behind a cancel, a list
+   * takes only half of the buffer, because that cancel may wait for an earlier send that needs
+   * space.
    */
-  mustWaitForRoom(turn: Turn | undefined, open: OpenCall | undefined): boolean {
+  mustWaitForCapacity(turn: Turn | undefined, open: OpenCall | undefined): boolean {
     const share = turn?.wait?.waiting === undefined ? 1 : 0.5;
     return this.#unsentBytes >= share * this.#options.unsentBytesMax && !open?.isOverdue;
   }
 
   /** Resolves when a message has left the send buffer, or the call is overdue. */
-  async roomFreed(open: OpenCall | undefined): Promise<void> {
+  async capacityFreed(open: OpenCall | undefined): Promise<void> {
     let stopListening: (() => void) | undefined;
     await new Promise<void>((resolve) => {
       this.#capacityWaiters.push(resolve);

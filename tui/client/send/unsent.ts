@@ -87,7 +87,7 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
   return size;
 }
 
-/** The room for the heads of a socket's frame and of its batch, and for each message's numbers. */
+/** The space for the heads of a socket's frame and of its batch, and for each message's numbers. */
 const headBytes = { frame: 4_096, message: 64 };
 
 /** The number of waiting messages that fit into a request of `bytesMax`, but at least one. */

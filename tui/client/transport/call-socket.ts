@@ -124,7 +124,7 @@ export class CallSocket {
     return this.#calls.size > 0;
   }
 
-  /** Whether the socket takes calls while it has room. */
+  /** Whether the socket takes calls while it has capacity. */
   get isUsable(): boolean {
     return this.#hasEcho && this.#doubtedAt === undefined && !this.#isRetired && this.isOpen;
   }

@@ -32,7 +32,7 @@ export class SocketPool implements NodePool {
   readonly #rest: RestPool;
   readonly #upgrade: (token: string) => Promise<CallSocket>;
   readonly #repeatMs: number;
-  /** The open sockets, oldest first. A call takes the first that has room. */
+  /** The open sockets, oldest first. A call takes the first that has capacity. */
   readonly #sockets = new Set<CallSocket>();
   #isUpgrading = false;
   #hasLastUpgradeFailed = false;

@@ -101,9 +101,9 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
   if (trouble) {
     return `${prefix}${trouble}, ${load}${drains}`;
   }
-  const room = roomText(node, cluster);
+  const space = freeSpaceText(node, cluster);
   const urls = node.advertised === undefined ? address : `${address} and ${node.advertised}`;
-  return `${prefix}${urls || 'starting'}, version ${version}, since ${startedAt}, ${load}${room}${drains}`;
+  return `${prefix}${urls || 'starting'}, version ${version}, since ${startedAt}, ${load}${space}${drains}`;
 }
 
 /**
@@ -189,12 +189,15 @@ function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): s
 function storageText(cluster: Cluster): string {
   const { kind, bytes, spaceUnknown, full } = cluster.storage;
   const reason = spaceUnknown === undefined ? '' : ` (${spaceUnknown})`;
-  const room = `${roomText(cluster.storage, cluster)}${reason}`;
-  return `${kind}, ${bytesText(bytes)} used${room}${full ? ': too little, sends are refused' : ''}`;
+  const space = `${freeSpaceText(cluster.storage, cluster)}${reason}`;
+  return `${kind}, ${bytesText(bytes)} used${space}${full ? ': too little, sends are refused' : ''}`;
 }
 
 /** Formats free space as the next item of a list. A store in memory has none. */
-function roomText({ freeBytes }: Pick<ReportedNode, 'freeBytes'>, { storage }: Cluster): string {
+function freeSpaceText(
+  { freeBytes }: Pick<ReportedNode, 'freeBytes'>,
+  { storage }: Cluster,
+): string {
   if (freeBytes !== undefined) {
     return `, ${bytesText(freeBytes)} free`;
   }

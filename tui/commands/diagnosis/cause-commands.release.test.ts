@@ -250,7 +250,7 @@ test('on the screen, a cause command acts only on the queues that its question s
     assert.is((await client.queues.info('mail-3')).paused, true);
   }));
 
-test('a queue without room for its dead letters is named, and the other queues are redriven', () =>
+test('a queue without capacity for its dead letters is named, and the other queues are redriven', () =>
   withBroker(async (run, client) => {
     for (const name of ['full', 'other']) {
       await client.queues.create({ name });

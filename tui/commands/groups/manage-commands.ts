@@ -183,7 +183,7 @@ async function* deleteByIds(
       ids: [id],
     });
   }
-  // On the screen, a failure needs the room.
+  // On the screen, a failure needs the space.
   if (deleted >= (context.screen ? ids.length : 1)) {
     await noteRemains(kind.word, context);
   }

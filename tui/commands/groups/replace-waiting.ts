@@ -120,7 +120,7 @@ export async function keptExpiry(
 }
 
 /** Refuses a correction for which a full queue or subscription would drop another message. */
-export function mustHaveRoom(group: Queue | Subscription, bytes: number): void {
+export function requireCapacity(group: Queue | Subscription, bytes: number): void {
   const { maxLength, maxBytes, overflow } = group.options;
   const isFull =
     (maxLength > 0 && waitingIn(group) >= maxLength) ||

@@ -27,12 +27,12 @@ import { noteRemains } from './remains.ts';
 import {
   keptDueTime,
   keptExpiry,
-  mustHaveRoom,
   newSenderText,
   overtakingText,
   type QueuedMessage,
   removeOriginal,
   replacingFields,
+  requireCapacity,
   waitingMessage,
 } from './replace-waiting.ts';
 import { takenIdText } from './taken-ids.ts';
@@ -216,7 +216,7 @@ async function sendAndDelete(
   const group = await groups.info(name, context.call);
   const replacing = await replacingFields(queued, context);
   if (replacing === undefined) {
-    mustHaveRoom(group, payloadBytes(correction).length);
+    requireCapacity(group, payloadBytes(correction).length);
   }
   const newSender = queued && (await newSenderText(queued, context));
   if (newSender) {

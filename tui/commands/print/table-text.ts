@@ -127,8 +127,8 @@ export class TableText<Row> {
     );
     const padded = cells.map((whole, index) => {
       const cell = cutCell(whole, widths[index]!);
-      const room = ' '.repeat(widths[index]! - stringWidth(cell));
-      return this.#columns[index]!.align === 'right' ? room + cell : cell + room;
+      const padding = ' '.repeat(widths[index]! - stringWidth(cell));
+      return this.#columns[index]!.align === 'right' ? padding + cell : cell + padding;
     });
     const shown = padded.filter(
       (cell, index) => cell !== '' || !this.#columns[index]!.isLeftOutIfEmpty,

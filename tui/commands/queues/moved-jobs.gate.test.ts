@@ -177,7 +177,7 @@ test('a job whose id is held returns without it, and gets it at a later return',
     assert.equal(await idsIn(rig, 'q'), [job.dedupId]);
   }));
 
-test('a job with the longest id and no room for a further header moves there and back', () =>
+test('a job with the longest id and no space for a further header moves there and back', () =>
   withQueues(async (rig) => {
     const addedHeaders = 4;
     const names = Array.from({ length: limits.headersMax - addedHeaders }, (_, at) => `h${at}`);

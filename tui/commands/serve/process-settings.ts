@@ -67,7 +67,7 @@ export function withNodeSettings(
 }
 
 /**
- * The flags that give the old generation the room that the young one loses. The memory budgets are
+ * The flags that give the old generation the space that the young one loses. The memory budgets are
  * parts of the heap's limit, so a lower limit could make a node refuse the data that it has.
  */
 function flagsToKeep(heapLimit: number): string[] {

@@ -92,7 +92,7 @@ for (const [name, withServer] of Object.entries({
       ),
     ));
 
-  test(`${name}: a restore without room changes nothing`, () =>
+  test(`${name}: a restore without free space changes nothing`, () =>
     withSmallDisk('400m', (disk) =>
       withServer(
         (server) =>

@@ -48,14 +48,14 @@ interface Surroundings {
   readonly steps?: readonly Action[];
 }
 
-/** The room on the border for the cursor, the sign and the incident's age. */
+/** The space on the border for the cursor, the sign and the incident's age. */
 const headingMargin = 15;
 /** The spare rows from which the curve is a chart, and no longer one row. */
 const chartRowsMin = 6;
 /** The interval at which the example is read. That of an error needs a search. */
 const exampleEveryMs = 10_000;
 
-/** The needs of the parts. Home makes room for those of a single incident up to `facts`. */
+/** The needs of the parts. Home makes space for those of a single incident up to `facts`. */
 const needs = { action: 0, culprit: 1, facts: 2, evidence: 3, curve: 4, example: 5, age: 6 };
 
 /** The rows that an incident needs at a width: for its explanation, and for all with the curve. */

@@ -14,7 +14,7 @@ import { detailsBox } from './incident-details.ts';
 import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
 import { incidentLook } from './verdict.ts';
 
-/** The time for which the list keeps the room of rows that have gone. */
+/** The time for which the list keeps the space of rows that have gone. */
 const keptMs = 10_000;
 /** The share of a row that the names may take. The details have a longer name whole. */
 const namesShare = 0.4;
@@ -37,7 +37,7 @@ export class IncidentList extends List<IncidentRow> {
   /** Whether the user has pressed a key in the list since home was opened. */
   #isUsed = false;
   /** The most rows of late, and the time at which there were last so many. */
-  #room = { rows: 0, at: 0 };
+  #reserved = { rows: 0, at: 0 };
   /** The width at which the rows were drawn last. */
   #rowWidth = 0;
 
@@ -92,21 +92,21 @@ export class IncidentList extends List<IncidentRow> {
     return !this.isKnown || this.all.length > 0;
   }
 
-  /** The number of rows for which the pane needs room. No key but `0` changes it. */
-  get roomRows(): number {
-    return Math.max(this.all.length, this.#room.rows);
+  /** The number of rows for which the pane needs space. No key but `0` changes it. */
+  get reservedRows(): number {
+    return Math.max(this.all.length, this.#reserved.rows);
   }
 
   /** Whether the pane shows the details of its only incident. */
   get isSingle(): boolean {
-    return this.roomRows === 1 && this.search === '' && !hasGroupChoice(this.all[0]!);
+    return this.reservedRows === 1 && this.search === '' && !hasGroupChoice(this.all[0]!);
   }
 
   /** Sorts the rows anew, and puts the cursor on the worst. */
   reset(): void {
     this.#response = undefined;
     this.#shown = [];
-    this.#room = { rows: 0, at: 0 };
+    this.#reserved = { rows: 0, at: 0 };
     this.#isUsed = false;
     this.move(-Infinity);
   }
@@ -180,8 +180,13 @@ export class IncidentList extends List<IncidentRow> {
 
     const now = this.#screen.steadyNow();
     const rows = this.#shown.length;
-    if (rows >= this.#room.rows || rows === 0 || startsAfresh || now - this.#room.at >= keptMs) {
-      this.#room = { rows, at: now };
+    if (
+      rows >= this.#reserved.rows ||
+      rows === 0 ||
+      startsAfresh ||
+      now - this.#reserved.at >= keptMs
+    ) {
+      this.#reserved = { rows, at: now };
     }
   }
 
@@ -214,7 +219,7 @@ export class IncidentList extends List<IncidentRow> {
     return hasGroupChoice(row) ? actions : [];
   }
 
-  /** The sign, the queue, the headline and the start. The headline gets the room that is left. */
+  /** The sign, the queue, the headline and the start. The headline gets the space that is left. */
   #rowLine(row: IncidentRow): Line {
     const { sign, token } = incidentLook(row);
     const longest = Math.max(...this.#shown.map((one) => textWidth(scopeText(one))));
@@ -226,9 +231,9 @@ export class IncidentList extends List<IncidentRow> {
       span(`${sign} `, token),
       ...(name ? fitLine([span(name, 'title')], nameWidth + 2) : []),
     ];
-    const room = this.#rowWidth - lineWidth(head) - start.length;
-    const words = span(fittedHeadline(row, room));
-    return [...head, ...fitLine([words], room), span(start, 'muted')];
+    const freeWidth = this.#rowWidth - lineWidth(head) - start.length;
+    const words = span(fittedHeadline(row, freeWidth));
+    return [...head, ...fitLine([words], freeWidth), span(start, 'muted')];
   }
 }
 

@@ -145,19 +145,21 @@ class Form implements Pane {
   draw({ width, height }: Size): Box {
     const hint = this.#hint(width);
     const preview = this.#preview(width);
-    const room = height - Math.max(hintRows, hint.length) - preview.length;
+    const freeRows = height - Math.max(hintRows, hint.length) - preview.length;
 
     // The fields scroll below the text, which gives way only to the current field.
     const fields = this.#fieldRows(width);
     const intro = this.#intro(width);
-    const text = intro.slice(Math.max(0, intro.length + (fields[this.#index]?.length ?? 0) - room));
-    const fieldRoom = room - text.length;
-    const top = Math.max(0, fields.slice(0, this.#index + 1).flat().length - fieldRoom);
+    const text = intro.slice(
+      Math.max(0, intro.length + (fields[this.#index]?.length ?? 0) - freeRows),
+    );
+    const fieldRows = freeRows - text.length;
+    const top = Math.max(0, fields.slice(0, this.#index + 1).flat().length - fieldRows);
 
     return {
       title: [span(this.#spec.title, 'title')],
       foot: [span(this.#command(), 'muted')],
-      lines: [...text, ...fields.flat().slice(top, top + fieldRoom), ...preview, ...hint],
+      lines: [...text, ...fields.flat().slice(top, top + fieldRows), ...preview, ...hint],
     };
   }
 

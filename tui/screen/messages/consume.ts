@@ -171,9 +171,9 @@ class Consumer {
   /** Receives until the page is closed. After an error it tries again. */
   async #receive(): Promise<void> {
     while (!this.#isStopped) {
-      const room = heldMax - this.#leases.of(this.#group).length;
+      const capacity = heldMax - this.#leases.of(this.#group).length;
       try {
-        await (room > 0 ? this.#receiveOnce(room) : sleep(100));
+        await (capacity > 0 ? this.#receiveOnce(capacity) : sleep(100));
         this.#error = undefined;
       } catch (error) {
         this.#noteError(error);
@@ -182,7 +182,7 @@ class Consumer {
     }
   }
 
-  /** Shows an error in the title. A deletion also goes to the status line, which has room. */
+  /** Shows an error in the title. A deletion also goes to the status line, which has space. */
   #noteError(error: unknown): void {
     const text = errorText(error);
     const isDeleted = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');

@@ -183,7 +183,7 @@ export class MessageList extends List<Message> {
       .map((action) => (action.key === 'search' ? withFields(action) : action));
     const ofTable =
       this.#hasTerms && !isCompact ? choice.actions([...columns(), ...optionalColumns]) : [];
-    // A narrow footer has room for the table's keys only if they come before the list's own.
+    // A narrow footer has space for the table's keys only if they come before the list's own.
     const actions = ofList.toSpliced(
       ofList.findLastIndex(({ key }) => key === 'copy'),
       0,
@@ -264,7 +264,7 @@ export class MessageList extends List<Message> {
   }
 
   /**
-   * Draws the payload, and above it the history if there is room. A long history is cut in the
+   * Draws the payload, and above it the history if there is space. A long history is cut in the
    * middle.
    */
   #details(
@@ -272,15 +272,15 @@ export class MessageList extends List<Message> {
     { width, height }: Size,
     headOf: (screen: Screen, message: Message, width: number) => Line[],
   ): Line[] {
-    const room =
+    const freeWidth =
       height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
     // In a feed that follows its newest message, each history would be replaced before it is
     // loaded.
     const isRacing =
       this.#spec.follows?.() === (this.#spec.streamNote?.() === undefined ? 'last' : 'first');
     const head = height < 7 || isRacing ? [] : withoutStacks(headOf(this.#screen, message, width));
-    if (head.length > room) {
-      head.splice(2, head.length - room + 1, [span('     …', 'muted')]);
+    if (head.length > freeWidth) {
+      head.splice(2, head.length - freeWidth + 1, [span('     …', 'muted')]);
     }
     const payload = previewLines(message, { width, height: height - head.length });
     return [...head, ...payload.map((line) => underlined(line, this.search))];

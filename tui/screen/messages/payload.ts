@@ -273,7 +273,7 @@ export function summaryLine(message: Message, width: number, before?: Message): 
   return lineWidth(first(count)) <= width ? first(count) : fitLine(whole[0]!, width);
 }
 
-/** The start of a payload. A decoded or damaged one has its label above it, if there is room. */
+/** The start of a payload. A decoded or damaged one has its label above it, if there is space. */
 export function previewLines(message: Message, { width, height }: Size): Line[] {
   const label = labelLines(message, width).slice(0, Math.max(0, height - 1));
   return [...label, ...startLines(contentOf(message), { width, height: height - label.length })];
@@ -293,12 +293,15 @@ export function labelLines(message: Message, width: number): Line[] {
 /** The start of some bytes. JSON is indented if all of it fits, and fills the rows otherwise. */
 function startLines(content: Content, { width, height }: Size): Line[] {
   const { bytes } = content;
-  const room = width * height;
+  const cellCount = width * height;
   const json = jsonOf(content);
   if (json === undefined) {
-    return payloadLines(bytes.subarray(0, 4 * room), formatsOf(content)[0], width).slice(0, height);
+    return payloadLines(bytes.subarray(0, 4 * cellCount), formatsOf(content)[0], width).slice(
+      0,
+      height,
+    );
   }
-  const pretty = prettyJson(firstTokens(json, room).join(''));
+  const pretty = prettyJson(firstTokens(json, cellCount).join(''));
   const indented = rowsOf(pretty, width);
   const rows =
     indented.length <= height ? indented : wrapWords(pretty.replace(/\n */g, ' '), width - 2);

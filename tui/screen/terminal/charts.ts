@@ -339,11 +339,11 @@ function markLabels(marks: readonly { column: number; text: string }[], width: n
  * it.
  */
 function markLabel(texts: readonly string[], column: number, end: number): Label {
-  const room = Math.min(40, Math.max(end - column, column) - 2);
+  const freeWidth = Math.min(40, Math.max(end - column, column) - 2);
   const all = texts.join(', ');
   const more = texts.length > 1 ? ` +${texts.length - 1} more` : '';
   const words =
-    textWidth(all) <= room ? all : truncateText(texts.at(-1)!, room - more.length) + more;
+    textWidth(all) <= freeWidth ? all : truncateText(texts.at(-1)!, freeWidth - more.length) + more;
   const wide = textWidth(words);
   if (column + 2 + wide <= end) {
     return { text: span(`▼ ${words}`), column };

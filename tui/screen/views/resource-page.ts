@@ -144,7 +144,7 @@ export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Act
 ];
 
 /**
- * The rows of the details above the messages. From 32 rows for both, they have room for a chart.
+ * The rows of the details above the messages. From 32 rows for both, they have space for a chart.
  */
 const stackedDetailRows = (rows: number): number =>
   rows >= 32 ? Math.round(0.6 * rows) : clamp(Math.floor(rows / 3), 3, 5);

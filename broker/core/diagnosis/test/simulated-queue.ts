@@ -163,7 +163,7 @@ class Simulation {
     this.#now = time;
   }
 
-  #hasRoom({
+  #hasCapacity({
     from = start,
     until = Number.POSITIVE_INFINITY,
     places,
@@ -177,18 +177,18 @@ class Simulation {
   #poll(): void {
     this.#deliver();
     for (const worker of this.#workers) {
-      if (this.#hasRoom(worker)) {
+      if (this.#hasCapacity(worker)) {
         this.#events.push({ type: 'polled', at: this.#now, worker: worker.name });
       }
     }
     this.#at(this.#now + pollMs, () => this.#poll());
   }
 
-  /** Gives the ready jobs to the workers that have room, in turns. */
+  /** Gives the ready jobs to the workers that have capacity, round robin. */
   #deliver(): void {
     for (let refusals = 0; refusals < this.#workers.length; ) {
       const worker = this.#workers[this.#turn % this.#workers.length]!;
-      if (this.#hasRoom(worker)) {
+      if (this.#hasCapacity(worker)) {
         const job = this.#takeReady();
         if (job === undefined) {
           return;

@@ -65,13 +65,13 @@ export class EventStream {
    */
   #isHandedOver = false;
   /** The memory of the messages that are leased and not written yet. */
-  readonly #room: Reservation;
+  readonly #reservation: Reservation;
   readonly #unsent: UnsentResponses;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
   /**
-   * When the consumer's socket was last seen to take bytes or to have room, to detect a stalled
-   * consumer.
+   * When the consumer's socket was last seen to take bytes or to have free space, to detect a
+   * stalled consumer.
    */
   #drainedAt: number;
   #taken = 0;
@@ -82,7 +82,7 @@ export class EventStream {
     this.#edge = edge;
     this.#raw = raw;
     this.#signal = signal;
-    this.#room = edge.router.memory.answers.open(options.identity.user);
+    this.#reservation = edge.router.memory.answers.open(options.identity.user);
     this.#unsent = UnsentResponses.of(edge.router.memory.answers, raw.req.socket);
     this.#wroteAt = edge.clock.steady();
     this.#drainedAt = edge.clock.steady();
@@ -112,14 +112,14 @@ export class EventStream {
       ...(await source.receive(
         { max: this.capacity, waitMs, leaseMs, consumer },
         this.#signal,
-        this.#room,
+        this.#reservation,
       )),
     ];
   }
 
   /** Gives back the memory of messages that were leased and never written. */
-  freeRoom(): void {
-    this.#room[Symbol.dispose]();
+  releaseReservation(): void {
+    this.#reservation[Symbol.dispose]();
   }
 
   /**
@@ -170,10 +170,10 @@ export class EventStream {
   async #pass(first: Delivery[]): Promise<void> {
     let deliveries = first;
     while (!this.#isOver) {
-      await turnToBuild(this.#room);
+      await turnToBuild(this.#reservation);
       // The list is emptied, or it would keep the payloads in memory during the next wait.
       await this.#writeAll(deliveries.splice(0));
-      this.#room.resize(0);
+      this.#reservation.resize(0);
       await this.#awaitCapacity();
       if (this.#isOver) {
         return;
@@ -219,10 +219,10 @@ export class EventStream {
     if (this.#raw.destroyed) {
       return;
     }
-    const room = this.#room.another();
-    this.#unsent.add(room, bytes.length);
+    const reservation = this.#reservation.another();
+    this.#unsent.add(reservation, bytes.length);
     this.#raw.write(bytes, (error) => {
-      this.#unsent.written(room);
+      this.#unsent.written(reservation);
       if (!error) {
         whenSent();
       }

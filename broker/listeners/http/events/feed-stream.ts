@@ -66,7 +66,7 @@ class FeedStream {
   #wroteAt = 0;
   /**
    * The page to write next. Only this field refers to it, so that it can be dropped while the
-   * stream waits for room.
+   * stream waits for memory.
    */
   #page: FeedView | undefined;
 
@@ -141,7 +141,7 @@ class FeedStream {
     const { steady } = this.#edge.clock;
     const until = steady() + (this.#options.waitMs ?? Number.POSITIVE_INFINITY);
     while (!this.#signal.aborted) {
-      await this.#writeWithRoom();
+      await this.#writeWithinBudget();
       if (steady() >= until) {
         return;
       }
@@ -154,26 +154,28 @@ class FeedStream {
   }
 
   /**
-   * Writes the page, and counts it until then. Without room it drops the page, waits, and reads the
-   * page again.
+   * Writes the page, and counts it until then. Without free memory it drops the page, waits, and
+   * reads the page again.
    */
-  async #writeWithRoom(): Promise<void> {
-    using room = this.#edge.router.memory.answers.open(this.#options.identity.user);
+  async #writeWithinBudget(): Promise<void> {
+    using reservation = this.#edge.router.memory.answers.open(this.#options.identity.user);
     const bytes = bytesOf(this.#page!);
-    if (room.reserve(bytes) < bytes) {
+    if (reservation.reserve(bytes) < bytes) {
       this.#page = undefined;
-      while (!(await room.wait(bytes, this.#signal, limits.streamHeartbeatMs).catch(() => false))) {
+      while (
+        !(await reservation.wait(bytes, this.#signal, limits.streamHeartbeatMs).catch(() => false))
+      ) {
         this.#signal.throwIfAborted();
         await this.#write(heartbeat);
       }
       this.#page = await this.#poll(cursorOf(this.#lastId), 0);
-      room.resize(bytesOf(this.#page));
+      reservation.resize(bytesOf(this.#page));
     }
-    await this.#writePage(this.#page!, room);
+    await this.#writePage(this.#page!, reservation);
     this.#page = undefined;
   }
 
-  async #writePage(page: FeedView, room: Reservation): Promise<void> {
+  async #writePage(page: FeedView, reservation: Reservation): Promise<void> {
     const { messages, cursor, dropped, gap } = page;
     const ids = eventIds(cursorOf(this.#lastId), page);
     // A viewer that resumes within this page already has the gap event and the first messages.
@@ -188,22 +190,22 @@ class FeedStream {
     }
     for (let at = seen; at < messages.length; at++) {
       const id = at === messages.length - 1 ? cursor : ids[at]!;
-      await this.#writeMessage(id, messages[at]!, room.another());
+      await this.#writeMessage(id, messages[at]!, reservation.another());
     }
     this.#lastId = cursor;
   }
 
-  /** Builds and writes the event of a message, and counts it in `room` until then. */
-  async #writeMessage(id: string, message: FeedMessage, room: Reservation): Promise<void> {
+  /** Builds and writes the event of a message, and counts it in `reservation` until then. */
+  async #writeMessage(id: string, message: FeedMessage, reservation: Reservation): Promise<void> {
     const unsent = UnsentResponses.of(this.#edge.router.memory.answers, this.#raw.req.socket);
     try {
-      room.resize(message.payload.length);
-      await turnToBuild(room);
+      reservation.resize(message.payload.length);
+      await turnToBuild(reservation);
       const event = feedEvent(id, message, this.#options.payloadText);
-      unsent.add(room, event.length);
+      unsent.add(reservation, event.length);
       await this.#write(event);
     } finally {
-      unsent.written(room);
+      unsent.written(reservation);
     }
   }
 

@@ -53,8 +53,8 @@ const withShop = (body: (shop: Shop) => Promise<void>) =>
     });
   });
 
-/** Fills a budget in the name of other users, until `app` has room for only these bytes. */
-const leaveRoom = (budget: Budget, bytes: number) =>
+/** Fills a budget in the name of other users, until `app` has capacity for only these bytes. */
+const leaveCapacity = (budget: Budget, bytes: number) =>
   budget.add('others', Math.floor((budget.roomOf('app') - bytes) / 0.75));
 
 const twentyCallsBytes = 20 * 16_000;
@@ -120,7 +120,7 @@ test("the SDK's feed renews an expired ticket, and misses no message", () =>
 test('the SDK throws the refusal of a new feed, and the node names the full budget', () =>
   withShop(async ({ server, ticketOf, runtime, clock }) => {
     await ticketOf(1);
-    leaveRoom(runtime.memory.openFeeds, 0);
+    leaveCapacity(runtime.memory.openFeeds, 0);
     const { code, message } = await rejection(server.feed('shop/2').next());
     assert.is(code, 'limit_reached');
     assert.match(message, /"openFeeds".*Close some feeds.*larger heap/);
@@ -129,9 +129,9 @@ test('the SDK throws the refusal of a new feed, and the node names the full budg
     assert.equal(runtime.memory.usedUp, ['openFeeds']);
   }));
 
-test("one visitor's streams leave room for the other visitors, and a closed one frees its place", () =>
+test("one visitor's streams leave capacity for the other visitors, and a closed one frees its slot", () =>
   withShop(async ({ view, runtime }) => {
-    leaveRoom(runtime.memory.connections, twentyCallsBytes);
+    leaveCapacity(runtime.memory.connections, twentyCallsBytes);
     const streams: Follower[] = [];
     while (streams.length < 10) {
       streams.push(await view(1));
@@ -146,7 +146,7 @@ test("one visitor's streams leave room for the other visitors, and a closed one 
 test('new viewers do not take the place of a viewer that reconnects', () =>
   withShop(async ({ view, publish, runtime }) => {
     const { connections } = runtime.memory;
-    leaveRoom(connections, twentyCallsBytes);
+    leaveCapacity(connections, twentyCallsBytes);
     const first = await view(0);
     const [position] = await first.until(1);
     first.vanish();

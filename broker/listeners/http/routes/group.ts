@@ -25,7 +25,7 @@ import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { browsePageJson, finishedPageJson } from '../message-json.ts';
-import { countReserved, readWithRoom, responseBytesMax } from '../read-with-room.ts';
+import { countReserved, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
 import type { HttpEdge, RestRoute } from '../request-handling.ts';
 
 /**
@@ -80,8 +80,15 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       writes: false,
       handle: async (edge, { identity, params, headers, body }, reply) => {
         const pollId = (headers[pollHeader] ?? headers['x-request-id'])?.toString();
-        using room = edge.router.memory.answers.open(identity.user);
-        const call: ReceiveCall = { identity, body, groups: tag, name: params.name, pollId, room };
+        using reservation = edge.router.memory.answers.open(identity.user);
+        const call: ReceiveCall = {
+          identity,
+          body,
+          groups: tag,
+          name: params.name,
+          pollId,
+          reservation,
+        };
         announceProcess(edge.router[tag], reply);
         onUnsent(reply, () => call.onLeave?.());
 
@@ -164,7 +171,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
             await edge.router[tag].browse(identity, params.name, query, signal),
             payloadText,
           );
-        return readWithRoom({ edge, identity, reply }, responseBytesMax.page, read);
+        return readWithinBudget({ edge, identity, reply }, responseBytesMax.page, read);
       },
     }),
 
@@ -182,7 +189,7 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
             await edge.router[tag].finished(identity, params.name, query, signal),
             payloadText,
           );
-        return readWithRoom({ edge, identity, reply }, responseBytesMax.page, read);
+        return readWithinBudget({ edge, identity, reply }, responseBytesMax.page, read);
       },
     }),
   ];
@@ -365,7 +372,7 @@ async function follow(
     reply.hijack();
     await stream.run({ ...reply.getHeaders(), ...streamHeaders }, first);
   } finally {
-    stream.freeRoom();
+    stream.releaseReservation();
     streams.end(stream);
   }
 }

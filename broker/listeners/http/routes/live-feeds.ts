@@ -21,7 +21,7 @@ import { routesOf } from '../describe-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
-import { pollWithRoom, readWithRoom, responseBytesMax } from '../read-with-room.ts';
+import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
 import type { HttpEdge } from '../request-handling.ts';
 
 const route = routesOf('messages');
@@ -72,7 +72,7 @@ export const feedRoutes = [
       // so it would miss messages.
       const waitMs = cursor === undefined ? 0 : (requestedMs ?? 0);
       using call = edge.viewers.begin(reply, { ...viewer, isNew: cursor === undefined }, waitMs);
-      return await pollWithRoom(
+      return await pollWithinBudget(
         { edge, identity, reply },
         {
           waitMs,
@@ -106,7 +106,7 @@ export const feedRoutes = [
           await edge.router.latest(identity, { ...of, since: from, limit }, signal),
           payloadText,
         );
-      return readWithRoom({ edge, identity, reply }, responseBytesMax.message, read);
+      return readWithinBudget({ edge, identity, reply }, responseBytesMax.message, read);
     },
   }),
 

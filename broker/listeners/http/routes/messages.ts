@@ -6,7 +6,7 @@ import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routesOf } from '../describe-route.ts';
 import { messageStatusJson } from '../message-json.ts';
-import { pollWithRoom, readWithRoom, responseBytesMax } from '../read-with-room.ts';
+import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
 import { endJson, endsJson } from '../result-json.ts';
 
 const route = routesOf('messages');
@@ -26,7 +26,7 @@ export const messageRoutes = [
     responses: { 200: { description: 'The message', schema: MessageStatus } },
     errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
     handle: (edge, { identity, params, query: { history = false, payloadText } }, reply) =>
-      readWithRoom({ edge, identity, reply }, responseBytesMax.message, async (signal) =>
+      readWithinBudget({ edge, identity, reply }, responseBytesMax.message, async (signal) =>
         messageStatusJson(
           await edge.router.messageStatus(identity, params.id, { history }, signal),
           payloadText,
@@ -85,7 +85,7 @@ export const messageRoutes = [
     writes: false,
     handle: async (edge, { identity, body: { base64, waitMs = 0, ...query } }, reply) => {
       using call = edge.waiting.begin(reply, identity, waitMs);
-      return await pollWithRoom(
+      return await pollWithinBudget(
         { edge, identity, reply },
         {
           waitMs,

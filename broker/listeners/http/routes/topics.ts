@@ -11,7 +11,7 @@ import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { readWithRoom, responseBytesMax } from '../read-with-room.ts';
+import { readWithinBudget, responseBytesMax } from '../read-with-room.ts';
 
 const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';
@@ -92,7 +92,7 @@ export const topicRoutes = [
     responses: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_search', 'invalid_cursor'],
     handle: (edge, { identity, params, query }, reply) =>
-      readWithRoom({ edge, identity, reply }, responseBytesMax.page, async (signal) => {
+      readWithinBudget({ edge, identity, reply }, responseBytesMax.page, async (signal) => {
         const page = await edge.router.topics.read(
           identity,
           params.name,
@@ -110,7 +110,7 @@ export const topicRoutes = [
     responses: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found', 'upgrade_needed'],
     handle: (edge, { identity, query: { payloadText, ...query } }, reply) =>
-      readWithRoom({ edge, identity, reply }, responseBytesMax.page, async () => {
+      readWithinBudget({ edge, identity, reply }, responseBytesMax.page, async () => {
         const page = await edge.router.topics.latest(identity, {
           ...query,
           limit: messageLimit(query.limit),

@@ -124,7 +124,7 @@ export class PacketSplitter {
     return this.#end - this.#start;
   }
 
-  /** The memory of the unfinished packets, with the room that is reserved for their rest. */
+  /** The memory of the unfinished packets, with the space that is reserved for their rest. */
   get heldBytes(): number {
     return this.#bytes.length > chunkBytes ? this.#bytes.length : this.bufferedBytes;
   }

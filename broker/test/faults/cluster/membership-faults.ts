@@ -114,7 +114,7 @@ function oneAtATime(fault: Fault): Fault {
   };
 }
 
-/** Adds a node. False if the cluster has no room for it. */
+/** Adds a node. False if the cluster has its maximum size. */
 function addNode(storm: Storm): boolean {
   const { cluster } = storm;
   if (cluster.more === 0 || cluster.nodes.length >= nodesMax) {
@@ -131,7 +131,7 @@ function ensureSpareNode(storm: Storm): boolean {
 
 /**
  * Picks a node to remove. Other faults need the small disk, the databases, and a spare node or the
- * room for one.
+ * capacity for one.
  */
 function anyRemovable(storm: Storm, random: Random): ServedNode | undefined {
   const { nodes, more, smallDisk } = storm.cluster;

@@ -123,7 +123,7 @@ export class DeviceConnection {
     return this.#owners.size;
   }
 
-  hasRoomFor(): boolean {
+  hasCapacityFor(): boolean {
     return true;
   }
 

@@ -127,11 +127,11 @@ export function valueLines(
   const latest = values[0]!;
   const { size, bytes } = latest;
   const plots = plotsOf(values, { width, height: Math.floor(0.55 * height) }, now);
-  const room = Math.max(4, Math.floor((height - plots.length) / 2));
+  const rowsMax = Math.max(4, Math.floor((height - plots.length) / 2));
   const isPlotted = plots.length > 0 && formatsOf(contentOf(latest))[0] !== 'JSON';
   const payload = isPlotted
     ? labelLines(latest, width)
-    : previewLines(latest, { width, height: room });
+    : previewLines(latest, { width, height: rowsMax });
   if (size > bytes.length) {
     payload.push([span(` The start of ${bytesText(size)}. f shows whole messages.`, 'muted')]);
   }

@@ -60,16 +60,16 @@ function gridOf({ nodes, partitions }: Cluster, width: number) {
     Math.floor(width / 5),
   );
   const labelWidth = nameWidth + stateWidth + 6;
-  const room = width - labelWidth - 1;
-  const blocks = Math.ceil(partitions.length / room);
+  const freeWidth = width - labelWidth - 1;
+  const blocks = Math.ceil(partitions.length / freeWidth);
   const even = Math.ceil(partitions.length / blocks);
-  const perRow = blocks === 1 ? even : Math.min(room, Math.ceil(even / 5) * 5);
+  const perRow = blocks === 1 ? even : Math.min(freeWidth, Math.ceil(even / 5) * 5);
   // Blanks between the cells give way to the advertised URLs.
   const urlWidth = Math.max(
     ...nodes.map(({ advertised }) => (advertised ? advertised.length + countsWidth : 0)),
   );
-  const cellWidth = 2 * perRow + urlWidth <= room ? 2 : 1;
-  return { nameWidth, blocks, perRow, cellWidth, factsWidth: room - perRow * cellWidth - 2 };
+  const cellWidth = 2 * perRow + urlWidth <= freeWidth ? 2 : 1;
+  return { nameWidth, blocks, perRow, cellWidth, factsWidth: freeWidth - perRow * cellWidth - 2 };
 }
 type Grid = ReturnType<typeof gridOf>;
 

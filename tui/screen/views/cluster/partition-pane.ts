@@ -145,10 +145,10 @@ export class PartitionPane implements Pane {
     const visible = partitions.slice(this.#top, this.#top + count);
 
     const [headings, ...rows] = tableLines(columnsOf(cluster), visible, Math.floor(0.65 * width));
-    const room = width - lineWidth(headings!) - 5;
+    const freeWidth = width - lineWidth(headings!) - 5;
     const lines = visible.map(({ partition }, row) => {
       const isSelected = isFocused && partition === this.index;
-      const text = contentText(this.#screen, partition, room);
+      const text = contentText(this.#screen, partition, freeWidth);
       const content = span(`  ${text}`, partition === 0 || text === nothing ? 'muted' : undefined);
       const line = fitLine([span(isSelected ? '▸ ' : '  '), ...rows[row]!, content], width);
       return clickable(

@@ -335,7 +335,7 @@ export class Drawing {
       span(' '),
       receiverLabel(group, lane.workers, width - receivers[0] - 1),
     ]);
-    // Only boxes have room for both the trouble and the dead letters. Otherwise the cursor brings
+    // Only boxes have space for both the trouble and the dead letters. Otherwise the cursor brings
     // up the dead letters.
     const hasNote = worst !== undefined && (this.#isBoxed || !this.#isAt(lane, 'dead'));
     const noteAt =

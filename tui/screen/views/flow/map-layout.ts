@@ -43,7 +43,7 @@ export function laneRowsFor(count: number, { width, height }: Size): number {
 /** The longest name for which a queue reaches into the column of the subscriptions. */
 const spanningNameMax = 16;
 
-/** Places the columns. Names get the room that they need, and the edges share the rest. */
+/** Places the columns. Names get the space that they need, and the edges share the rest. */
 export function columnsOf(lanes: readonly Lane[], width: number, laneRows: number) {
   const fixed = widthsAt(width);
   const isBoxed = laneRows > 2;
@@ -59,23 +59,23 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
     fixed.receivers,
     ...webhooks.filter((length) => width >= 100 && length <= width / 4),
   );
-  const room = width - fixed.senders - receivers;
-  const namesRoom = room - edges * fixed.edge;
+  const freeWidth = width - fixed.senders - receivers;
+  const namesWidth = freeWidth - edges * fixed.edge;
   const wanted = (names: readonly string[]) =>
     Math.max(
       12,
       Math.floor(width / (isBoxed ? 6 : 7)),
       ...names.map(({ length }) => length + margin),
     );
-  // In a narrow map, subscriptions get the room that topics leave, and a queue spans both columns.
+  // In a narrow map, subscriptions get the space that topics leave, and a queue spans both columns.
   const topicsWidth = Math.max(8, ...lanes.map(({ topicName = '' }) => topicName.length)) + margin;
-  const secondMax = Math.max(Math.floor(namesRoom / 2), namesRoom - topicsWidth);
+  const secondMax = Math.max(Math.floor(namesWidth / 2), namesWidth - topicsWidth);
   const second = subNames.length > 0 ? Math.min(wanted(subNames), secondMax) : 0;
   const first = Math.min(
     wanted(lanes.map(({ topicName, name }) => topicName ?? name)),
-    namesRoom - second,
+    namesWidth - second,
   );
-  const edge = Math.min(22, Math.floor((room - first - second) / edges));
+  const edge = Math.min(22, Math.floor((freeWidth - first - second) / edges));
   const left = fixed.senders + edge;
   const queueNames = lanes.flatMap(({ noun, name }) => (noun === 'queue' ? name : []));
   const queue = clamp(

@@ -30,14 +30,14 @@ interface ListHeadline {
 
 type UpperPane = 'calm' | 'welcome' | 'incidents' | 'details' | 'chart' | 'map';
 
-/** The area of each pane that is shown. `spare` is the room below short lists. */
+/** The area of each pane that is shown. `spare` is the space below short lists. */
 type Areas = Partial<Record<UpperPane | 'queues' | 'topics' | 'feed' | 'spare', Area>>;
 
 /** The width from which the feed stands beside the lists. */
 const wideMin = 110;
 /** The height from which home reserves rows for the chart, and if it is wide for the map. */
 const tallMin = 32;
-/** The height below which several incidents have no room for their details. */
+/** The height below which several incidents have no space for their details. */
 const detailsMin = 18;
 /** The share of the rows for the chart. In a narrow terminal, all its curves are in one column. */
 const chartShare = { wide: 0.28, narrow: 0.36 };

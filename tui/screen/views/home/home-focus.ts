@@ -89,7 +89,7 @@ export class HomeFocus {
       this.#jumpedAt = this.#screen.steadyNow();
       this.#waiting = undefined;
     } else if (pane !== incidents && !this.#panes.isPlaced(pane)) {
-      // The incidents have taken the room of the feed or the map.
+      // The incidents have taken the space of the feed or the map.
       pane = queues;
       this.#jumpedAt = this.#screen.steadyNow();
     }

@@ -41,7 +41,7 @@ export const homeView: ScreenView = {
   commands: (screen) => [bellAction(screen)],
 };
 
-/** The screen's width from which the list of queues has room to count postponed messages. */
+/** The screen's width from which the list of queues has space to count postponed messages. */
 const postponedWidthMin = 90;
 
 /** The columns of the view of queues, with one count for all unsettled messages. */
@@ -63,7 +63,7 @@ function queueColumns(screen: Screen, visible: readonly ListedGroup[]): Column<L
   ];
 }
 
-/** The screen's width from which the footer has room for a long name, also beside `a ack`. */
+/** The screen's width from which the footer has space for a long name, also beside `a ack`. */
 const wideFooterMin = 110;
 
 class Home implements Page {
@@ -236,7 +236,7 @@ class Home implements Page {
       .flatMap((wanted) => offered.find(({ key }) => key === wanted) ?? []);
   }
 
-  /** Adds the name of the source to the label of a receive, if the footer has room for it. */
+  /** Adds the name of the source to the label of a receive, if the footer has space for it. */
   #withSource(action: Action, name: string): Action {
     const isWide = this.#screen.size.width >= wideFooterMin;
     const isSettling = () => this.#screen.keep(leasesOf).actionsOnNewest().length > 0;
@@ -289,13 +289,13 @@ class Home implements Page {
 
   #headline(): Headline {
     const screen = this.#screen;
-    const { isShown, isSingle, selected, roomRows } = this.#incidents;
+    const { isShown, isSingle, selected, reservedRows } = this.#incidents;
     if (isSingle) {
       return { kind: 'single', rowsAt: (width) => detailRows(screen, selected!, width) };
     }
-    if (roomRows > 0) {
+    if (reservedRows > 0) {
       const keepsLists = this.#focus.pane !== this.#incidents && this.#focus.pane !== this.#map;
-      return { kind: 'list', count: roomRows, keepsLists };
+      return { kind: 'list', count: reservedRows, keepsLists };
     }
     if (isShown) {
       return { kind: 'unknown' };

@@ -384,7 +384,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   };
   const states = { ready, leased, ...later, dead, acked, expired, dropped, accepted };
   const named = { noun: nounOf(group), name: group.name };
-  // The pane has no room for the findings about failures.
+  // The pane has no space for the findings about failures.
   const waits = why.filter(({ cause }) => !failureCauses.includes(cause));
   const compared = readCompared(screen, named, waits);
   const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>

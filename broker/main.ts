@@ -211,7 +211,7 @@ async function assembleNode(
     timelineId: () => runtime.membership.admission?.timeline.id ?? '',
     freeBytes: () => runtime.freeBytes,
     reach: () => runtime.reach.told,
-    pace: () => runtime.membership.pace.told,
+    pace: () => runtime.membership.speed.told,
     health: () => runtime.health.told,
   };
   const metrics = createMetrics(settings, () => runtime);

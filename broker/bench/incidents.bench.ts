@@ -7,7 +7,7 @@ import type { BenchResult, Finding, Question, Scale } from './question.ts';
 
 const atOnce = 50;
 const minuteMs = 60_000;
-/** The measured time. The pace of the comparisons is steady in its second half. */
+/** The measured time. The rate of the comparisons is steady in its second half. */
 const minutes = 6;
 
 async function forEach(queues: readonly string[], act: (queue: string) => Promise<unknown>) {

@@ -6,7 +6,7 @@ import type { PartitionInput } from '../core/partition/partition-input.ts';
 import type { HeardPeer } from '../core/reach/surroundings.ts';
 import type { CommittedLog } from '../core/replica/divergences.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StorePace } from '../core/replica/store-pace.ts';
+import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import type { Requests } from '../runtime/partition/partition-runner.ts';
@@ -182,7 +182,7 @@ export interface PeerVitals extends PeerClock, HeardPeer, Heartbeat {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
   /** The speed of the node's store. Undefined if the node runs a release before 0.5.0. */
-  readonly pace?: StorePace | undefined;
+  readonly pace?: StoreLatency | undefined;
 }
 
 /**

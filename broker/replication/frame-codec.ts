@@ -5,7 +5,7 @@ import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerHealth } from '../core/node-health/outage-watch.ts';
 import type { PeerReach } from '../core/reach/surroundings.ts';
 import type { Append, PeerMessage } from '../core/replica/peer-message.ts';
-import type { StorePace } from '../core/replica/store-pace.ts';
+import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { ToldClocks } from '../runtime/time/compare-clocks.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import {
@@ -24,7 +24,7 @@ export interface Vitals extends ToldClocks {
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
   readonly reach?: PeerReach | undefined;
-  readonly pace?: StorePace | undefined;
+  readonly pace?: StoreLatency | undefined;
   readonly health?: PeerHealth | undefined;
   /** Whether the heartbeat's sender is in the middle of receiving a long frame. */
   readonly isReceiving?: boolean | undefined;

@@ -10,7 +10,7 @@ import {
 import type { PeerHealth } from '../core/node-health/outage-watch.ts';
 import type { PeerReach } from '../core/reach/surroundings.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StorePace } from '../core/replica/store-pace.ts';
+import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
@@ -45,7 +45,7 @@ export interface GrpcPeerOptions {
   /** This node's reach, sent with each heartbeat. */
   readonly reach?: () => PeerReach;
   /** The speed of this node's store, sent with each heartbeat. */
-  readonly pace?: () => StorePace | undefined;
+  readonly pace?: () => StoreLatency | undefined;
   /** This node's problems, sent with each heartbeat. */
   readonly health?: () => PeerHealth;
   readonly clock: NodeClock;

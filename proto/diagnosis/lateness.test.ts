@@ -6,7 +6,7 @@ const now = 1_000_000;
 const fresh: Waiting = { since: now - 1_000, isArriving: false, isDraining: true };
 const judge = (...parts: Waiting[]) => latenessOf(mergeWaiting(parts), undefined, true, now);
 
-test('the longest waits of all partitions count, and a partition that knows no pace hides none', () => {
+test('the longest waits of all partitions count, and a partition that knows no rate hides none', () => {
   const slow = { ...fresh, newWaitMs: 90_000, isArriving: true };
   const older = { ...fresh, since: now - 5_000 };
   const expected = { lateAfterMs: 60_000, waitedMs: 5_000, newWaitMs: 90_000 };

@@ -9,7 +9,7 @@ export interface Waiting {
    */
   readonly since: number;
   /**
-   * The wait of a new message at the present pace. Absent if the pace is not known, or if it could
+   * The wait of a new message at the present rate. Absent if the rate is not known, or if it could
    * overtake others.
    */
   readonly newWaitMs?: number | undefined;
@@ -32,7 +32,7 @@ export interface Contact {
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
 
-/** Whether more messages are ready than is normal at this pace. */
+/** Whether more messages are ready than is normal at this rate. */
 export const isBacklog = (ready: number, outPerSecond: number): boolean =>
   ready >= backlogMin.messages && ready > backlogMin.seconds * outPerSecond;
 
@@ -75,7 +75,7 @@ export type Lateness = {
 /**
  * Judges the wait of a group. `chosenMs` is its option `lateAfterMs`. Without that option, a
  * backlog is not late while it drains and nothing else arrives. A backlog that is not moving has no
- * pace, so only its oldest message counts.
+ * rate, so only its oldest message counts.
  */
 export function latenessOf(
   waiting: Waiting | undefined,

@@ -157,7 +157,7 @@ function conditionsFor(culprits: readonly Culprit[], rule: KnownRule | undefined
 
 /**
  * The options below feature level 9, where a rule has one search and a rate. Undefined if the
- * command would undo a rule, or if the workers' pace is not known.
+ * command would undo a rule, or if the workers' rate is not known.
  */
 function optionsWithRate(
   culprit: Culprit,

@@ -1,5 +1,5 @@
-// The findings about the pace of a queue or subscription: it is late, it falls behind, it waits for
-// a node, or it has no cause. cause-row.ts explains a row.
+// The findings about the throughput of a queue or subscription: it is late, it falls behind, it
+// waits for a node, or it has no cause. cause-row.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
 import { queueRow } from './cause-row.ts';
@@ -36,24 +36,24 @@ function outWords(outPerSecond: number, maxLeased: number | undefined): string {
   return `out ${rateWords(outPerSecond)}${note}`;
 }
 
-type Pace = Health['rates'] &
+type RateFacts = Health['rates'] &
   Parameters<typeof waitingText>[0] &
   Partial<Record<'lateAfterMs' | 'waitedMs' | 'newWaitMs' | 'maxLeased', number | undefined>>;
 
-const waitText = ({ lateAfterMs = 0, waitedMs = 0, newWaitMs = 0 }: Pace): string =>
+const waitText = ({ lateAfterMs = 0, waitedMs = 0, newWaitMs = 0 }: RateFacts): string =>
   waitedMs > lateAfterMs
     ? `the oldest message has waited ${ageWords(waitedMs)}`
     : `a new message waits about ${ageWords(newWaitMs)}`;
 
 /** The rates of a queue that falls behind, or the wait in one that is late. */
-function paceText(facts: Pace): string {
+function throughputText(facts: RateFacts): string {
   const out = outWords(facts.outPerSecond, facts.maxLeased);
   return facts.lateAfterMs === undefined
     ? `in ${rateWords(facts.inPerSecond)}, ${out}.`
     : `${waitText(facts)}. ${waitingText(facts)}, ${out}.`;
 }
 
-function shortPaceText(facts: Pace): string {
+function shortThroughputText(facts: RateFacts): string {
   const out = outWords(facts.outPerSecond, facts.maxLeased);
   return facts.lateAfterMs === undefined
     ? `${waitingText(facts)}, in ${rateWords(facts.inPerSecond)}, ${out}.`
@@ -130,7 +130,7 @@ export const fallingBehind = queueRow({
     consumers === 0 ? undefined : { ...allowedWait, covers: () => false },
   countedBy: 'ready',
   sentence: (facts) =>
-    `${facts.lateAfterMs === undefined ? 'Falling behind' : 'Late'}: ${paceText(facts)}`,
+    `${facts.lateAfterMs === undefined ? 'Falling behind' : 'Late'}: ${throughputText(facts)}`,
   details(facts, { now }) {
     const { blocks, key, message, oldestJobMs, lateAfterMs } = facts;
     const whose = key ? `the key "${key}"` : `the key of ${message}`;
@@ -147,7 +147,7 @@ export const fallingBehind = queueRow({
   namesCulprit: ({ blocks, arrivalsRoseAt, runTimeRoseAt, workersFellAt }) =>
     Boolean(blocks ?? arrivalsRoseAt ?? runTimeRoseAt ?? workersFellAt),
   title: 'Falling behind',
-  short: shortPaceText,
+  short: shortThroughputText,
   summary({ maxLeased, blocks, key }) {
     if (blocks !== undefined) {
       return `${key ? `key "${key}"` : 'a key'} runs one job at a time`;

@@ -61,14 +61,14 @@ export const isMoving = (health: Health): boolean =>
   isConsumed(health) && !isStopped(health) && !isBlocked(health);
 
 /**
- * Whether the pace of the jobs decides how long messages wait: their run time, and how many the
+ * Whether the speed of the jobs decides how long messages wait: their run time, and how many the
  * workers, `maxLeased` or the order of keys let run at once.
  */
 export function waitsForJobs(health: Health): boolean {
   const { hold, webhookDown, webhookStopped } = health.symptoms;
   const limit = limitOf(health) ?? 'workers';
-  const isPaced = limit === 'workers' || limit === 'maxLeased' || limit === 'keyOrder';
-  if (!isPaced || webhookDown || webhookStopped) {
+  const isLimitedByJobs = limit === 'workers' || limit === 'maxLeased' || limit === 'keyOrder';
+  if (!isLimitedByJobs || webhookDown || webhookStopped) {
     return false;
   }
 

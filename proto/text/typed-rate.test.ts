@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { evenRate, parseRate, rateOf } from './typed-rate.ts';
+import { parseRate, rateOf, smoothRate } from './typed-rate.ts';
 
 test('a rate is a count per second, minute or hour', () => {
   assert.equal(['100/s', '30/m', '36/h'].map(rateOf), [100, 0.5, 0.01]);
@@ -36,13 +36,13 @@ test('a period may be a day, or several units', () => {
 test('an even rate has a short period, and is a valid rate that is at most 5 % slower', () => {
   const rates = ['600/h', '600/m', '90/m', '7/h', '2/d', '7/d', '60/h', '5/s', '1/h'];
   const even = ['1/6s', '10/s', '3/2s', '1/515s', '1/12h', '1/206m', '1/m', '5/s', '1/h'];
-  assert.equal(rates.map(evenRate), even);
+  assert.equal(rates.map(smoothRate), even);
 
   for (const period of ['s', '7s', 'm', '13m', 'h', 'd', '31d']) {
     for (let count = 1; count < 300; count++) {
       const rate = `${count}/${period}`;
-      const share = rateOf(evenRate(rate))! / rateOf(rate)!;
-      assert.ok(share > 0.949 && share < 1.000_001, `${rate} becomes ${evenRate(rate)}`);
+      const share = rateOf(smoothRate(rate))! / rateOf(rate)!;
+      assert.ok(share > 0.949 && share < 1.000_001, `${rate} becomes ${smoothRate(rate)}`);
     }
   }
 });

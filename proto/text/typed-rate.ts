@@ -33,7 +33,7 @@ export function scaleRate(rate: string, numerator: number, denominator: number):
  * Shortens the period of a valid rate, so that it allows the smallest bursts: `600/h` becomes
  * `1/6s`. The result is up to 5 % slower, and never faster.
  */
-export function evenRate(rate: string): string {
+export function smoothRate(rate: string): string {
   const { count, periodMs } = parseRate(rate)!;
   const periodSeconds = periodMs / 1000;
 

@@ -24,7 +24,7 @@ export { fieldsOf, type Item, itemsOf, type Kind, keyOf, kinds } from './definit
 export { Fetcher } from './receive/fetcher.ts';
 export { abandonMs } from './receive/job.ts';
 export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
-export { Pace, releaseAll } from './receive/prefetcher.ts';
+export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
 export { ackWithResult, nackBackoff, Reject } from './receive/worker.ts';

@@ -54,7 +54,7 @@ export function shortRateText(perSecond: number): string {
  * Formats a rate that suits slow devices too: `12/s`, `3/min`. Empty below one message in two
  * minutes.
  */
-export function paceText(perSecond: number): string {
+export function slowRateText(perSecond: number): string {
   if (perSecond >= 0.95) {
     return `${Math.round(perSecond)}/s`;
   }

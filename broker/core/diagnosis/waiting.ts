@@ -11,8 +11,8 @@ const unknown = new GroupTimings();
  * Arrivals have ended after this pause, or after three times their longest pause in this backlog.
  */
 const arrivalsEndMs = 5_000;
-/** The pace of a younger backlog is not known. */
-const paceMsMin = 5_000;
+/** The drain rate of a younger backlog is not known. */
+const drainRateMsMin = 5_000;
 
 /** A group as its leader sees it. Times are ms since 1970. */
 export interface Observed {
@@ -32,11 +32,11 @@ export function waitingOf(
   isFirstInFirstOut: boolean,
 ): Waiting {
   const { state, timings = unknown, leaderSince, now } = observed;
-  const pace = isFirstInFirstOut ? paceOf(observed) : undefined;
+  const drainRate = isFirstInFirstOut ? drainRateOf(observed) : undefined;
   const quietMs = now - Math.max(sentAt, timings.arrivedAt);
   return {
     since,
-    newWaitMs: pace === undefined ? undefined : Math.round(state.ready / pace),
+    newWaitMs: drainRate === undefined ? undefined : Math.round(state.ready / drainRate),
     isArriving: quietMs < Math.max(arrivalsEndMs, 3 * timings.arrivalGapMs),
     isDraining: now - Math.max(leaderSince, timings.workedAt) < timings.silentMs,
   };
@@ -46,7 +46,7 @@ export function waitingOf(
  * The jobs per ms that the workers finish, judged in their favour. Only the time with a backlog
  * counts, because idle or absent workers do not show what they can do.
  */
-function paceOf({ state, timings, now }: Observed): number | undefined {
+function drainRateOf({ state, timings, now }: Observed): number | undefined {
   if (timings?.log === undefined || timings.meanRunMs === undefined) {
     return undefined;
   }
@@ -57,12 +57,12 @@ function paceOf({ state, timings, now }: Observed): number | undefined {
   const withBacklog = readings.slice(Math.max(0, lastIdle));
   const { from, to } = periodBefore(withBacklog, readings.at(-1)!);
   const { at: ms, finished } = workBetween(from, to);
-  if (ms < paceMsMin) {
+  if (ms < drainRateMsMin) {
     return undefined;
   }
   const counted = (finished + 2 * Math.sqrt(finished + 1)) / ms;
   // Many long jobs that began together also end together. Until then, only their number shows the
-  // pace.
+  // drain rate.
   let ageMs = 0;
   for (const { grantedAt = now } of state.leases.values()) {
     ageMs += now - grantedAt;

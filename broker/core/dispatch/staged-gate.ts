@@ -5,7 +5,7 @@ import { hasConditions } from '../groups/postpone-rule.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import type { LeaseTable } from './lease-table.ts';
 import { RuleConditions } from './rule-conditions.ts';
-import { WorkerPace } from './worker-pace.ts';
+import { WorkerThroughput } from './worker-pace.ts';
 
 /** The number of matches that are staged ahead of their delivery. */
 export const stagedAhead = 500;
@@ -32,7 +32,7 @@ export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver' | 'c
 export class StagedGate {
   /** The conditions of the present rule and of the earlier ones. */
   rules: readonly RuleConditions[] = [];
-  readonly pace = new WorkerPace();
+  readonly throughput = new WorkerThroughput();
   readonly #group: DeliveryGroup;
   /** The admissions for the last pick, by offset. */
   #admitted = new Map<number, Admission>();
@@ -102,7 +102,7 @@ export class StagedGate {
     const overtakes = ({ offset, turn }: Choice) =>
       Boolean(definition.fairBy === 'key' || turn?.priority) &&
       this.#group.isWaitingInOrder(offset);
-    this.pace.overtaking.add(choices.filter(overtakes).length, now);
+    this.throughput.overtaking.add(choices.filter(overtakes).length, now);
   }
 
   /** The offsets of the matches that a rule will deliver next, whether they are staged or not. */

@@ -15,7 +15,7 @@ class RecentMean {
 }
 
 /** Measures how fast a group's workers could take matches, while a rule keeps them from it. */
-export class WorkerPace {
+export class WorkerThroughput {
   /** The run time of a match. The other jobs may be much quicker. */
   readonly matchRunMs = new RecentMean();
   /** The deliveries of messages that can go before a ready match, by priority or by turn. */

@@ -43,7 +43,7 @@ function checkAges(everyMinutes: number, restartMinutes: number): void {
   assert.is(trimmed, dates.length);
 }
 
-test('each entry stays for its hour and goes within five more minutes, at any pace and across restarts', () => {
+test('each entry stays for its hour and goes within five more minutes, at any rate and across restarts', () => {
   for (const everyMinutes of [1, 7, 50, 200]) {
     for (const restartMinutes of [13, Number.POSITIVE_INFINITY]) {
       checkAges(everyMinutes, restartMinutes);

@@ -166,7 +166,7 @@ function respond(
   if (grants.length < waiter.max && waiter.deadline <= leader.now && !dispatcher.isReading) {
     leader.limitWatch.turnedAway(dispatcher, leader);
   }
-  leader.gates.get(waiter.group)?.pace.responded(leader.now);
+  leader.gates.get(waiter.group)?.throughput.responded(leader.now);
 
   leader.endReceive(waiter, { grants });
 }

@@ -18,7 +18,9 @@ import type { LeaderState } from './leader-state.ts';
 const assumedRunMs = 1_000;
 /** The workers may be slower than measured by this factor. */
 export const safety = 1.2;
-/** The workers get overdue messages for this time at once. Their pace is then measured again. */
+/**
+ * The workers get overdue messages for this time at once. Their throughput is then measured again.
+ */
 const supplyMs = 2_000;
 /** The least share of the deliveries that ready matches are assumed to get. */
 const shareMin = 1 / 20;
@@ -70,7 +72,7 @@ function pressingMatches(leader: LeaderState, group: DeliveryGroup, isFree: IsFr
     return [];
   }
 
-  const { timeFor, headroom } = paceOf(leader, group, rest);
+  const { timeFor, headroom } = throughputOf(leader, group, rest);
   const pressing: number[] = [];
   visitExpiring(group, (offset, dueAt) => {
     // The message lives at least this long.
@@ -84,7 +86,7 @@ function pressingMatches(leader: LeaderState, group: DeliveryGroup, isFree: IsFr
   return pressing;
 }
 
-interface Pace {
+interface Throughput {
   /** The time in which the workers would finish so many matches, if these were ready. */
   timeFor(count: number): number;
   /** The number of further ready matches that keep the workers busy. */
@@ -92,12 +94,12 @@ interface Pace {
 }
 
 /**
- * Estimates the pace of a group that has `expiring` matches. Idle workers show fewer slots than they
- * have, so this errs on the early side.
+ * Estimates the throughput of a group that has `expiring` matches. Idle workers show fewer slots
+ * than they have, so this errs on the early side.
  */
-function paceOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Pace {
+function throughputOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Throughput {
   const { now } = leader;
-  const { pace } = leader.gates.get(group.id)!;
+  const { throughput } = leader.gates.get(group.id)!;
   const leases = leader.dispatchers.get(group.id)?.leases;
   const { meanRunMs = assumedRunMs, workedAt = 0 } = leader.timings.of(group.id) ?? {};
 
@@ -105,10 +107,10 @@ function paceOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Pa
   const offered = Math.max(1, leased + leader.waitingFor(group.id).length);
   const slots = Math.min(offered, group.definition.maxLeased ?? offered);
   const matches = Array.from(leases?.matches.keys() ?? [], (offset) => leases!.get(offset)!);
-  const runMs = Math.max(meanRunMs, pace.matchRunMs.value, meanAgeOf(matches, now), 1);
-  const jobMs = Math.max(runMs / slots, pace.askMs);
+  const runMs = Math.max(meanRunMs, throughput.matchRunMs.value, meanAgeOf(matches, now), 1);
+  const jobMs = Math.max(runMs / slots, throughput.askMs);
 
-  const overtakingPerMs = pace.overtaking.rate(now) / 1_000;
+  const overtakingPerMs = throughput.overtaking.rate(now) / 1_000;
   const byRate = timeByRate(leader, group, overtakingPerMs);
   const matchMs = jobMs / Math.max(shareMin, 1 - overtakingPerMs * jobMs);
   // The longest key may be the last one to begin.
@@ -130,7 +132,7 @@ function timeByRate(
   { rateLimits, now }: LeaderState,
   group: DeliveryGroup,
   overtakingPerMs: number,
-): Pace['timeFor'] {
+): Throughput['timeFor'] {
   const rate = parseRate(group.definition.rate ?? '');
   if (rate === undefined) {
     return () => 0;

@@ -60,7 +60,7 @@ export class Receiving extends PartitionPart {
     this.leader.timings.of(group.id)?.heard(waiter, this.leader.now);
     this.leader.gates
       .get(group.id)
-      ?.pace.asked(waiter.max, dispatcher.waiters.size, this.leader.now);
+      ?.throughput.asked(waiter.max, dispatcher.waiters.size, this.leader.now);
     dispatcher.receiveMemory.add(waiter);
     pump(this.leader, dispatcher);
 

@@ -590,6 +590,6 @@ function needsNoEntry({ action }: SettleItem): boolean {
 /** Measures the run time of a finished attempt, if its message is the match of a rule. */
 function timeMatch({ gates, now }: LeaderState, { leases }: GroupDispatcher, lease: Lease): void {
   if (leases.matches.has(lease.offset) && lease.grantedAt !== undefined) {
-    gates.get(lease.group)?.pace.matchRunMs.add(Math.max(0, now - lease.grantedAt));
+    gates.get(lease.group)?.throughput.matchRunMs.add(Math.max(0, now - lease.grantedAt));
   }
 }

@@ -63,8 +63,8 @@ export class Staging extends PartitionPart {
 
   override clockSet(byMs: number): void {
     super.clockSet(byMs);
-    for (const { rules, pace } of this.leader.gates.values()) {
-      pace.clockSet();
+    for (const { rules, throughput } of this.leader.gates.values()) {
+      throughput.clockSet();
       for (const conditions of rules) {
         conditions.clockSet(byMs);
       }

@@ -104,11 +104,11 @@ test('a burst begins the wait anew, and a single slow write does not', () => {
 });
 
 test('idle stores are timed only while one is slow, or seems to be', () => {
-  const paces = (...times: number[]) => times.map((syncMs) => ({ syncMs, isSlow: false }));
-  assert.is(needsFreshTimes(paces(2, 9, 30)), false);
-  assert.is(needsFreshTimes(paces(200, 250, 300)), false);
-  assert.is(needsFreshTimes(paces(2, 3, 250)), true);
-  assert.is(needsFreshTimes([...paces(2, 3), { syncMs: 2, isSlow: true }]), true);
+  const latencies = (...times: number[]) => times.map((syncMs) => ({ syncMs, isSlow: false }));
+  assert.is(needsFreshTimes(latencies(2, 9, 30)), false);
+  assert.is(needsFreshTimes(latencies(200, 250, 300)), false);
+  assert.is(needsFreshTimes(latencies(2, 3, 250)), true);
+  assert.is(needsFreshTimes([...latencies(2, 3), { syncMs: 2, isSlow: true }]), true);
 });
 
 test.run();

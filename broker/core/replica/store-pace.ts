@@ -1,7 +1,7 @@
 import { backoffMs } from '../backoff.ts';
 
 /** The speed of a node's store, as the node tells it in each heartbeat. */
-export interface StorePace {
+export interface StoreLatency {
   /** The time that a synced write takes now. It grows without end while the store hangs. */
   readonly syncMs: number;
   /**
@@ -34,7 +34,7 @@ export interface SlowStore {
   readonly returnsInMs: number | undefined;
 }
 
-export const paceSettings = {
+export const slowStoreSettings = {
   /** A sync is slow if it takes this many times as long as at the other nodes. */
   slowFactor: 4,
   /** A sync that takes less is never slow. */
@@ -116,7 +116,7 @@ export class SlowStoreWatch {
    * the peers' sync times.
    */
   look(own: Sync, peersMs: readonly number[], now: number): void {
-    const { debtMsMax, relapseDebtMs, payOffShare, lookMsMax } = paceSettings;
+    const { debtMsMax, relapseDebtMs, payOffShare, lookMsMax } = slowStoreSettings;
     const passedMs = Math.min(now - (this.#lookedAt ?? now), lookMsMax);
     this.#lookedAt = now;
 
@@ -142,12 +142,12 @@ export class SlowStoreWatch {
   }
 
   get #returnsAt(): number {
-    const { returnAfterMs, returnAfterMsMax } = paceSettings;
+    const { returnAfterMs, returnAfterMsMax } = slowStoreSettings;
     return this.#waitsSince + backoffMs(returnAfterMs, this.#relapses, returnAfterMsMax);
   }
 
   #leave(now: number): void {
-    const isRelapse = now - this.#returnedAt < paceSettings.forgetAfterMs;
+    const isRelapse = now - this.#returnedAt < slowStoreSettings.forgetAfterMs;
     this.#slowSince = now;
     this.#relapses = isRelapse ? this.#relapses + 1 : 0;
   }
@@ -160,16 +160,16 @@ export class SlowStoreWatch {
 
 /** The part of a write's time that counts against the store. */
 export function storeMsOf({ idleMs, bytes }: Sync): number {
-  return idleMs - bytes / paceSettings.bytesPerMs;
+  return idleMs - bytes / slowStoreSettings.bytesPerMs;
 }
 
 /** Whether some store is slow, or may be. All stores must then be timed, also the idle ones. */
-export function needsFreshTimes(paces: readonly StorePace[]): boolean {
-  if (paces.some(({ isSlow }) => isSlow)) {
+export function needsFreshTimes(latencies: readonly StoreLatency[]): boolean {
+  if (latencies.some(({ isSlow }) => isSlow)) {
     return true;
   }
 
-  const times = paces.map(({ syncMs }) => syncMs);
+  const times = latencies.map(({ syncMs }) => syncMs);
   return isMuchSlower(Math.max(...times), Math.min(...times));
 }
 
@@ -177,15 +177,15 @@ export function needsFreshTimes(paces: readonly StorePace[]): boolean {
  * The slow nodes that are much slower now than another slow node. A node still counts as slow while
  * it waits for its return, so its store may be the better one to wait for.
  */
-export function slowestOf(paces: ReadonlyMap<string, StorePace>): Set<string> {
-  const slow = [...paces].filter(([, { isSlow }]) => isSlow);
+export function slowestOf(latencies: ReadonlyMap<string, StoreLatency>): Set<string> {
+  const slow = [...latencies].filter(([, { isSlow }]) => isSlow);
   const fastestMs = Math.min(...slow.map(([, { syncMs }]) => syncMs));
   const slowest = slow.filter(([, { syncMs }]) => isMuchSlower(syncMs, fastestMs));
   return new Set(slowest.map(([node]) => node));
 }
 
 function isMuchSlower(ms: number, thanMs: number): boolean {
-  return ms >= paceSettings.slowMsMin && ms >= paceSettings.slowFactor * thanMs;
+  return ms >= slowStoreSettings.slowMsMin && ms >= slowStoreSettings.slowFactor * thanMs;
 }
 
 /**

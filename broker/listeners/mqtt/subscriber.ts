@@ -103,7 +103,7 @@ const triedFiltersMax = 100;
 /**
  * Holds one client's filters, and sends it live and retained messages. Messages for a slow client
  * wait in a queue. When the queue is full, the client falls behind and reads on from the log at its
- * own pace. So it never delays other clients.
+ * own speed. So it never delays other clients.
  */
 export class Subscriber implements MessageSupplier {
   /** The number of queued messages. */

@@ -53,7 +53,7 @@ scenario('no consumers are a harmless fact for a minute, and then a warning', {}
 });
 
 scenario(
-  'the time without workers is no part of their pace',
+  'the time without workers is no part of their rate',
   { lateAfterMs: 3_600_000 },
   async (q) => {
     await q.work(5);

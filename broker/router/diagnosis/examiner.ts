@@ -156,7 +156,7 @@ export class Examiner {
 
     // The node's tick goes on first.
     const running = Promise.resolve()
-      .then(() => survey.pace.giveWay())
+      .then(() => survey.timeSlicer.giveWay())
       .then(() => work(survey))
       .catch((error) => this.#failed(task, survey, error))
       .then(() => {
@@ -192,12 +192,15 @@ export class Examiner {
   }
 
   /** Brings the records up to date with the open trouble, and plans the looks at them. */
-  async #updateRecords({ pace }: LeaderSurvey, comparable: readonly Trouble[]): Promise<void> {
+  async #updateRecords(
+    { timeSlicer }: LeaderSurvey,
+    comparable: readonly Trouble[],
+  ): Promise<void> {
     const catalog = this.#catalog;
     const updates = ledRunners(catalog).map(async (runner) => {
-      await pace.giveWay();
+      await timeSlicer.giveWay();
       await this.#write(runner, () => tidyingIn(catalog, runner));
-      await pace.giveWay();
+      await timeSlicer.giveWay();
       await this.#write(runner, () => changesOf(catalog, runner));
     });
     await Promise.all(updates);

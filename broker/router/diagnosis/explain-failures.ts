@@ -51,7 +51,7 @@ export async function explainFailures(
   // An unhealthy worker adds a reason below the share that the table warns of. The owner may allow
   // that.
   const severity = record.options.allowFailuresPercent ? 'fine' : 'failure';
-  const causes = await survey.pace.finish(compareFailures(samples));
+  const causes = await survey.timeSlicer.finish(compareFailures(samples));
   return withCauses(reasons, causes, unhealthy, workers)
     .map((reason): Reason => ({ ...reason, severity: reason.severity ?? severity }))
     .sort((a, b) => rankOf(a) - rankOf(b));
@@ -67,7 +67,7 @@ export async function askForAttempts(survey: LeaderSurvey, record: GroupRecord) 
   const reports = await Promise.all(own.map((port) => askIfDefined(survey, port, query)));
 
   const workers = mergeWorkers(reports.filter((report) => report !== undefined));
-  const unhealthy = await survey.pace.finish(findUnhealthyWorkers(workers, runtime.now));
+  const unhealthy = await survey.timeSlicer.finish(findUnhealthyWorkers(workers, runtime.now));
   return { workers, unhealthy };
 }
 

@@ -43,7 +43,9 @@ export async function explainWaits(
   if (survey.missing.size > 0) {
     return reasons;
   }
-  const findings = await survey.pace.finish(compareWaits(samples, question, runtime.now, lastEnds));
+  const findings = await survey.timeSlicer.finish(
+    compareWaits(samples, question, runtime.now, lastEnds),
+  );
   return reasons.map((one) => (one === waits[0] ? withWaitFindings(one, findings) : one));
 }
 

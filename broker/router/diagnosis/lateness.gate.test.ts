@@ -78,7 +78,7 @@ const scenario = (title: string, options: Partial<GroupOptions>, body: Body) =>
   );
 
 scenario(
-  'after a flood a queue is late, first by its pace and then by its oldest message',
+  'after a flood a queue is late, first by its processing rate and then by its oldest message',
   {},
   async (rig) => {
     await rig.work(30, 2, 5);

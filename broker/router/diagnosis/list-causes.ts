@@ -81,14 +81,14 @@ export async function listCauses(
   const sorter = new ProblemSorter(survey, actor, cluster);
   for (const record of records) {
     sorter.add(record, parts.get(record.id) ?? []);
-    await survey.pace.giveWay();
+    await survey.timeSlicer.giveWay();
   }
   await sorter.addSuspects();
   for (const finding of ofClients) {
     sorter.list.add(subjectOfClients(state, actor, finding));
   }
 
-  const selected = await survey.pace.finish(selectCauses(sorter.list, query, sorter.notesOf));
+  const selected = await survey.timeSlicer.finish(selectCauses(sorter.list, query, sorter.notesOf));
   return {
     ...selected,
     sampled: sorter.sampled,
@@ -170,7 +170,7 @@ async function askLeaders(
     // A rejection is handled below, after the other partitions were asked.
     response.catch(() => {});
     responses.push(response);
-    await survey.pace.giveWay();
+    await survey.timeSlicer.giveWay();
   }
   const parts = (await Promise.all(responses)).flatMap((response) => response ?? []);
   return Map.groupBy(parts, ({ id }) => id);
@@ -249,7 +249,7 @@ class ProblemSorter {
     );
     for (const [index, { record, parts, reasons }] of suspects.entries()) {
       this.#addReasons(record, parts, [...(found[index] ?? []), ...reasons]);
-      await this.#survey.pace.giveWay();
+      await this.#survey.timeSlicer.giveWay();
     }
   }
 

@@ -106,12 +106,12 @@ async function judgeBatch(
   const comparable: Trouble[] = [];
   const left = new Set(records);
   try {
-    await survey.pace.giveWay();
+    await survey.timeSlicer.giveWay();
     const [parts] = await askGroups(ports, records, false, survey, { symptoms: true });
     // The reports are judged as of now. A pause of the node would make their consumers look gone.
     const { now } = survey.catalog.runtime;
     for (const record of records) {
-      await survey.pace.giveWay();
+      await survey.timeSlicer.giveWay();
       comparable.push(...judge(survey, open, record, parts.get(record.id) ?? [], now));
       left.delete(record);
     }

@@ -18,7 +18,7 @@ import { firstKept } from '../../core/log/first-kept.ts';
 import type { CopiedLetter } from '../../core/partition/partition-input.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import { Pace, readNonMessages } from '../../runtime/queries/paced-reader.ts';
+import { readNonMessages, TimeSlicer } from '../../runtime/queries/paced-reader.ts';
 import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { watchTargets } from '../diagnosis/watch-targets.ts';
@@ -262,7 +262,7 @@ async function moveAgain(
   const { movesAgain } = machine!.activity;
   const from = Math.max(movesAgain.from, firstKept(log));
   const history = readNonMessages(
-    { partition, storage, pace: new Pace() },
+    { partition, storage, timeSlicer: new TimeSlicer() },
     from,
     log.fold.lastMove + 1,
   );

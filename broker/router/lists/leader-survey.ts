@@ -2,7 +2,7 @@ import { type Health, healthOf, type Symptoms } from '../../../proto/diagnosis/h
 import type { Traffic } from '../../../proto/http/shared.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { Pace } from '../../runtime/queries/paced-reader.ts';
+import { TimeSlicer } from '../../runtime/queries/paced-reader.ts';
 import type {
   GroupPart,
   PartitionQuery,
@@ -41,15 +41,18 @@ export class LeaderSurvey {
   readonly catalog: CatalogService;
   /** Aborts when the client has left. The leaders then stop their reads, and `ask` rejects. */
   readonly signal: AbortSignal | undefined;
-  /** The pace of the work with the answers. It ends that work too when the client has left. */
-  readonly pace: Pace;
+  /**
+   * Splits the work with the responses into time slices. It ends that work too when the client has
+   * left.
+   */
+  readonly timeSlicer: TimeSlicer;
   #isPatient = false;
 
   constructor(catalog: CatalogService, seconds?: number, signal?: AbortSignal) {
     const until = Math.floor(catalog.runtime.now / 1000);
     this.catalog = catalog;
     this.signal = signal;
-    this.pace = new Pace(signal);
+    this.timeSlicer = new TimeSlicer(signal);
     this.span = seconds ? { from: until - seconds, until } : undefined;
   }
 

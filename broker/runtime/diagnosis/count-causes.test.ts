@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { Pace, PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader, TimeSlicer } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { CauseTally, readErrors } from './count-causes.ts';
 
@@ -18,8 +18,8 @@ test('errors that the limit of bytes leaves unread are estimated, and do not cou
   const storage = {
     readOffsets: async (_partition: number, offsets: number[]) => offsets.slice(0, 5).map(rowOf),
   };
-  const reader = new PacedReader(
-    { storage, partition: 1, pace: new Pace() } as unknown as QuerySource,
+  const reader = new TimeSlicedReader(
+    { storage, partition: 1, timeSlicer: new TimeSlicer() } as unknown as QuerySource,
     1,
   );
   const tally = new CauseTally(

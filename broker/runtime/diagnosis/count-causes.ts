@@ -5,7 +5,7 @@ import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/fai
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { Exception } from '../../core/groups/exception-set.ts';
-import type { PacedReader } from '../queries/paced-reader.ts';
+import type { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 export interface FailedMessage {
@@ -90,7 +90,7 @@ export class CauseTally {
  * scattered, so a read that ends early is still a fair sample.
  */
 export async function readErrors(
-  reader: PacedReader,
+  reader: TimeSlicedReader,
   tallies: readonly CauseTally[],
 ): Promise<void> {
   const wanted = tallies.flatMap((tally) =>

@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { CauseTally, readErrors } from './count-causes.ts';
 import { deadCountOf } from './dead-symptoms.ts';
@@ -24,7 +24,7 @@ export async function countErrors(
   const choices = chooseMessages(source, groups);
   const stale = choices.filter(({ group, version }) => cache.get(group)?.version !== version);
   await readErrors(
-    new PacedReader(source, readBytesMax),
+    new TimeSlicedReader(source, readBytesMax),
     stale.flatMap(({ tallies }) => tallies),
   );
   for (const { group, tallies, version } of stale) {

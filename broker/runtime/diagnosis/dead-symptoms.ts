@@ -4,7 +4,7 @@ import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { CauseTally, movedOf, readErrors } from './count-causes.ts';
 
@@ -57,7 +57,7 @@ export async function loadDead(
     };
   }
   const several = wanted.map(({ tally }) => tally).filter(({ total }) => total > 1);
-  await readErrors(new PacedReader(source, readBytesMax), several);
+  await readErrors(new TimeSlicedReader(source, readBytesMax), several);
   for (const { group, version, tally, read } of wanted) {
     const sampled = tally.causes
       .slice(0, causesReported)

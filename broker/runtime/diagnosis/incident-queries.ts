@@ -20,7 +20,7 @@ export async function suspectGroups(
     }
     checked += 1;
     if (checked % sliceSize === 0) {
-      await source.pace.giveWay();
+      await source.timeSlicer.giveWay();
     }
   }
   return ids;

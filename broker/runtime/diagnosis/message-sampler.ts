@@ -1,11 +1,11 @@
-// The one reader of samples, for failed, waiting and running messages. It is paced, and everything
-// it does has a limit.
+// The one reader of samples, for failed, waiting and running messages. It is throttled, and
+// everything it does has a limit.
 import { spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import { traitsOf } from '../../core/diagnosis/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { belongsTo, historyFrom } from '../messages/history-offsets.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 /**
@@ -38,7 +38,7 @@ export class MessageSampler {
   readonly #source: QuerySource;
   readonly #group: DeliveryGroup;
   readonly #share: number;
-  readonly #reader: PacedReader;
+  readonly #reader: TimeSlicedReader;
   #lengthLeft: number;
 
   /** `share` is this sampler's part of the limits, from 0 to 1. */
@@ -46,7 +46,7 @@ export class MessageSampler {
     this.#source = source;
     this.#group = group;
     this.#share = share;
-    this.#reader = new PacedReader(source, share * samplerLimits.messageBytes);
+    this.#reader = new TimeSlicedReader(source, share * samplerLimits.messageBytes);
     this.#lengthLeft = share * samplerLimits.traitLength;
   }
 
@@ -63,7 +63,7 @@ export class MessageSampler {
     for await (const { offset, entry } of this.#reader.entries(offsets)) {
       const { message, timestamp } = entry;
       const belongs = message && (isOwn(offset) || belongsTo(this.#source, this.#group, message));
-      const traits = belongs ? await this.#source.pace.finish(traitsOf(message)) : undefined;
+      const traits = belongs ? await this.#source.timeSlicer.finish(traitsOf(message)) : undefined;
       const times = { sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 };
       messages.set(offset, traits && { ...traits, ...times, priority: message?.lane ?? 0 });
       this.#lengthLeft -= traits ? traits.terms.length + traits.unread.join().length : 0;

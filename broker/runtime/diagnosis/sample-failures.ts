@@ -8,7 +8,7 @@ import {
 import { withoutExactTerms } from '../../core/diagnosis/message-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { candidatesIn, historyFrom } from '../messages/history-offsets.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { CauseTally, type FailedMessage, readErrors } from './count-causes.ts';
@@ -38,7 +38,7 @@ export async function sampleFailures(
 ): Promise<FailureSample> {
   const group = groupIn(source, query.group);
   const { share, period } = query;
-  const errorReader = new PacedReader(source, share * sampleLimits.errorBytes);
+  const errorReader = new TimeSlicedReader(source, share * sampleLimits.errorBytes);
   const errorsMax = Math.ceil(share * sampleLimits.errors);
   const dead = new CauseTally(source, group, 'dead', errorsMax);
   const retrying = new CauseTally(source, group, 'retrying', errorsMax);

@@ -45,7 +45,7 @@ import { Leaders } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { withinNodeLimit } from './node-limit.ts';
-import { Pace } from './pace.ts';
+import { SpeedMonitor } from './pace.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerNotes } from './peer-notes.ts';
 import { Reach } from './reach.ts';
@@ -95,7 +95,7 @@ export class Membership {
   readonly peerNotes: PeerNotes;
   readonly replicas: ReplicaOpener;
   readonly reach: Reach;
-  readonly pace: Pace;
+  readonly speed: SpeedMonitor;
   readonly clocks: ClusterClocks;
   readonly replication = new ReplicationFactor();
   /** The random id of this run of the node. */
@@ -157,7 +157,7 @@ export class Membership {
     });
     this.peerNotes = new PeerNotes(this.calls);
     this.reach = new Reach({ ...options, membership: this });
-    this.pace = new Pace({
+    this.speed = new SpeedMonitor({
       ...options,
       nodes: () => this.#nodes,
       testWrite: () => this.admission?.testWrite(),
@@ -165,7 +165,7 @@ export class Membership {
     this.clocks = new ClusterClocks({
       ...options,
       cluster,
-      timerFactor: () => this.pace.cpu.timerFactor,
+      timerFactor: () => this.speed.cpu.timerFactor,
       members: () => this.#members,
       canCommitAlone: () => hosted.all.some((runner) => runner.commitsAlone),
     });
@@ -512,13 +512,13 @@ export class Membership {
 
   /** Runs the cluster controller's timers, and sends it this node's health report when due. */
   tick(now: number, space: OwnSpace): void {
-    this.pace.lookAtCpu(now);
+    this.speed.lookAtCpu(now);
     this.admission?.tick(now);
     this.peerNotes.tick(now);
-    if (now - this.#decidedAt >= decideMs * this.pace.cpu.timerFactor) {
+    if (now - this.#decidedAt >= decideMs * this.speed.cpu.timerFactor) {
       this.#decidedAt = now;
-      this.pace.look(now);
-      this.#controller?.tick(now, this.pace.slowNodes);
+      this.speed.look(now);
+      this.#controller?.tick(now, this.speed.slowNodes);
     }
     if (!this.isAlone && now - this.#reportedAt >= reportMs) {
       this.#reportedAt = now;
@@ -533,7 +533,7 @@ export class Membership {
     }
     const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
     const unreachable = new Set(others.filter((node) => this.#isUnreachable(node, now)));
-    const mustNotLead = new Set([...this.reach.mustNotLead, ...this.pace.mustNotLead]);
+    const mustNotLead = new Set([...this.reach.mustNotLead, ...this.speed.mustNotLead]);
     const health = { at: now, unreachable, isFull, freeBytes, mustNotLead };
     const report = nodeReport(this.#options.hosted, health);
 
@@ -556,7 +556,7 @@ export class Membership {
   /** Whether to complain of a peer. A starved node first gives its handshakes time to finish. */
   #isUnreachable(node: string, now: number): boolean {
     const isConnecting =
-      this.pace.cpu.isStarved && !this.#wereConnected.has(node) && now < this.#connectedBy;
+      this.speed.cpu.isStarved && !this.#wereConnected.has(node) && now < this.#connectedBy;
     return !this.#connected.has(node) && !isConnecting;
   }
 

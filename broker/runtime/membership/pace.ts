@@ -3,7 +3,7 @@ import {
   needsFreshTimes,
   type SlowStore,
   SlowStoreWatch,
-  type StorePace,
+  type StoreLatency,
   type Sync,
   slowestOf,
 } from '../../core/replica/store-pace.ts';
@@ -20,7 +20,7 @@ const starvedSyncMs = 1_000;
 const isSameSet = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolean =>
   one.size === other.size && [...one].every((node) => other.has(node));
 
-interface PaceTools extends Pick<NodeBasics, 'name' | 'cluster'> {
+interface SpeedMonitorDependencies extends Pick<NodeBasics, 'name' | 'cluster'> {
   readonly hosted: Pick<HostedPartitions, 'fetching' | 'tellSlowNodes' | 'setTimerFactor'>;
   /** Returns the CPU time of the process. Without it, the node never counts as starved. */
   readonly cpuMs?: (() => number) | undefined;
@@ -38,7 +38,7 @@ interface PaceTools extends Pick<NodeBasics, 'name' | 'cluster'> {
  * The speed of this node's CPU and of the stores of all nodes, and the nodes that are slow
  * (docs/internals/replication.md, rules 48 to 51, and 62).
  */
-export class Pace {
+export class SpeedMonitor {
   /**
    * The slow nodes, this one included. A peer that is not heard keeps its last verdict, so a new
    * link changes nothing.
@@ -46,15 +46,15 @@ export class Pace {
   slowNodes: ReadonlySet<string> = new Set();
   readonly cpu = new StarvationWatch(tickMs);
   #slowest: ReadonlySet<string> = new Set();
-  readonly #tools: PaceTools;
+  readonly #tools: SpeedMonitorDependencies;
   readonly #watch = new SlowStoreWatch();
 
-  constructor(tools: PaceTools) {
+  constructor(tools: SpeedMonitorDependencies) {
     this.#tools = tools;
   }
 
   /** The facts for this node's next heartbeat. Undefined before the first write. */
-  get told(): StorePace | undefined {
+  get told(): StoreLatency | undefined {
     const sync = this.#tools.syncs.typical;
     return sync && { syncMs: Math.ceil(sync.ms), isSlow: this.#watch.isSlow };
   }
@@ -69,10 +69,12 @@ export class Pace {
     return this.slowNodes.size === this.#tools.nodes().size ? this.#slowest : this.slowNodes;
   }
 
-  /** The pace of this node and of each heard peer. Releases before 0.5.0 tell none. */
-  get all(): ReadonlyMap<string, StorePace> {
+  /**
+   * The store latency of this node and of each connected peer. Releases before 0.5.0 report none.
+   */
+  get all(): ReadonlyMap<string, StoreLatency> {
     const { name, cluster } = this.#tools;
-    const all = new Map<string, StorePace>();
+    const all = new Map<string, StoreLatency>();
     for (const [node, { pace }] of cluster?.network.vitals ?? []) {
       if (pace !== undefined) {
         all.set(node, pace);
@@ -130,7 +132,10 @@ export class Pace {
     return { ...sync, ms, idleMs: sync.idleMs - starvedSyncMs };
   }
 
-  #updateSlowNodes(all: ReadonlyMap<string, StorePace>, heard: ReadonlyMap<string, unknown>): void {
+  #updateSlowNodes(
+    all: ReadonlyMap<string, StoreLatency>,
+    heard: ReadonlyMap<string, unknown>,
+  ): void {
     const before = this.slowNodes;
     const isSlow = (node: string) =>
       all.get(node)?.isSlow ?? (!heard.has(node) && before.has(node));

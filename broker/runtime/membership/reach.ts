@@ -16,7 +16,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, pause } from '../time/clock.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 import type { Leaders } from './leaders.ts';
-import type { Pace } from './pace.ts';
+import type { SpeedMonitor } from './pace.ts';
 
 /** The shortest time between two requests to the coordinator for a proof of contact. */
 const askMs = 1_000;
@@ -28,7 +28,7 @@ interface ReachTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
   readonly membership: {
     readonly nodes: ReadonlyMap<string, { readonly zone?: string }>;
     readonly leaders: Leaders;
-    readonly pace: Pick<Pace, 'cpu'>;
+    readonly speed: Pick<SpeedMonitor, 'cpu'>;
     readonly coordinator: Coordinator;
     readonly isReachable: boolean;
     readonly isSessionOver: boolean;
@@ -92,7 +92,7 @@ export class Reach {
     const { name, membership, clock } = this.#tools;
     const now = clock.steady();
     // One long stall can cut a starved node off. It is back before its leaders could have moved.
-    const maySoonReturn = membership.pace.cpu.isStarved && now - (this.#cutAt ?? now) < cutOffMs;
+    const maySoonReturn = membership.speed.cpu.isStarved && now - (this.#cutAt ?? now) < cutOffMs;
     return this.isCutOff && !maySoonReturn ? new Set([...mustNotLead, name]) : mustNotLead;
   }
 
@@ -171,7 +171,7 @@ export class Reach {
     const now = clock.steady();
     this.#peers = cluster.network.vitals;
     const around = this.#around;
-    this.#links.look(around, now, membership.pace.cpu.timerFactor);
+    this.#links.look(around, now, membership.speed.cpu.timerFactor);
     hosted.limitShrinking(this.#links.mayShrink);
     if (this.#stage === 'idle') {
       return;
@@ -204,7 +204,7 @@ export class Reach {
   /** The peers for which a starved node still waits, but which it must not claim to hear. */
   get #overdue(): string[] {
     const { membership, clock } = this.#tools;
-    if (!membership.pace.cpu.isStarved) {
+    if (!membership.speed.cpu.isStarved) {
       return [];
     }
 

@@ -3,7 +3,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import { pacedSearch } from '../queries/paced-search.ts';
+import { timeSlicedSearch } from '../queries/paced-search.ts';
 import type { BrowsedRow, KeyOrder, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -26,7 +26,7 @@ export async function browseGroup(
   { group: id, state, from: start, until, search, withErrors }: QueryOf<'browse'>,
 ): Promise<QueryResults['browse']> {
   const group = groupIn(source, id);
-  const isFound = pacedSearch(source, search);
+  const isFound = timeSlicedSearch(source, search);
   const sliceSize = ({ rows, looks }: PartialPage<BrowsedRow>) =>
     search === undefined
       ? until.rows - rows.length

@@ -14,7 +14,7 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { followsTtl } from '../../core/groups/postpone-rule.ts';
 import { readyCount, ruleById, scheduledCount } from '../../core/groups/postponed-messages.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';
 import { offsetsInState } from './browse-group.ts';
@@ -136,7 +136,9 @@ async function countEntries(
   let lost = 0;
   let unread = total;
   let isLastLost = false;
-  for await (const { offset, entry } of new PacedReader(source, readMax.bytes).entries(offsets)) {
+  for await (const { offset, entry } of new TimeSlicedReader(source, readMax.bytes).entries(
+    offsets,
+  )) {
     const { length } = byEntry.get(offset)!;
     isLastLost = isLost(offset, entry);
     lost += isLastLost ? length : 0;

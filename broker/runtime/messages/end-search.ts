@@ -128,7 +128,7 @@ async function* entriesWithoutMessages(source: QuerySource, from: number, to: nu
     }
   }
   for (const bytes of cached) {
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     yield Entry.decode(bytes);
   }
   for await (const { entry } of readNonMessages(source, from, cachedFrom)) {

@@ -15,7 +15,7 @@ export async function waitingInOrder(
   const offsets: number[] = [];
   let position = Math.max(from, group.cursor);
   while (offsets.length < limit) {
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     position = group.settled.endOfIntervalAt(position) ?? position;
     const run = await offsetsFrom(source, group.id, position, scanLimit);
     if (run === undefined) {
@@ -65,7 +65,7 @@ async function lastBetween(
 ): Promise<number[]> {
   let last: number[] = [];
   for (let position = from; position < below; ) {
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     const run = await offsetsFrom(source, id, position, Math.max(count, readAtOnce.rows));
     if (run === undefined) {
       break;

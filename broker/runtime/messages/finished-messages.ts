@@ -2,7 +2,7 @@ import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
-import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
+import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
 import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
@@ -19,7 +19,7 @@ export async function finishedMessages(
   query: QueryOf<'finished'>,
 ): Promise<QueryResults['finished']> {
   const { from, until, search } = query;
-  const isFound = pacedSearch(source, search);
+  const isFound = timeSlicedSearch(source, search);
   const start = from || groupIn(source, query.group).nextMatchFrom;
   return buildPage<FinishedRow>(start, until, async (below, page) => {
     const count = Math.min(readAtOnce.rows, until.looks - page.looks);

@@ -97,7 +97,7 @@ export class HistoryIdSearch {
     const source = this.#source;
     const hash = hashText(this.#dedupId);
     for (let { below } = range; ; ) {
-      await source.pace.giveWay();
+      await source.timeSlicer.giveWay();
       const first = Math.max(range.from, firstKept(source.log));
       if (below <= Math.max(first, groupIn(source, this.#queue).start)) {
         return {};
@@ -156,7 +156,7 @@ async function* idsBackwards(source: QuerySource, queue: number, { from, below }
     );
     const rows = offsets.length === 0 ? [] : await readLast(source, offsets);
     for (const { offset, bytes } of rows.toReversed()) {
-      await source.pace.giveWay();
+      await source.timeSlicer.giveWay();
       yield { offset, size: bytes.length, id: Entry.decode(bytes).message?.dedupId ?? '' };
     }
     until = offsets[0] ?? next;

@@ -27,7 +27,7 @@ export async function candidatesIn(
   from: number,
   until: number,
 ) {
-  await source.pace.giveWay();
+  await source.timeSlicer.giveWay();
   const rows = await source.storage.readStreams(source.partition, from, until, until - from);
   const name = firstLevel(group.definition.filter);
   const mayBelong = (stream: number): boolean => {

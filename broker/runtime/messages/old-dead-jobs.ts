@@ -3,7 +3,7 @@
 // has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
@@ -60,7 +60,7 @@ export async function findOldDeadJob(
     bytes += size;
   }
   let newest: number | undefined;
-  for await (const { offset, entry } of new PacedReader(source).entries(offsets)) {
+  for await (const { offset, entry } of new TimeSlicedReader(source).entries(offsets)) {
     const id = entry.message?.dedupId ?? '';
     if (id === dedupId) {
       newest = offset;

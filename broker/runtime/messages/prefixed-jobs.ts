@@ -22,7 +22,7 @@ export async function prefixedJobs(
 
   let next = query.from;
   for (let reads = 0; reads < readsMax && next < below && jobs.length === 0; reads++) {
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     const { offsets, end } = candidates(source, query, next, below);
     const rows =
       offsets.length === 0

@@ -5,7 +5,7 @@ import { messageSize } from '../../core/groups/group-fold.ts';
 import { isInState } from '../../core/partition/delete-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
-import { batchSize, PacedReader } from '../queries/paced-reader.ts';
+import { batchSize, TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { FoundMessage, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -75,7 +75,7 @@ async function intervalStarts(
     if (offset < knownUntil) {
       continue;
     }
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     const run = await offsetsFrom(source, id, offset, batchSize.rows);
     if (run === undefined) {
       break;
@@ -109,7 +109,7 @@ async function searchAmong(
   const causes = await readDeadLetterCauses(source, group, selection.search === '' ? [] : offsets);
   const found: FoundMessage[] = [];
   let bytes = 0;
-  for await (const row of new PacedReader(source).rows(offsets)) {
+  for await (const row of new TimeSlicedReader(source).rows(offsets)) {
     const { offset } = row;
     const attempts = group.attemptsOfLive(offset) ?? group.dead.get(offset)?.attempts;
     const { reason, error } = causes.get(offset) ?? {};
@@ -124,7 +124,7 @@ async function searchAmong(
       reason,
       error: error || undefined,
     };
-    if (await source.pace.finish(isMatch(searched))) {
+    if (await source.timeSlicer.finish(isMatch(searched))) {
       const mayExpire =
         selection.state !== 'dead' && Number.isFinite(group.deadlineOf(offset, timestamp));
       found.push({

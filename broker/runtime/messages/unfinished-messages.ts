@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import { PacedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 
@@ -15,7 +15,7 @@ export async function readUnfinished(
 
   const rows: ReadRow[] = [];
   let bytes = 0;
-  for await (const row of new PacedReader(source).rows(retained)) {
+  for await (const row of new TimeSlicedReader(source).rows(retained)) {
     if (streamOfEntry(row.bytes) === group) {
       rows.push(row);
     }

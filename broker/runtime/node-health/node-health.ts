@@ -148,7 +148,7 @@ export class NodeHealth {
   #findOwnProblems(now: number): NodeProblem[] {
     const { typical, restedMs, lastStall } = this.#tools.syncs;
     const waitedMs = this.#tools.spaceWatch.waitedMs(now);
-    const compared = this.#node.membership.pace.own;
+    const compared = this.#node.membership.speed.own;
     const state = { waitedMs, typical, restedMs, lastStall, compared };
     const ofStore = this.#store.look(state, this.#outages.runningMs(now), now);
     const ofOutages = this.#outages.problems(now);

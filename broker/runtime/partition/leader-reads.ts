@@ -4,7 +4,7 @@ import type { RuleTest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
 import { testRule } from '../../core/search/test-rule.ts';
 import type { OlderMessages } from '../../core/topics/older-messages.ts';
-import { Pace, PacedLine } from '../queries/paced-reader.ts';
+import { TimeSliceQueue, TimeSlicer } from '../queries/paced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import { storedOffsets } from '../store/stored-offsets.ts';
@@ -25,8 +25,8 @@ const readBytesMax = 8 * 1024 * 1024;
  * The lines for the tests of rules of postponement. No delivery waits behind a search, or behind the
  * sweep of a rule.
  */
-const lineOfDeliveries = new PacedLine();
-const lineOfSweeps = new PacedLine();
+const lineOfDeliveries = new TimeSliceQueue();
+const lineOfSweeps = new TimeSliceQueue();
 
 /**
  * Serves a partition leader's read of log entries from the cache. Undefined if the read cannot end
@@ -91,7 +91,7 @@ export async function readStored(
   const { offsets, inOrder, reader, test } = effect;
   const pass = async (rows: readonly ReadRow[], rule: RuleTest) => {
     const line = reader === 'postpone' ? lineOfSweeps : lineOfDeliveries;
-    const tested = await new Pace(undefined, line).finish(testRule(partition, rule, rows));
+    const tested = await new TimeSlicer(undefined, line).finish(testRule(partition, rule, rows));
     onRead({ type: 'rowsRead', group, rows, reader, tested });
   };
   const cached = test && cachedRows(cache, partition, offsets);
@@ -116,6 +116,6 @@ function startOf(
   from: number,
   { topics, time, below, fold }: OlderMessages,
 ): Promise<number> {
-  const source = { partition, storage, log: { fold }, pace: new Pace() };
+  const source = { partition, storage, log: { fold }, timeSlicer: new TimeSlicer() };
   return skipOlder(source, topics, time, { from, below });
 }

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Pace, PacedLine, pacing } from './paced-reader.ts';
+import { TimeSliceQueue, TimeSlicer, timeSlicing } from './paced-reader.ts';
 
-/** Computes until paced work has used up this turn of the event loop. */
+/** Computes until time-sliced work has used up this tick of the event loop. */
 function useUpTurn(): void {
-  const until = performance.now() + pacing.turnMs;
+  const until = performance.now() + timeSlicing.turnMs;
   while (performance.now() <= until) {
     // Only the time matters.
   }
@@ -12,15 +12,15 @@ function useUpTurn(): void {
 
 test('work in a line of its own does not wait behind the reads', async () => {
   const order: string[] = [];
-  const work = async (name: string, pace: Pace) => {
-    await pace.giveWay();
+  const work = async (name: string, slicer: TimeSlicer) => {
+    await slicer.giveWay();
     order.push(name);
   };
 
-  await new Pace().giveWay();
+  await new TimeSlicer().giveWay();
   useUpTurn();
-  const searches = [1, 2, 3].map(() => work('search', new Pace()));
-  await Promise.all([...searches, work('rule', new Pace(undefined, new PacedLine()))]);
+  const searches = [1, 2, 3].map(() => work('search', new TimeSlicer()));
+  await Promise.all([...searches, work('rule', new TimeSlicer(undefined, new TimeSliceQueue()))]);
 
   assert.equal(order, ['rule', 'search', 'search', 'search']);
 });

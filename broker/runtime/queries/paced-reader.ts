@@ -18,10 +18,10 @@
 //     tick 3: [ I/O ][ A: 4 ms ]
 //
 // More reads therefore make each other slower, but hardly delay a send. The core may not wait, so
-// long work there is a generator of `Steps`, which `finish` runs. A `PacedReader` gives way before
-// each row, and fetches rows in batches of limited size. A read whose client has left ends at its
-// next step. Testing messages against the rules of `chasqui queue postpone` has queues of its own,
-// because deliveries wait for the result.
+// long work there is a generator of `Steps`, which `finish` runs. A `TimeSlicedReader` gives way
+// before each row, and fetches rows in batches of limited size. A read whose client has left ends
+// at its next step. Testing messages against the rules of `chasqui queue postpone` has queues of
+// its own, because deliveries wait for the result.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
@@ -31,13 +31,13 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { WorkMeter } from './work-meter.ts';
 
 /**
- * The time that paced work may take in one turn of the event loop. The simulator lifts it, because
- * it is real time.
+ * The time that time-sliced work may take in one tick of the event loop. The simulator lifts it,
+ * because it is real time.
  */
-export const pacing = { turnMs: 4 };
+export const timeSlicing = { turnMs: 4 };
 
-/** Paced work that shares one allowance in each turn of the event loop. */
-export class PacedLine {
+/** Time-sliced work that shares one allowance in each tick of the event loop. */
+export class TimeSliceQueue {
   /** When its work began in this turn of the event loop. Undefined if none has run in it. */
   #turnBegan: number | undefined;
   /** The end of the line of work that waits for a turn. */
@@ -51,7 +51,7 @@ export class PacedLine {
     }
 
     const usedMs = performance.now() - this.#turnBegan;
-    if (usedMs < pacing.turnMs) {
+    if (usedMs < timeSlicing.turnMs) {
       return undefined;
     }
 
@@ -67,13 +67,13 @@ export class PacedLine {
   }
 }
 
-const lineOfReads = new PacedLine();
+const lineOfReads = new TimeSliceQueue();
 
 /** Splits long work into short turns of the event loop, and stops it when `signal` aborts. */
-export class Pace {
+export class TimeSlicer {
   readonly #signal: AbortSignal | undefined;
   readonly #meter: WorkMeter | undefined;
-  readonly #line: PacedLine;
+  readonly #line: TimeSliceQueue;
 
   constructor(signal?: AbortSignal, line = lineOfReads) {
     this.#signal = signal;
@@ -116,11 +116,11 @@ function stopIfAborted(signal: AbortSignal | undefined): void {
   }
 }
 
-/** The log of one partition, and the pace of the query that reads it. */
-export interface PacedLog {
+/** The log of one partition, and the time slicer of the query that reads it. */
+export interface TimeSlicedLog {
   readonly partition: number;
   readonly storage: Pick<StorageAdapter, 'readOffsets' | 'readStreams'>;
-  readonly pace: Pace;
+  readonly timeSlicer: TimeSlicer;
 }
 
 /** The size of one read from the store. It bounds the memory of a walk, and is no limit of time. */
@@ -128,12 +128,12 @@ export const batchSize = { rows: 500, bytes: 1024 * 1024 };
 /** The rows in one read that leaves out the bodies. */
 const streamsAtOnce = 2_000;
 
-/** Reads log entries at the pace of a query, until it has read its allowance of bytes. */
-export class PacedReader {
-  readonly #log: PacedLog;
+/** Reads log entries in the time slices of a query, until it has read its allowance of bytes. */
+export class TimeSlicedReader {
+  readonly #log: TimeSlicedLog;
   #bytesLeft: number;
 
-  constructor(log: PacedLog, bytesMax = Number.POSITIVE_INFINITY) {
+  constructor(log: TimeSlicedLog, bytesMax = Number.POSITIVE_INFINITY) {
     this.#log = log;
     this.#bytesLeft = bytesMax;
   }
@@ -143,7 +143,7 @@ export class PacedReader {
   }
 
   giveWay(): Promise<void> {
-    return this.#log.pace.giveWay();
+    return this.#log.timeSlicer.giveWay();
   }
 
   /** Yields the stored rows at these offsets in ascending order, and skips missing ones. */
@@ -182,25 +182,28 @@ export class PacedReader {
  * their bodies.
  */
 export async function* readNonMessages(
-  log: PacedLog,
+  log: TimeSlicedLog,
   from: number,
   until: number,
   alsoOf?: number,
 ) {
   for (let start = from; start < until; ) {
-    await log.pace.giveWay();
+    await log.timeSlicer.giveWay();
     const rows = await log.storage.readStreams(log.partition, start, until, streamsAtOnce);
 
     const wanted = rows.filter(({ stream }) => stream === 0 || stream === alsoOf);
-    yield* new PacedReader(log).entries(wanted.map(({ offset }) => offset));
+    yield* new TimeSlicedReader(log).entries(wanted.map(({ offset }) => offset));
 
     start = rows.length < streamsAtOnce ? until : rows.at(-1)!.offset + 1;
   }
 }
 
 /** Reads the timestamp of an entry. Undefined if the entry is gone. */
-export async function publishTimeOf(log: PacedLog, offset: number): Promise<number | undefined> {
-  for await (const { entry } of new PacedReader(log).entries([offset])) {
+export async function publishTimeOf(
+  log: TimeSlicedLog,
+  offset: number,
+): Promise<number | undefined> {
+  for await (const { entry } of new TimeSlicedReader(log).entries([offset])) {
     return entry.timestamp ?? 0;
   }
   return undefined;

@@ -9,20 +9,20 @@ import type { QuerySource } from './query-source.ts';
 export type RowSearch = (row: ReadRow, delivery?: SearchedDelivery) => Promise<boolean>;
 
 /**
- * Compiles a search that runs at the pace of a query. Without a text, it finds all. Throws
+ * Compiles a search that runs in the time slices of a query. Without a text, it finds all. Throws
  * `invalid_search`.
  */
-export function pacedSearch(
-  { now, pace, partition }: Pick<QuerySource, 'now' | 'pace' | 'partition'>,
+export function timeSlicedSearch(
+  { now, timeSlicer, partition }: Pick<QuerySource, 'now' | 'timeSlicer' | 'partition'>,
   text: string | undefined,
 ): RowSearch {
   if (text === undefined) {
-    return () => pace.giveWay().then(() => true);
+    return () => timeSlicer.giveWay().then(() => true);
   }
   const search = parseSearchInSteps(text, now);
   return ({ offset, bytes }, delivery) => {
     const { timestamp, message } = Entry.decode(bytes);
     const id = formatMessageId(partition, offset);
-    return pace.finish(search({ ...delivery, id, timestamp, message: message ?? {} }));
+    return timeSlicer.finish(search({ ...delivery, id, timestamp, message: message ?? {} }));
   };
 }

@@ -13,7 +13,7 @@ import type { NodeHooks } from '../node-hooks.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import { outageText } from '../store/space-watch.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import { Pace, type PacedLog, PacedReader } from './paced-reader.ts';
+import { type TimeSlicedLog, TimeSlicedReader, TimeSlicer } from './paced-reader.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
 
 /**
@@ -62,7 +62,7 @@ export interface QuerySource {
    * Lets the node's other work run during a long query, and ends the query when its caller has
    * left.
    */
-  readonly pace: Pace;
+  readonly timeSlicer: TimeSlicer;
   /** The encoded entry at this offset, if it is still in memory. */
   cached(offset: number): Uint8Array | undefined;
   /** Lets other readers find the large ones of these committed entries in memory. */
@@ -150,7 +150,7 @@ export function querySourceOf(
     get earliest() {
       return runtime.earliest;
     },
-    pace: new Pace(signal),
+    timeSlicer: new TimeSlicer(signal),
     cached: (offset) => runner.cached(offset),
     share: (rows) => runner.share(rows),
     waitFor: (waitMs, listen) => withinTime<void>(runtime.after, waitMs, listen, signal),
@@ -164,11 +164,11 @@ export function querySourceOf(
 export const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
 
 /**
- * Reads the log entries at these offsets in ascending order, at the query's pace, and skips missing
- * ones.
+ * Reads the log entries at these offsets in ascending order, in the query's time slices, and skips
+ * missing ones.
  */
-export const readEntries = (log: PacedLog, offsets: Iterable<number>) =>
-  new PacedReader(log).entries(offsets);
+export const readEntries = (log: TimeSlicedLog, offsets: Iterable<number>) =>
+  new TimeSlicedReader(log).entries(offsets);
 
 /** Why a message became a dead letter, and its last consumer's error. Either may be empty. */
 export interface DeadLetterCause {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Pace } from './paced-reader.ts';
+import { TimeSlicer } from './paced-reader.ts';
 import { WorkMeter } from './work-meter.ts';
 
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
@@ -13,7 +13,7 @@ async function measure(otherMs: number): Promise<number> {
   await nextTurn();
 
   for (let step = 0; step < 3; step++) {
-    await new Pace(signal).giveWay();
+    await new TimeSlicer(signal).giveWay();
     cpuMs += 10;
     await nextTurn();
     cpuMs += otherMs;

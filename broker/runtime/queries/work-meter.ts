@@ -7,8 +7,8 @@ export function processCpuMs(): number {
 }
 
 /**
- * Estimates the CPU time of one task, although other work runs during its waits. Each paced step
- * opens a stretch, which ends when the thread has no promise left to continue.
+ * Estimates the CPU time of one task, although other work runs during its waits. Each time-sliced
+ * step opens a stretch, which ends when the thread has no promise left to continue.
  */
 export class WorkMeter {
   static readonly #bySignal = new WeakMap<AbortSignal, WorkMeter>();
@@ -17,7 +17,7 @@ export class WorkMeter {
   #stretchBeganAt: number | undefined;
   #stretchesMs = 0;
 
-  /** Measures all paced work with this signal. `cpuMs` returns the process's CPU time. */
+  /** Measures all time-sliced work with this signal. `cpuMs` returns the process's CPU time. */
   constructor(signal: AbortSignal, cpuMs: () => number) {
     this.#cpuMs = cpuMs;
     this.#beganAt = cpuMs();

@@ -1,5 +1,5 @@
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
-import { type PacedLog, publishTimeOf } from '../queries/paced-reader.ts';
+import { publishTimeOf, type TimeSlicedLog } from '../queries/paced-reader.ts';
 import { type IndexedLog, offsetsFrom } from '../store/stored-offsets.ts';
 
 type Range = Readonly<Record<'from' | 'below', number>>;
@@ -9,7 +9,7 @@ type Range = Readonly<Record<'from' | 'below', number>>;
  * that it skips are older. The reader must still test the later ones.
  */
 export async function skipOlder(
-  source: IndexedLog & PacedLog,
+  source: IndexedLog & TimeSlicedLog,
   topics: readonly TopicStream[],
   time: number,
   { from, below }: Range,
@@ -31,7 +31,7 @@ export async function skipOlder(
 
 /** Finds a topic's first message at or after a time, or else the end of the range. */
 async function bisect(
-  source: IndexedLog & PacedLog,
+  source: IndexedLog & TimeSlicedLog,
   { id }: TopicStream,
   time: number,
   range: Range,

@@ -5,7 +5,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
-import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
+import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
 import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -100,7 +100,7 @@ export async function* rowsBackwards(
   let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
   // One entry comes first, because most polls end at the newest.
   for (let count = 1; below > 0; count = sliceRows) {
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     const offsets =
       of === undefined ? offsetsBefore(below, count) : await lastOffsetsOf(source, of, below);
     const cached = offsets.flatMap((offset) => {
@@ -170,12 +170,12 @@ function wantedBy(
   if (isAddressed === undefined) {
     throw new BrokerError('invalid_filter');
   }
-  const isFound = pacedSearch(source, search);
+  const isFound = timeSlicedSearch(source, search);
   if (since === 0 && filter === undefined) {
     return isFound;
   }
   return async (row) => {
-    await source.pace.giveWay();
+    await source.timeSlicer.giveWay();
     const { timestamp, message } = Entry.decode(row.bytes);
     return timestamp >= since && isAddressed(message?.address ?? '') && isFound(row);
   };

@@ -295,7 +295,7 @@ for (const [name, load] of Object.entries(loads)) {
  * Reads 50 kB/s from each socket until the first has read `slowBytes`, and then all at full speed.
  */
 async function readSlowly(sockets: readonly Socket[], slowBytes: number): Promise<void> {
-  const pace = setInterval(() => {
+  const readTimer = setInterval(() => {
     for (const socket of sockets) {
       socket.read(Math.min(5_000, socket.readableLength) || 1);
     }
@@ -304,7 +304,7 @@ async function readSlowly(sockets: readonly Socket[], slowBytes: number): Promis
     'the slow part is read',
     () => sockets[0]!.bytesRead >= slowBytes,
     slowly,
-  ).finally(() => clearInterval(pace));
+  ).finally(() => clearInterval(readTimer));
   for (const socket of sockets) {
     socket.resume();
   }

@@ -500,8 +500,8 @@ test('a data directory of commit dbfc4a4f opens after kill -9 with its rule of p
         const { postponed, ready, rule } = await builds.postponement();
         assert.equal([postponed, ready, rule?.search], [3, 1, 'json.project:7']);
 
-        const paced = await admin.queue(`${name}-paced`).postponement();
-        assert.equal([paced.postponed + paced.ready, paced.rule?.rate], [3, '1/h']);
+        const throttled = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([throttled.postponed + throttled.ready, throttled.rule?.rate], [3, '1/h']);
 
         const jobs = admin.queue(`${name}-jobs`);
         const { options, counts } = await jobs.info();
@@ -544,8 +544,8 @@ test('a data directory of commit 3654ef45 opens after kill -9 with its rules wit
         assert.equal(await nextProjects(`${name}-idle`, 1), [8]);
         assert.equal(await nextProjects(`${name}-idle`, 3), [7, 9]);
 
-        const paced = await admin.queue(`${name}-paced`).postponement();
-        assert.equal([paced.postponed, paced.rule?.rate], [3, '1/h']);
+        const throttled = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([throttled.postponed, throttled.rule?.rate], [3, '1/h']);
 
         assert.equal(await nextProjects(`${name}-held`, 3), [8]);
         assert.equal(await admin.queue(`${name}-held`).retry({ postponed: true }), { retried: 2 });
@@ -600,8 +600,8 @@ test('a data directory of commit 87ad01de opens after kill -9 with its kept ids,
         assert.equal([rules.postponed, rules.postponedEarlier, rules.rule?.whenIdle], [4, 2, true]);
 
         // Two jobs of this rule have run in its period.
-        const paced = await admin.queue(`${name}-paced`).postponement();
-        assert.equal([paced.postponed, paced.rule?.rate], [3, '2/h']);
+        const throttled = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([throttled.postponed, throttled.rule?.rate], [3, '2/h']);
       }
 
       // This ack is in the log after the checkpoint that has the queue's other ids.
@@ -657,8 +657,8 @@ test('a data directory of commit 2de6c24a opens after kill -9 with the owners of
         await copyTo(kept);
         assert.is((await ana.queue(kept).cancel('dead')).cancelled.length, 1);
 
-        const paced = await admin.queue(`${name}-paced`).postponement();
-        assert.equal([paced.postponed, paced.rule?.rate], [3, '2/h']);
+        const throttled = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([throttled.postponed, throttled.rule?.rate], [3, '2/h']);
       }
 
       // The clean stop has stored that two jobs have used up this rule's rate.

@@ -1,6 +1,6 @@
 // The healthy controls: queues that work as their owners intend, although messages wait or fail.
 // Each has at most one option that declares this normal, and one way to break for real. They run
-// side by side on a test clock, at their true pace.
+// side by side on a test clock, at their true speed.
 import type { GroupOptions } from '../../../proto/options.ts';
 import { ann } from '../../router/test/troubled-queue.ts';
 import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';

@@ -42,7 +42,7 @@ export async function expectNoHarm(
     const [alone, after] = await waitUntil('both brokers have worked or are idle', hasRun);
     const story = `after ${commands.join(' and ')}: ${JSON.stringify(after)}, left alone: ${JSON.stringify(alone)}`;
     assert.ok(after.dead <= alone.dead, `more dead letters ${story}`);
-    // The brokers share a busy machine, so their pace differs even without harm.
+    // The brokers share a busy machine, so their speed differs even without harm.
     assert.ok(after.acked >= alone.acked / 2, `fewer acks ${story}`);
   });
 }

@@ -1,7 +1,7 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { findJob } from '../../runtime/messages/find-job.ts';
-import { Pace } from '../../runtime/queries/paced-reader.ts';
+import { TimeSlicer } from '../../runtime/queries/paced-reader.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 
 /**
@@ -37,7 +37,7 @@ export async function findInStore(
     log: partition.log,
     leader: isFirst ? undefined : partition,
     storage,
-    pace: new Pace(),
+    timeSlicer: new TimeSlicer(),
     isStillLeader: () => true,
   };
   const { offset } = await findJob(source as unknown as QuerySource, {

@@ -20,7 +20,7 @@ import { queueAfterMishaps } from './rule-mishaps.ts';
 const [first = 0, last = first] = process.env.SEEDS?.split('-').map(Number) ?? [1, 10];
 const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
 const ttlMs = 150_000;
-/** The time in which a leader learns the workers' pace. They may be idle meanwhile. */
+/** The time in which a leader learns the workers' speed. They may be idle meanwhile. */
 const learningMs = 3_000;
 
 type Rule = Parameters<typeof postpone>[1];

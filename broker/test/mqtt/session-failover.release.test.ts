@@ -76,7 +76,7 @@ test('10,000 QoS 2 messages pass once each way while nodes are killed and every 
     const start = (name: string) => rig.start(name, {}, [urls[names.indexOf(name)]!]);
     await Promise.all(names.map(start));
     rig.token = await registerUser(rig.nodes.get('n1')!.address);
-    const load = { levels: [2], pace: 100, messages: 10_000, cutEvery: 2_500 } as const;
+    const load = { levels: [2], messagesPerRound: 100, messages: 10_000, cutEvery: 2_500 } as const;
     const workload = new MqttWorkload({
       login: ana,
       urls: () => urls,

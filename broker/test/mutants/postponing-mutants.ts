@@ -58,7 +58,7 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: the pace ignores how seldom a program asks',
-    find: 'runMs / slots, pace.askMs',
+    find: 'runMs / slots, throughput.askMs',
     replace: 'runMs / slots, 0',
     killer: { test: 'rule-twin.gate' },
   },

@@ -302,7 +302,7 @@ export class SimulatedNode {
             ...clock.told,
             freeBytes: this.#boot?.runtime.freeBytes,
             reach: this.#boot?.runtime.reach.told,
-            pace: this.#boot?.runtime.membership.pace.told,
+            pace: this.#boot?.runtime.membership.speed.told,
           }),
           () => this.#boot?.runtime.membership.admission?.timeline.id ?? '',
         ),

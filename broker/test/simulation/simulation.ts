@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import { pacing } from '../../runtime/queries/paced-reader.ts';
+import { timeSlicing } from '../../runtime/queries/paced-reader.ts';
 import { RecordsDistrusted } from '../../runtime/recovery/admission.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
@@ -195,13 +195,13 @@ export class Simulation {
     // Simulated outages are short, and some runs of schedules should still count as missed.
     Object.assign(limits, this.profile.caps, { scheduleLateMsMax: 2_500 });
     // A seed repeats its run only if the machine's speed does not decide when a read gives way.
-    const { turnMs } = pacing;
-    pacing.turnMs = Number.POSITIVE_INFINITY;
+    const { turnMs } = timeSlicing;
+    timeSlicing.turnMs = Number.POSITIVE_INFINITY;
     try {
       await this.#run();
     } finally {
       Object.assign(limits, caps);
-      pacing.turnMs = turnMs;
+      timeSlicing.turnMs = turnMs;
       process.off('unhandledRejection', onRejection);
     }
     return this.#report();

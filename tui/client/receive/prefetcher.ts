@@ -27,7 +27,7 @@ export class Prefetcher {
   readonly #fetcher: Fetcher;
   readonly #settler: Settler;
   readonly #options: PrefetcherOptions;
-  readonly #pace = new Pace();
+  readonly #settleRate = new SettleRate();
   readonly #holds = new OwnHolds();
   /**
    * Whether the last response contained redelivered messages. More may follow, so prefetching is
@@ -68,7 +68,7 @@ export class Prefetcher {
     if (this.#sawRedelivery || max === now) {
       return Math.min(now, limits.receiveMax);
     }
-    const wanted = Math.max(now, soon ?? this.#pace.recent);
+    const wanted = Math.max(now, soon ?? this.#settleRate.recent);
     return Math.min(wanted, max, limits.receiveMax);
   }
 
@@ -152,7 +152,7 @@ export class Prefetcher {
       this.#holds.add(settlement.hold, message!, response);
     }
     if (settlement.kind !== 'release') {
-      this.#pace.settled();
+      this.#settleRate.settled();
     }
     if (settlement.lease === this.#watched?.lease) {
       response.then(this.#watched.onResponse, this.#watched.onResponse);
@@ -174,7 +174,7 @@ export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<v
 export const windowMs = 50;
 
 /** Measures how fast a program settles messages. The result limits prefetching. */
-export class Pace {
+export class SettleRate {
   /** The number of settled messages in each of the latest milliseconds that had any. */
   readonly #counts: { readonly at: number; count: number }[] = [];
   #sum = 0;

@@ -1,5 +1,5 @@
 import { after } from '../transport/timers.ts';
-import { Pace, windowMs } from './prefetcher.ts';
+import { SettleRate, windowMs } from './prefetcher.ts';
 
 /** The longest time that a quick job counts, and that a watched buffer may need to drain. */
 export const staleMs = 1_000;
@@ -17,7 +17,7 @@ export const staleMs = 1_000;
 export class WorkAhead {
   readonly #buffer: readonly unknown[];
   readonly #giveBack: () => void;
-  readonly #pace = new Pace(() => this.#workMsAt(performance.now()));
+  readonly #settleRate = new SettleRate(() => this.#workMsAt(performance.now()));
   /** The clock of work when its speed last changed, at the real time `#changedAt`. */
   #workMs = 0;
   #changedAt = performance.now();
@@ -35,7 +35,7 @@ export class WorkAhead {
    * `usualSize` is enough: working ahead begins only when it more than doubles a fetch.
    */
   lacking(usualSize: number): number | undefined {
-    const lacking = this.#pace.recent - this.#buffer.length;
+    const lacking = this.#settleRate.recent - this.#buffer.length;
     const isWorkingAhead = this.#cancelWatch !== undefined;
     return isWorkingAhead || lacking > 2 * usualSize ? lacking : undefined;
   }
@@ -49,7 +49,7 @@ export class WorkAhead {
   ended(startedAt: number, load: number): void {
     const runMs = this.#setLoad(load) - startedAt;
     if (runMs < windowMs) {
-      this.#pace.settled();
+      this.#settleRate.settled();
     }
   }
 
@@ -66,7 +66,7 @@ export class WorkAhead {
   #check(): void {
     this.stopWatching();
 
-    const startedInTime = this.#pace.recent * (staleMs / windowMs);
+    const startedInTime = this.#settleRate.recent * (staleMs / windowMs);
     if (this.#buffer.length > startedInTime) {
       this.#giveBack();
     } else if (startedInTime > 0) {

@@ -41,7 +41,7 @@ const queuedMs = 50;
 const lateMs = 1_000;
 
 /** Decides when a lane opens its next request, and with how many messages. */
-export class LanePace {
+export class LaneThrottle {
   readonly #timeoutMs: number;
   readonly #onDue: () => void;
   /** The time that the last request took, of those that succeeded at once. */

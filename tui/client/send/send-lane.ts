@@ -50,7 +50,7 @@ import type { MessageResponse } from '../transport/message-call.ts';
 import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { LanePace } from './lane-pace.ts';
+import { LaneThrottle } from './lane-pace.ts';
 import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
 import {
   expandRuns,
@@ -152,7 +152,7 @@ export class SendLane {
   #renumberings = 0;
   readonly #idleWaiters: (() => void)[] = [];
   #isWaking = false;
-  readonly #pace: LanePace;
+  readonly #throttle: LaneThrottle;
   #producerId = randomId();
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
@@ -161,7 +161,7 @@ export class SendLane {
     this.#calls = calls;
     this.#facts = facts;
     this.#options = options;
-    this.#pace = new LanePace(options.timeoutMs, () => this.#wake());
+    this.#throttle = new LaneThrottle(options.timeoutMs, () => this.#wake());
   }
 
   /** Whether every message of the lane has its response. */
@@ -252,7 +252,7 @@ export class SendLane {
         this.#openRequest();
       }
       if (this.#waiting.length === 0) {
-        this.#pace.caughtUp();
+        this.#throttle.caughtUp();
       }
 
       if (this.#open.length === 0) {
@@ -278,13 +278,13 @@ export class SendLane {
     // The node keeps the order only among the requests of one producer.
     const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
       isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
-    return this.#open.every(mayBeFollowed) && this.#pace.isNextDue(this.#open, this.#waiting);
+    return this.#open.every(mayBeFollowed) && this.#throttle.isNextDue(this.#open, this.#waiting);
   }
 
   /** Removes the messages of the next request from the waiting ones. */
   #takeBatch(): Unsent[] {
     const wantedSize = this.#facts.isPacked
-      ? this.#pace.nextSize(this.#open, this.#waiting)
+      ? this.#throttle.nextSize(this.#open, this.#waiting)
       : this.#waiting.length;
     const size = batchSize(this.#waiting, Math.min(this.#batchMax, wantedSize));
     return this.#stillWanted(this.#waiting.splice(0, size));
@@ -292,7 +292,7 @@ export class SendLane {
 
   #openRequest(): void {
     const items = this.#takeBatch();
-    if (this.#pace.isHopeless(items)) {
+    if (this.#throttle.isHopeless(items)) {
       for (const item of items) {
         this.#reject(item, waitedTooLong());
       }
@@ -403,7 +403,7 @@ export class SendLane {
   #end(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#open.shift();
     if (batch.length > 0) {
-      this.#pace.ended(request);
+      this.#throttle.ended(request);
     }
     if (!request.aborter.aborted) {
       this.trouble = undefined;
@@ -697,7 +697,7 @@ export class SendLane {
     }
 
     if (suggestsOverload(error)) {
-      this.#pace.ranOutOfTime();
+      this.#throttle.ranOutOfTime();
     }
     if (!mayRetry) {
       this.#rejectOverdue(error);

@@ -3,9 +3,9 @@ import {
   ChasquiError,
   type GroupMessages,
   Groups,
-  Pace,
   ReceivedMessage,
   releaseAll,
+  SettleRate,
   Settler,
   sleep,
 } from '../../client/internal.ts';
@@ -58,7 +58,7 @@ export class OutputAcker {
   readonly #settler: Settler;
   /** The length of each extension. Undefined if leases are not extended. */
   readonly #leaseMs: number | undefined;
-  readonly #pace = new Pace();
+  readonly #settleRate = new SettleRate();
   readonly #timer: NodeJS.Timeout;
   /** Messages that are fetched but not written to stdout yet. */
   #waiting: ReceivedMessage[] = [];
@@ -101,7 +101,7 @@ export class OutputAcker {
 
   /** How many messages to fetch next. It follows the recent rate of writing messages to stdout. */
   get size(): number {
-    return Math.max(1, this.#pace.recent);
+    return Math.max(1, this.#settleRate.recent);
   }
 
   /**
@@ -131,7 +131,7 @@ export class OutputAcker {
       this.#isWriting = true;
       yield delivery;
       this.#isWriting = false;
-      this.#pace.settled();
+      this.#settleRate.settled();
       const message = this.#waiting.shift()!;
       if (ack) {
         this.#written.push({ message, end: context.shell.written(), at: performance.now() });

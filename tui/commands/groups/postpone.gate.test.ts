@@ -21,7 +21,7 @@ async function flood({ run }: CommandRig, count: number): Promise<void> {
 
 const infoOf = async ({ run }: CommandRig) => succeeded(await run('queue info q')).rows[0];
 
-test('postpone says how to get an even pace, if its rate allows a burst', () =>
+test('postpone says how to get an even flow, if its rate allows a burst', () =>
   withCommands(async (rig) => {
     succeeded(await rig.run('queue create q'));
     await flood(rig, 5);

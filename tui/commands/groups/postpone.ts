@@ -1,7 +1,7 @@
 import { type Conditions, conditionsText } from '../../../proto/diagnosis/postponing.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
-import { evenRate, parseRate } from '../../../proto/text/typed-rate.ts';
+import { parseRate, smoothRate } from '../../../proto/text/typed-rate.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupView } from '../../operations/group-view.ts';
 import { writeCommand } from '../../text/command-line.ts';
@@ -88,8 +88,8 @@ export const postpone = (kind: GroupKind) =>
       const conditions = conditionsText(options);
       const fate = conditions ? `run ${conditions}.` : `wait until that time is over. ${allAtOnce}`;
       const plan = `They, and matches that arrive in the next ${period}, will ${fate}`;
-      const pace = evenPaceText(options);
-      return [counts, plan, ...pace, ...warnings, ...replacedText(current), 'Go on?'].join(' ');
+      const evenRate = evenRateText(options);
+      return [counts, plan, ...evenRate, ...warnings, ...replacedText(current), 'Go on?'].join(' ');
     },
     sentence: ([row]: readonly Postponed[]) => `${resultText(row!).join(' ')} Undo: ${row!.undo}`,
     view: () => text((row: Postponed) => [...resultText(row), `Undo: ${row.undo}`].join('\n')),
@@ -142,14 +142,14 @@ function noteAll(warnings: readonly string[], context: CommandContext): void {
 
 const isTimed = (conditions: Conditions): boolean => conditionsText(conditions) === '';
 
-/** Says how to get an even pace, if the rate of a rule allows a burst. */
-function evenPaceText({ rate }: Conditions): string[] {
-  if (!rate || evenRate(rate) === rate) {
+/** Says how to get an even flow, if the rate of a rule allows a burst. */
+function evenRateText({ rate }: Conditions): string[] {
+  if (!rate || smoothRate(rate) === rate) {
     return [];
   }
 
   const burst = thousandsText(parseRate(rate)!.count);
-  return [`The rate allows ${burst} in a burst. For an even pace, use --rate ${evenRate(rate)}.`];
+  return [`The rate allows ${burst} in a burst. For an even pace, use --rate ${smoothRate(rate)}.`];
 }
 
 /** All searches of a rule. It refuses a wrong one before the question counts its matches. */
@@ -272,7 +272,7 @@ function resultText({ rule, ready }: Postponement): string[] {
         ? 'The rule has ended, and covers no further matches.'
         : `The rule covers further matches until ${clockText(rule.until)}.`),
     conditions ? `Matches run ${conditions}.` : allAtOnce,
-    ...(lastDueAt === undefined ? evenPaceText(rule) : []),
+    ...(lastDueAt === undefined ? evenRateText(rule) : []),
     leftExpiring > 0 &&
       `${thousandsText(leftExpiring)} left ready: they, or messages of their key, would have expired.`,
     leftOverLimit > 0 &&

@@ -5,7 +5,7 @@ import { defined } from '../../operations/defined.ts';
 import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 import type { DecodingChoice } from '../../payloads/decode-payload.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
-import { paceText } from '../../text/numbers.ts';
+import { slowRateText } from '../../text/numbers.ts';
 import { type Payload, payloadText } from '../../text/payload-text.ts';
 import { incompleteText } from '../../text/route-text.ts';
 import { defineCommand } from '../command.ts';
@@ -43,7 +43,7 @@ export const tree = defineCommand({
     return table<AddressRow>('There are no addresses that you may read.', [
       { title: 'ADDRESS', cell: ({ depth, name }) => '  '.repeat(depth) + name },
       { title: 'LAST', cell: ({ lastAt = '' }) => lastAt },
-      { title: 'RATE', align: 'right', cell: ({ inPerSecond }) => paceText(inPerSecond) },
+      { title: 'RATE', align: 'right', cell: ({ inPerSecond }) => slowRateText(inPerSecond) },
       { title: 'VALUE', cell: (row) => valueText(row, decoding) },
     ]);
   },

@@ -70,7 +70,7 @@ export function readIncidents(screen: Screen): Reading<Incidents> {
  * of all queues. Until its first response, the findings of the worst queues stand in for it.
  */
 function readListed(screen: Screen): Reading<Incidents> {
-  const options = { ...paceOf(screen), isSlow: true };
+  const options = { ...pollOptionsOf(screen), isSlow: true };
   const reading = screen.read('causes', (call) => fetchIncidents(screen, call), options);
   if (reading.value !== undefined) {
     return reading;
@@ -91,7 +91,7 @@ const lastRound = () => ({ at: Date.now() });
  * Asks a large broker less often, and still less often while only the window's title needs the
  * response.
  */
-function paceOf(screen: Screen): PollOptions {
+function pollOptionsOf(screen: Screen): PollOptions {
   const { queues = 0, subscriptions = 0 } = screen.connection.totals().value ?? {};
   const seconds = Math.min(Math.ceil((queues + subscriptions) / groupsPerSecond), 10);
   if (seconds <= 1) {

@@ -86,19 +86,19 @@ export interface FaultReport {
   readonly directory: string | undefined;
 }
 
-/** The sizes of the cluster, and the pace of its clients. */
+/** The sizes of the cluster, and the speed of its clients. */
 const scales = {
   usual: {
     partitions: 6,
     servers: 3,
     readPauseMs: undefined,
-    devices: { pace: 5, cutEvery: 1_000 },
+    devices: { messagesPerRound: 5, cutEvery: 1_000 },
   },
   small: {
     partitions: 3,
     servers: 1,
     readPauseMs: 3_000,
-    devices: { pace: 1, roundMs: 500, cutEvery: 100 },
+    devices: { messagesPerRound: 1, roundMs: 500, cutEvery: 100 },
   },
 };
 const scaleOf = ({ isSmall }: FaultSettings) => (isSmall ? scales.small : scales.usual);

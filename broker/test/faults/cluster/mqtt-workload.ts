@@ -5,7 +5,7 @@ import { oldNodeMark, type Qos, type Roaming, RoamingClient, willTopic } from '.
 export interface MqttLoad extends Omit<Roaming, 'cuts' | 'owedWills'> {
   readonly levels: readonly Qos[];
   /** The most messages that each publisher sends in one round. */
-  readonly pace: number;
+  readonly messagesPerRound: number;
   /** The time between two rounds. Default: 100 ms. */
   readonly roundMs?: number;
   /** The most messages that each publisher sends in all. */
@@ -97,9 +97,9 @@ export class MqttWorkload {
   }
 
   #publish(): void {
-    const { pace, messages = Number.POSITIVE_INFINITY } = this.#load;
+    const { messagesPerRound, messages = Number.POSITIVE_INFINITY } = this.#load;
     for (const { topic, qos, publisher, sent } of this.flows) {
-      const end = Math.min(sent.length + pace, messages);
+      const end = Math.min(sent.length + messagesPerRound, messages);
       while (sent.length < end && publisher.publish(topic, `${sent.length}`, qos)) {
         sent.push(`${sent.length}`);
       }

@@ -1,4 +1,4 @@
-import { paceSettings } from '../../../core/replica/store-pace.ts';
+import { slowStoreSettings } from '../../../core/replica/store-pace.ts';
 import { ReturnWatch } from '../../rig/return-watch.ts';
 import type { SlowDisk } from '../../rig/slow-disk.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
@@ -52,7 +52,7 @@ async function slowOneDisk(
       storm.map.partitions.some((one) => storm.map.isInSync(one, node.name))
     );
   };
-  const patience = { deadlineMs: paceSettings.returnAfterMsMax, everyMs: lookMs };
+  const patience = { deadlineMs: slowStoreSettings.returnAfterMsMax, everyMs: lookMs };
   await waitUntil('the slow node is back', isBack, patience).catch(() =>
     storm.tell(`${node.name} has not returned`),
   );

@@ -15,6 +15,6 @@ export interface ProgramContext {
   readonly cleanup: AsyncDisposableStack;
   /** Adds a client whose progress is judged. */
   track(kind: ClientKind, name: string): Progress;
-  /** Calls `step` at the programs' pace until they stop sending. */
+  /** Calls `step` at the programs' rate until they stop sending. */
   repeat(step: () => Promise<unknown>): void;
 }

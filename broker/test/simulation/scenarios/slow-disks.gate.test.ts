@@ -286,7 +286,7 @@ test('if all nodes count as slow, the one that is slow now neither leads nor del
     cluster.slow(name, 400);
     await cluster.within(9, `${name} is out`, () => cluster.setsOf(name) === 0);
   }
-  assert.is(cluster.node('n1').runtime!.membership.pace.slowNodes.size, 3);
+  assert.is(cluster.node('n1').runtime!.membership.speed.slowNodes.size, 3);
   await cluster.within(3, 'sends are fast', () => cluster.sendMs < usualMs + 20);
 });
 

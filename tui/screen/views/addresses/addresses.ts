@@ -2,7 +2,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { topicOfName } from '../../../../proto/text/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
 import { hasCode } from '../../../operations/has-code.ts';
-import { paceText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
+import { shortDurationText, slowRateText, thousandsText } from '../../../text/numbers.ts';
 import { incompleteText } from '../../../text/route-text.ts';
 import { type Column, nothing, plainTable } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
@@ -87,7 +87,7 @@ function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): Column<
       title: 'rate',
       align: 'right',
       minWidth: 6,
-      text: (row) => silence(row) ?? (paceText(row.inPerSecond) || nothing),
+      text: (row) => silence(row) ?? (slowRateText(row.inPerSecond) || nothing),
       token: (row) => (silence(row) && 'warn') || undefined,
     },
     {

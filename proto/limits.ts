@@ -170,7 +170,7 @@ export const limits = {
   lowPriorityEvery: 20,
   /**
    * Messages with a priority or their own retry options, per queue or subscription. With key order
-   * or fair turns: all.
+   * or fair round robin: all.
    */
   indexedMax: 3_000_000,
   /**

@@ -21,7 +21,7 @@ function handWork() {
   };
 }
 
-const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 test('jobs above the limit wait in order, and a full queue refuses more', async () => {
   const { begun, piece, end } = handWork();
@@ -32,12 +32,12 @@ test('jobs above the limit wait in order, and a full queue refuses more', async 
   assert.is(refused.retryAfterMs, 1000);
   assert.equal(begun, [1, 2]);
   end(2);
-  await turnOfTheLoop();
+  await nextTick();
   assert.equal(begun, [1, 2, 3]);
   for (const id of [1, 3]) {
     end(id);
   }
-  await turnOfTheLoop();
+  await nextTick();
   end(4);
   assert.equal(await Promise.all(results), [1, 2, 3, 4]);
 });
@@ -52,11 +52,11 @@ test('a failed job frees its slot', async () => {
     () => assert.unreachable(),
     (error) => assert.is(error.message, '1'),
   );
-  await turnOfTheLoop();
+  await nextTick();
   end(2);
   assert.is(await second, 2);
   const third = work.run('one', piece(3));
-  await turnOfTheLoop();
+  await nextTick();
   assert.equal(begun, [1, 2, 3]);
   end(3);
   assert.is(await third, 3);
@@ -69,10 +69,10 @@ test('a newcomer does not overtake one that waits', async () => {
   end(1);
   await running[0];
   running.push(work.run('one', piece(3)));
-  await turnOfTheLoop();
+  await nextTick();
   assert.equal(begun, [1, 2]);
   end(2);
-  await turnOfTheLoop();
+  await nextTick();
   end(3);
   await Promise.all(running);
   assert.equal(begun, [1, 2, 3]);
@@ -87,7 +87,7 @@ test('one caller cannot fill the queue', async () => {
   assert.is((await refusal(() => work.run('third', piece(6)))).code, 'too_many_requests');
   for (const id of [1, 2, 3, 5]) {
     end(id);
-    await turnOfTheLoop();
+    await nextTick();
   }
   await Promise.all(running);
   assert.equal(begun, [1, 2, 3, 5]);

@@ -161,11 +161,11 @@ test('of two registrations on two nodes the one that the log orders first wins, 
     const release = catalog.hold();
     const first = auth.register('ada', 'first password');
     while (catalog.uncommitted < 1) {
-      await turnOfTheLoop();
+      await nextTick();
     }
     const second = refusalOf(() => otherNode().register('ada', 'second password'));
     while (catalog.uncommitted < 2) {
-      await turnOfTheLoop();
+      await nextTick();
     }
     release();
     assert.is((await first).username, 'ada');
@@ -174,7 +174,7 @@ test('of two registrations on two nodes the one that the log orders first wins, 
     assert.is(await refusalOf(() => auth.logIn('ada', 'second password')), 'invalid_credentials');
   }));
 
-const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 test('where registration is closed only an admin makes accounts', () =>
   withAuth(
@@ -259,9 +259,9 @@ test('a flood of log-ins from one address does not block other addresses', async
       const logIn = (from: string) => (_: unknown, index: number) =>
         refusalOf(() => auth.logIn(`user-${index}`, 'wrong', from));
       const flood = Array.from({ length: 100 }, logIn('192.0.2.1'));
-      await turnOfTheLoop();
+      await nextTick();
       const others = Array.from({ length: 16 }, logIn('192.0.2.2'));
-      await turnOfTheLoop();
+      await nextTick();
       gate.resolve(new Uint8Array(32));
       assert.is(
         (await Promise.all(flood)).filter((code) => code === 'invalid_credentials').length,
@@ -285,7 +285,7 @@ test('a flood of log-ins is refused beyond the hashes that run and wait', async 
       const flood = Array.from({ length: 50 }, (_, index) =>
         refusalOf(() => auth.logIn(`user-${index}`, 'wrong', `192.0.2.${index}`)),
       );
-      await turnOfTheLoop();
+      await nextTick();
       assert.is(running, 2);
       gate.resolve(new Uint8Array(32));
       const codes = await Promise.all(flood);
@@ -364,10 +364,10 @@ test('a log-in whose password is changed under way opens no session', () =>
     const release = catalog.hold();
     const changed = auth.changePassword(identity, password, 'another horse');
     while (catalog.uncommitted < 1) {
-      await turnOfTheLoop();
+      await nextTick();
     }
     const late = refusalOf(() => auth.logIn('ada', password));
-    await turnOfTheLoop();
+    await nextTick();
     release();
     await changed;
     assert.is(await late, 'invalid_credentials');

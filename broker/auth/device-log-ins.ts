@@ -28,7 +28,7 @@ export class DeviceLogIns {
    * of others at its address.
    */
   readonly #verdicts = new Map<string, boolean>();
-  readonly #turns = new JobsInOrder();
+  readonly #mutex = new JobsInOrder();
   #checks = 0;
 
   constructor(env: AuthEnvironment, accounts: Accounts) {
@@ -41,20 +41,20 @@ export class DeviceLogIns {
    * device has gone.
    */
   logIn(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {
-    const turns = this.#turns;
+    const mutex = this.#mutex;
     const network = networkOf(credentials.from);
     const check = async () => this.#recall(credentials) ?? this.#hash(credentials, hasLeft);
     // One attempt at a time, so that each wrong guess is counted before the next is compared with a
     // remembered password.
-    return turns.run(`user ${network} ${credentials.name.toLowerCase()}`, async () => {
+    return mutex.run(`user ${network} ${credentials.name.toLowerCase()}`, async () => {
       const user = this.#recall(credentials);
       if (user !== undefined) {
         return user;
       }
       await this.#env.catalog.catchUp().catch(() => undefined);
       // Each network has one place in the lanes, so that no network keeps the others waiting.
-      return turns.run(`network ${network}`, () =>
-        turns.run(`lane ${this.#checks++ % lanes}`, check),
+      return mutex.run(`network ${network}`, () =>
+        mutex.run(`lane ${this.#checks++ % lanes}`, check),
       );
     });
   }

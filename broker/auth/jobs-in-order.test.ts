@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { JobsInOrder } from './jobs-in-order.ts';
 
-const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 test('work of one key runs one after the other, in call order; another key does not wait', async () => {
   const inOrder = new JobsInOrder();
@@ -19,7 +19,7 @@ test('work of one key runs one after the other, in call order; another key does 
     inOrder.run('ada', step('second')),
     inOrder.run('bob', step('other')),
   ];
-  await turnOfTheLoop();
+  await nextTick();
   assert.equal(trace, ['first begins', 'other begins', 'other ends']);
   gate.resolve();
   assert.equal(await Promise.all(results), ['first', 'second', 'other']);

@@ -2,7 +2,7 @@
 // it serves.
 import { Session } from 'node:inspector/promises';
 import type { NodeSettings } from '../main.ts';
-import { startProfile, timeTurns } from './measure.ts';
+import { startProfile, timeTicks } from './measure.ts';
 
 // The variable names the `broker/main.js` of a release, whose package has no benchmarks.
 const { BENCH_NODE_MAIN: main } = process.env;
@@ -14,7 +14,7 @@ const first = JSON.parse(process.argv[2]!) as NodeSettings;
 const nodes = [await startNode(first)];
 releaseStartMemory(first);
 let stopProfile: () => Promise<string>;
-let stopTimingTurns: () => number;
+let stopTimingTicks: () => number;
 
 /** The requests that the bench can send over the IPC channel. */
 const requests = {
@@ -31,10 +31,10 @@ const requests = {
     return JSON.stringify(process.memoryUsage());
   },
   async timeTurns() {
-    stopTimingTurns = timeTurns();
+    stopTimingTicks = timeTicks();
     return '';
   },
-  longestTurn: async () => String(stopTimingTurns()),
+  longestTurn: async () => String(stopTimingTicks()),
   /** Starts another node in this process and returns its address. */
   async startBeside(settings: NodeSettings) {
     nodes.push(await startNode(settings));

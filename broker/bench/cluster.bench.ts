@@ -145,9 +145,9 @@ async function measureOutages(cluster: BenchBroker, { isVictim, how }: Failure) 
   const sendUntilConfirmed = async (queue: string): Promise<number> => {
     const since = performance.now();
     for (
-      let turn = 0;
-      !(await sendOnce(urls[turn % urls.length]!, queue, cluster.token).catch(() => false));
-      turn++
+      let attempt = 0;
+      !(await sendOnce(urls[attempt % urls.length]!, queue, cluster.token).catch(() => false));
+      attempt++
     ) {
       if (performance.now() - since > timeoutMs) {
         throw new Error(`${queue} refused sends for ${timeoutMs} ms`);

@@ -61,7 +61,7 @@ async function measure(scale: Scale, workload: Workload) {
     const cause = reasons.flatMap(({ causes = [] }) => causes)[0]!;
     remarks.add(`${cause.sentence} ${cause.shared[0]?.sentence ?? cause.note}`);
   }
-  const longestTurn = Number(await node.processes[0]!.ask('longestTurn'));
+  const longestTick = Number(await node.processes[0]!.ask('longestTurn'));
   const findings: Finding[] = [
     { what: `${what}: slowest call`, value: Math.max(...times), unit: 'ms', atMost: 1_000 },
     {
@@ -69,7 +69,7 @@ async function measure(scale: Scale, workload: Workload) {
       value: Math.max(...cpuTimes),
       unit: 'ms',
     },
-    { what: `${what}: longest turn`, value: longestTurn, unit: 'ms', atMost: 50 },
+    { what: `${what}: longest turn`, value: longestTick, unit: 'ms', atMost: 50 },
   ];
   return { findings, remarks: [...remarks], durability: node.durability };
 }

@@ -14,7 +14,7 @@ const many = 500;
 const single = 10;
 /** A rate limit so high that calls are counted but never refused. */
 const rateLimit = 1_000_000;
-const turnsPerSecond = 50;
+const slicesPerSecond = 50;
 
 /** One connection to a node with or without TLS or a rate limit. */
 interface Guarded {
@@ -51,23 +51,23 @@ const works: Readonly<Record<string, Work>> = {
 };
 
 /**
- * All nodes run in one process, so they share compiled code and garbage collection. They take short
- * turns, and each turn is compared with that of the plain node, so other load affects both. A
- * second plain node shows the precision of the measurement.
+ * All nodes run in one process, so they share compiled code and garbage collection. They alternate
+ * in short time slices, and each slice is compared with that of the plain node, so other load
+ * affects both. A second plain node shows the precision of the measurement.
  */
 async function run(scale: Scale): Promise<BenchResult> {
   await using node = await startBroker({ ...scale, profileFolder: undefined });
   const kinds = await startKinds(node);
-  const turns = Math.ceil(turnsPerSecond * scale.seconds * scale.rounds);
+  const slices = Math.ceil(slicesPerSecond * scale.seconds * scale.rounds);
   const findings: Finding[] = [];
   const rows: Row[] = [];
   for (const what of Object.keys(works)) {
     scale.note(what);
-    const measured = await takeTurns(node, kinds, what, turns);
+    const measured = await runAlternately(node, kinds, what, slices);
     rows.push(...measured.map((each) => median(each, cpuOf)));
     findings.push(...compared(kinds, measured, what));
   }
-  const read = await measure(node, 'the metrics are read', () => readMetrics(node.url, turns));
+  const read = await measure(node, 'the metrics are read', () => readMetrics(node.url, slices));
   // Converts µs per read to % of a core at one read per second.
   findings.push({
     what: 'a monitor that reads the metrics every second',
@@ -127,21 +127,21 @@ function connected(
 }
 
 /**
- * Measures each node turn by turn, in alternating order. An extra tenth of the turns warms up
+ * Measures each node slice by slice, in alternating order. An extra tenth of the slices warms up
  * first.
  */
-async function takeTurns(
+async function runAlternately(
   node: BenchBroker,
   kinds: readonly Guarded[],
   what: string,
-  turns: number,
+  slices: number,
 ): Promise<Row[][]> {
   const rows = kinds.map((): Row[] => []);
-  for (let turn = -Math.ceil(turns / 10); turn < turns; turn++) {
+  for (let slice = -Math.ceil(slices / 10); slice < slices; slice++) {
     const order = [...kinds.entries()];
-    for (const [index, kind] of turn % 2 === 0 ? order : order.reverse()) {
+    for (const [index, kind] of slice % 2 === 0 ? order : order.reverse()) {
       const row = await measure(node, `${kind.name}: ${what}`, () => works[what]!(kind));
-      if (turn >= 0) {
+      if (slice >= 0) {
         rows[index]!.push(row);
       }
     }
@@ -162,7 +162,7 @@ function compared(
   return others.map((rows, index) => {
     const { name } = kinds[index + 1]!;
     const more = rows.map(
-      ({ nodeMicros }, turn) => nodeMicros.main - plain![turn]!.nodeMicros.main,
+      ({ nodeMicros }, slice) => nodeMicros.main - plain![slice]!.nodeMicros.main,
     );
     const value = 1 + median(more) / whole;
     const finding = {

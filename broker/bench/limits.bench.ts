@@ -19,10 +19,10 @@ function resultOf(
   durability: BenchResult['durability'],
   more: readonly string[] = [],
 ): BenchResult {
-  const lines = costs.map(({ what, cpuMs, longestTurnMs, peakBytes }) => [
+  const lines = costs.map(({ what, cpuMs, longestTickMs, peakBytes }) => [
     what,
     `${(cpuMs / 1_000).toFixed(2)} s`,
-    `${Math.round(longestTurnMs)} ms`,
+    `${Math.round(longestTickMs)} ms`,
     `${Math.round(peakBytes / 1e6)} MB`,
   ]);
   const table = [['what', 'CPU', 'longest turn', 'peak memory'], ...lines];

@@ -177,10 +177,10 @@ function readQuietly(path: string): string {
 }
 
 /**
- * Times the turns of the event loop in CPU time, which other programs do not change. The result
+ * Times the ticks of the event loop in CPU time, which other programs do not change. The result
  * returns the longest, in ms.
  */
-export function timeTurns(): () => number {
+export function timeTicks(): () => number {
   let last = process.threadCpuUsage();
   let longestMicros = 0;
   const timer = setInterval(() => {

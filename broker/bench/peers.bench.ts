@@ -42,7 +42,7 @@ export const clusterPeers: Question = {
 };
 
 /**
- * Measures Chasqui and the installed rivals in turns. Rows and ratios are the medians of the
+ * Measures Chasqui and the installed rivals alternately. Rows and ratios are the medians of the
  * rounds.
  */
 async function compare(

@@ -15,7 +15,7 @@ export interface SendPlan {
   readonly seconds?: number;
 }
 
-/** Keeps `inFlight` sends running, to the queues in turn. Resolves when all are confirmed. */
+/** Keeps `inFlight` sends running, round robin over the queues. Resolves when all are confirmed. */
 export function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
   const targets = plan.queues.map((name) => client.queue(name));
   return keepSending(
@@ -113,10 +113,10 @@ export async function compareTraffic(
 ) {
   const { seconds, rounds, warmUp, note } = scale;
   /**
-   * Measures the contenders in turns and keeps each one's best round, because other load only makes
-   * rounds worse.
+   * Measures the contenders alternately and keeps each one's best round, because other load only
+   * makes rounds worse.
    */
-  const inTurn = async (work: string, body: (client: Chasqui) => Promise<Done>) => {
+  const runAlternately = async (work: string, body: (client: Chasqui) => Promise<Done>) => {
     const best: Row[] = [];
     for (let round = 0; round < rounds; round++) {
       for (const [index, contender] of contenders.entries()) {
@@ -135,16 +135,18 @@ export async function compareTraffic(
     await sendMany(client, { queues: [queue], inFlight, messages: warmUp });
     await drain(client, queue, warmUp);
   }
-  const single = await inTurn('send one at a time', (client) =>
+  const single = await runAlternately('send one at a time', (client) =>
     sendMany(client, { queues: [queue], inFlight: 1, seconds: seconds / 2 }),
   );
   for (const { client } of contenders) {
     await client.queues.purge(queue);
   }
   const messages = Math.round(messagesPerSecond * seconds);
-  const send = await inTurn(`send, ${inFlight} in flight`, (client) =>
+  const send = await runAlternately(`send, ${inFlight} in flight`, (client) =>
     sendMany(client, { queues: [queue], inFlight, messages }),
   );
-  const receive = await inTurn(`receive ${max} + ack`, (client) => drain(client, queue, messages));
+  const receive = await runAlternately(`receive ${max} + ack`, (client) =>
+    drain(client, queue, messages),
+  );
   return { send, receive, single, rows: [...send, ...receive, ...single] };
 }

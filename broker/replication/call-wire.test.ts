@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nextTurn } from '../../tui/client/transport/timers.ts';
+import { nextTick } from '../../tui/client/transport/timers.ts';
 import { CallWire } from './call-wire.ts';
 import { CallFrame } from './peer-messages.ts';
 import { peerSettings } from './peer-settings.ts';
@@ -32,12 +32,12 @@ function connectWires(changes: Partial<typeof settings> = {}) {
   const receiver = new CallWire({ write: writeBack }, owner, settings);
 
   const deliver = async (framesMax = Number.POSITIVE_INFINITY) => {
-    await nextTurn();
+    await nextTick();
     for (let count = 0; count < framesMax && frames.length > 0; count++) {
       const { bytes, taken } = frames.shift()!;
       receiver.take(bytes);
       taken();
-      await nextTurn();
+      await nextTick();
     }
   };
   return { sender, receiver, frames, events, bodies, deliver };
@@ -63,7 +63,7 @@ test('small bodies share the next frame in their order, however many large ones 
   for (let id = 10; id < 30; id++) {
     sender.send(id, randomBytes(5_000));
   }
-  await nextTurn();
+  await nextTick();
   assert.is(frames.length, 1);
   assert.ok(frames[0]!.bytes.length < 500);
 

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nextTurn } from '../../tui/client/transport/timers.ts';
+import { nextTick } from '../../tui/client/transport/timers.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { CalleeStream } from './callee-stream.ts';
 import { CallFrame } from './peer-messages.ts';
@@ -27,7 +27,7 @@ test('a callee starts no calls while too many responses wait for a frozen caller
 
   for (let id = 1; id <= 50; id++) {
     stream.push(CallFrame.encode({ ids: [id], parts: [new Uint8Array(1)] }).finish());
-    await nextTurn();
+    await nextTick();
   }
   assert.is(started, 11);
 

@@ -82,11 +82,11 @@ function side(changes: Partial<typeof settings> = {}): Side {
   return Object.assign(state, { stream, beat: () => beat() });
 }
 
-const turn = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Delivers written bytes until the sender has no more. */
 async function deliver(from: Side, to: Side): Promise<void> {
-  await turn();
+  await nextTick();
   for (let next = from.onTheWay.shift(); next !== undefined; next = from.onTheWay.shift()) {
     to.stream.take(next.bytes);
     next.taken();
@@ -125,7 +125,7 @@ test('small messages that are sent together travel together, in order', async ()
   for (const [partition, message] of sent.entries()) {
     a.stream.send(partition, message);
   }
-  await turn();
+  await nextTick();
   assert.is(a.onTheWay.length, 1);
   await deliver(a, b);
   assert.equal(b.heard, [...sent.entries()]);
@@ -138,7 +138,7 @@ test('a long message is sent in parts and arrives whole, between others', async 
   for (const message of sent) {
     a.stream.send(1, message);
   }
-  await turn();
+  await nextTick();
   assert.ok(a.onTheWay.every(({ bytes }) => bytes.length < settings.pieceBytesMax + 20));
   await deliver(a, b);
   assert.equal(
@@ -153,7 +153,7 @@ test('parts grow on a link that has just carried much, and shrink again when it 
   const b = side();
   const largestPart = async (): Promise<number> => {
     a.stream.send(1, append(8_000));
-    await turn();
+    await nextTick();
     const largest = Math.max(...a.onTheWay.map(({ bytes }) => bytes.length));
     await deliver(a, b);
     return Math.floor(largest / 100) * 100;
@@ -179,7 +179,7 @@ test('a link that has not proved fast gets only small writes, whatever the sizes
   for (const message of sent) {
     a.stream.send(1, message);
   }
-  await turn();
+  await nextTick();
   assert.ok(a.onTheWay.every(({ bytes }) => bytes.length < 120));
 
   await deliver(a, b);
@@ -190,7 +190,7 @@ test('both sides know while a long message is on its way, and only then', async 
   const a = side();
   const b = side();
   a.stream.send(1, append(8_000));
-  await turn();
+  await nextTick();
   for (const { bytes, taken } of a.onTheWay.splice(0, 2)) {
     b.stream.take(bytes);
     taken();
@@ -207,7 +207,7 @@ test('both sides know while a long message is on its way, and only then', async 
 test('a heartbeat overtakes queued messages', async () => {
   const a = side();
   a.stream.send(1, append(8_000));
-  await turn();
+  await nextTick();
   const b = side();
   const wasOnTheWay = a.onTheWay.splice(0);
   a.beat();
@@ -224,7 +224,7 @@ test('a heartbeat overtakes queued messages', async () => {
 test('heartbeats that cannot be sent do not pile up', async () => {
   const a = side();
   a.stream.send(1, append(8_000));
-  await turn();
+  await nextTick();
   const written = a.onTheWay.length;
   a.stream.take(Buffer.alloc(0));
   for (let round = 0; round < 5; round++) {
@@ -238,7 +238,7 @@ test('both written and queued bytes are limited when the connection is stuck', a
   let largest = 0;
   for (let round = 0; a.ends.length === 0 && round < 1_000; round++) {
     a.stream.send(1, append(500));
-    await turn();
+    await nextTick();
     largest = Math.max(largest, a.stream.bufferedBytes);
   }
   assert.equal(a.ends, ['overfull']);

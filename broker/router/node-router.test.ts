@@ -112,7 +112,7 @@ test('a receive without a wait still gets messages that must be read from the st
       )!;
       const { id } = await rig.router.getQueue(ann, 'orders');
       rig.clock.tick(50);
-      for (let turn = 0; log.fold.knownOffsets.storedUntil(id) === 0 && turn < 1_000; turn++) {
+      for (let tick = 0; log.fold.knownOffsets.storedUntil(id) === 0 && tick < 1_000; tick++) {
         await Promise.resolve();
       }
       assert.ok(log.fold.knownOffsets.storedUntil(id) > 0, 'the backlog is in index blocks');

@@ -2,25 +2,25 @@ import { subscribe } from 'node:diagnostics_channel';
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers';
 
-/** The most turns to wait, so that a storm of connections cannot stop the waiting work. */
-const turnsMax = 16;
+/** The most ticks to wait, so that a storm of connections cannot stop the waiting work. */
+const ticksMax = 16;
 
-const currentTurn = () => performance.nodeTiming.uvMetricsInfo.loopCount;
+const currentTick = () => performance.nodeTiming.uvMetricsInfo.loopCount;
 
-/** The last turn in which any server of this process has accepted a connection. */
-let acceptingTurn: number | undefined;
+/** The last tick in which any server of this process has accepted a connection. */
+let acceptingTick: number | undefined;
 subscribe('net.server.socket', () => {
-  acceptingTurn = currentTurn();
+  acceptingTick = currentTick();
 });
 
 /**
- * Calls back after the first turn of the event loop that accepts no connection. Node.js accepts
- * only one in each turn, so further ones probably wait behind it.
+ * Calls back after the first tick of the event loop that accepts no connection. Node.js accepts
+ * only one in each tick, so further ones probably wait behind it.
  */
-export function afterAccepting(callback: () => void, turnsLeft = turnsMax): void {
+export function afterAccepting(callback: () => void, ticksLeft = ticksMax): void {
   setImmediate(() => {
-    if (acceptingTurn === currentTurn() && turnsLeft > 1) {
-      afterAccepting(callback, turnsLeft - 1);
+    if (acceptingTick === currentTick() && ticksLeft > 1) {
+      afterAccepting(callback, ticksLeft - 1);
     } else {
       callback();
     }

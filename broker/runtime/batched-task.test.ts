@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BatchedTask } from './batched-task.ts';
 
-const nextTurn = () => new Promise(setImmediate);
+const nextTick = () => new Promise(setImmediate);
 
 /** A batcher whose batches end when the test says so. */
 function heldBatches() {
@@ -15,13 +15,13 @@ function heldBatches() {
     return items.map((item) => item.toUpperCase());
   };
   const finish = async (error?: Error) => {
-    await nextTurn();
+    await nextTick();
     if (error === undefined) {
       running.resolve();
     } else {
       running.reject(error);
     }
-    await nextTurn();
+    await nextTick();
   };
   return {
     batched: new BatchedTask(work, { itemsMax: 3, bytesMax: 10, defer: queueMicrotask }),
@@ -33,9 +33,9 @@ function heldBatches() {
 test('items that arrive during a run share the next batch, and each gets its own result', async () => {
   const { batched, batches, finish } = heldBatches();
   const results = [batched.add('a'), batched.add('b')];
-  await nextTurn();
+  await nextTick();
   results.push(batched.add('c'), batched.add('d'));
-  await nextTurn();
+  await nextTick();
   assert.equal(batches, ['ab']);
   await finish();
   await finish();
@@ -68,7 +68,7 @@ test('only items that are in no batch yet can be removed', async () => {
   for (const item of 'abcdef') {
     batched.push(item, 0);
   }
-  await nextTurn();
+  await nextTick();
   const removed = batched.remove((item) => 'be'.includes(item));
   await finish();
   assert.equal([...removed, ...batches], ['e', 'abc', 'df']);

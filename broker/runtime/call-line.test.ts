@@ -24,98 +24,98 @@ function openLine(callMs = 1) {
   const call = (user: string, name = user, memory?: Disposable) =>
     line.run(user, () => work(name), memory);
   const proceed = (name: string) => line.proceed(() => work(name));
-  /** Ends a turn after other work. Returns all calls that have started so far. */
-  const turn = (otherWorkMs = 0, idleMs = 0) => {
+  /** Ends a tick after other work. Returns all calls that have started so far. */
+  const tick = (otherWorkMs = 0, idleMs = 0) => {
     now += otherWorkMs + idleMs;
     idle += idleMs;
     planned.shift()?.();
     return started;
   };
-  return { workers, line, call, proceed, turn, planned, started: () => started };
+  return { workers, line, call, proceed, tick, planned, started: () => started };
 }
 
-test('calls start at once until their time is used up, and the rest follow in order, turn by turn', async () => {
-  const { line, call, turn, started } = openLine();
+test('calls start at once until their time is used up, and the rest follow in order, tick by tick', async () => {
+  const { line, call, tick, started } = openLine();
   const results = [...'1234567'].map((name) => call('ana', name));
-  assert.equal([started(), turn(), turn(), turn()], ['12', '1234', '123456', '1234567']);
+  assert.equal([started(), tick(), tick(), tick()], ['12', '1234', '123456', '1234567']);
   assert.equal(await Promise.all(results), [...'1234567']);
   assert.not(line.isPaused);
 });
 
 test('late large calls wait for other work or idle time to pay their debt, but only while workers receive', () => {
-  const { workers, call, turn } = openLine(20);
+  const { workers, call, tick } = openLine(20);
   Array.from({ length: 9 }, () => call('a'));
   workers.isActive = true;
-  assert.equal([turn(100), turn(100)], ['a', 'aa']);
-  assert.equal([turn(0, 10), turn(0, 10)], ['aa', 'aaa']);
+  assert.equal([tick(100), tick(100)], ['a', 'aa']);
+  assert.equal([tick(0, 10), tick(0, 10)], ['aa', 'aaa']);
 
   workers.isActive = false;
-  assert.equal([turn(), turn()], ['aaaa', 'aaaaa']);
+  assert.equal([tick(), tick()], ['aaaa', 'aaaaa']);
 });
 
 test('much other work does not starve the calls', () => {
-  const { call, turn } = openLine();
+  const { call, tick } = openLine();
   Array.from({ length: 50 }, () => call('a'));
-  assert.is(turn(100).length, 2 + 10);
+  assert.is(tick(100).length, 2 + 10);
 });
 
 test("one user's flood does not hold up another user", () => {
-  const { call, turn } = openLine();
+  const { call, tick } = openLine();
   Array.from({ length: 50 }, () => call('a'));
   void call('b');
-  assert.is(turn(), 'aaab');
+  assert.is(tick(), 'aaab');
 });
 
 test('a call that waits too long never starts, is refused with a time to retry, and frees its memory', async () => {
-  const { line, call, turn } = openLine();
+  const { line, call, tick } = openLine();
   let freed = 0;
   void call('a');
   void call('a');
   const late = call('a', 'late', { [Symbol.dispose]: () => void freed++ }).catch((error) => error);
-  assert.equal([turn(101), freed, line.isOverloaded], ['aa', 1, true]);
+  assert.equal([tick(101), freed, line.isOverloaded], ['aa', 1, true]);
 
   const { code, retryAfterMs } = await late;
   assert.equal([code, retryAfterMs, await call('a')], ['too_many_requests', 1_000, 'a']);
-  turn(15_000);
+  tick(15_000);
   assert.not(line.isOverloaded);
 });
 
 test('a waiting call that throws fails alone', async () => {
-  const { line, call, turn } = openLine();
+  const { line, call, tick } = openLine();
   void call('a');
   void call('a');
   const failing = line.run('a', () => JSON.parse('{')).catch(({ name }) => name);
   const next = call('a');
-  turn();
+  tick();
   assert.equal([await failing, await next], ['SyntaxError', 'a']);
 });
 
-test('a step within a call shares its turn, and its time counts once', () => {
-  const { line, proceed, turn, started } = openLine();
+test('a step within a call shares its time slice, and its time counts once', () => {
+  const { line, proceed, tick, started } = openLine();
   for (const name of '12345') {
     void line.run('ana', () => proceed(name));
   }
-  assert.equal([started(), turn()], ['12', '1234']);
+  assert.equal([started(), tick()], ['12', '1234']);
 });
 
 test('later steps never wait, but use up the time of new calls', () => {
-  const { call, proceed, turn, planned, started } = openLine();
+  const { call, proceed, tick, planned, started } = openLine();
   for (const name of '1234') {
     void proceed(name);
   }
   void call('a');
-  assert.equal([started(), planned.length, turn()], ['1234', 1, '1234a']);
+  assert.equal([started(), planned.length, tick()], ['1234', 1, '1234a']);
 });
 
 test('long waits begin no overload, but let one go on', () => {
-  const { line, call, turn } = openLine();
+  const { line, call, tick } = openLine();
   const isOverloadedAfter = (waitMs: number) => {
     while (!line.isPaused) {
       void call('a');
     }
     call('a').catch(() => {});
-    turn(waitMs);
-    turn(10_000);
+    tick(waitMs);
+    tick(10_000);
     return line.isOverloaded;
   };
   assert.equal([50, 101, 50, 10].map(isOverloadedAfter), [false, true, true, false]);

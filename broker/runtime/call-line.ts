@@ -1,32 +1,32 @@
 // How a node stays useful when clients ask for more than it can do.
 //
 // The problem. Node.js reads every socket that has input, before it does anything else. Under a
-// flood, one turn of the event loop then lasts seconds. Each ack and each heartbeat waits for a
-// turn, and only one new connection is accepted in each. So workers slow down, clients take the
+// flood, one tick of the event loop then lasts seconds. Each ack and each heartbeat waits for a
+// tick, and only one new connection is accepted in each. So workers slow down, clients take the
 // node for dead, and their retries add to the flood.
 //
 // A limit of calls per second would not help, because the right number depends on the machine and
-// on the messages. So the calls that begin new work get a share of each turn instead. When they
-// have used it up, further ones wait in line, while the node takes acks and new connections, and
-// finishes what it has begun. Each kind of call has a line, and the users in a line take turns.
+// on the messages. So the calls that begin new work get a share of each tick instead. When they
+// have used it up, further ones wait in a queue, while the node takes acks and new connections, and
+// finishes what it has begun. Each kind of call has a queue, and the users in a queue take turns.
 //
 // The wait is often cure enough: the SDK's next batch grows meanwhile, and a large batch costs
-// little more than a small one. But one large batch in each turn could still crowd out the workers.
-// Extra time that a send takes therefore counts as a debt, while sends are late and workers receive.
-// The next send waits until other work or idle time has paid that debt. A send that has waited too
-// long is refused, well before its client would give up. The SDK's sends wait unparsed, so that a
-// refusal costs almost nothing.
+// little more than a small one. But one large batch in each tick could still crowd out the workers.
+// Extra time that a send takes therefore counts as a debt, while sends are late and workers
+// receive. The next send waits until other work or idle time has paid that debt. A send that has
+// waited too long is refused, well before its client would give up. The SDK's sends wait unparsed,
+// so that a refusal costs almost nothing.
 import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { afterAccepting } from './after-accepting.ts';
 
-/** The time that the calls of a line may always take in one turn of the event loop. */
+/** The time that the calls of a queue may always take in one tick of the event loop. */
 const sliceMsMin = 2;
 /**
- * In a long turn, they may take this share of the time that all other work took. It is small,
- * because reading, committing and answering the calls count as other work.
+ * In a long tick, they may take this share of the time that all other work took. It is small,
+ * because reading, committing and responding to the calls count as other work.
  */
 const share = 0.1;
 /** Calls are late once the oldest has waited this long. A shorter wait is only a burst. */
@@ -108,8 +108,8 @@ export class CallLine {
   }
 
   /**
-   * Runs `call`, now or when it is the user's turn. Rejects with `too_many_requests` if the turn
-   * does not come in time. `memory` is disposed of when a wait ends.
+   * Runs `call`, now or when the user is next. Rejects with `too_many_requests` if the wait is too
+   * long. `memory` is disposed of when a wait ends.
    */
   run<T>(user: string, call: () => Promise<T>, memory?: Disposable): Promise<T> {
     if (!this.isPaused) {
@@ -124,7 +124,9 @@ export class CallLine {
     });
   }
 
-  /** Runs a later step of a call that has had its turn. The step never waits, but its time counts. */
+  /**
+   * Runs a later step of a call that has been admitted. The step never waits, but its time counts.
+   */
   proceed<T>(step: () => Promise<T>): Promise<T> {
     return this.#isRunning ? step() : this.#timed(step);
   }

@@ -70,7 +70,7 @@ export class WaitingBudget extends Budget {
   }
 
   /**
-   * Calls `wait.admit` when it is the turn of the wait. Resolves with undefined if the time is up
+   * Calls `wait.admit` when the wait is next. Resolves with undefined if the time is up
    * or `signal` aborts.
    */
   inLine(user: string, wait: Wait, waitMs: number, signal: AbortSignal): Promise<true | undefined> {

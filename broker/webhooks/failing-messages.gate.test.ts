@@ -90,7 +90,7 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
  * loop.
  */
 async function finishPendingWork(): Promise<void> {
-  for (let turns = 0; turns < 5; turns++) {
+  for (let ticks = 0; ticks < 5; ticks++) {
     await new Promise(setImmediate);
   }
 }

@@ -174,7 +174,7 @@ export class Pusher {
       return this.#receive(source, record, [], { max, waitMs: limits.waitMsMax });
     }
     // A rate may make the next message due later. Giving it back for lack of a slot would waste its
-    // turn.
+    // share of the rate.
     const hasRate = Boolean(record.options.rate);
     const slots = await pool.take(this.#holder, hasRate ? 1 : max, this.#wait.signal);
     if (slots.length === 0) {

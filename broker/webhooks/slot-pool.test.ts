@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defaultSlots, type Slot, SlotPool } from './slot-pool.ts';
 
-const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 const { signal } = new AbortController();
 
 /**
@@ -47,12 +47,12 @@ function poolOf(max: number) {
   };
   const pass = async (ms: number) => {
     for (const until = now + ms; now < until; ) {
-      await nextTurn();
+      await nextTick();
       now += 100;
       pool.tick();
       assert.ok(pool.used <= max);
     }
-    await nextTurn();
+    await nextTick();
   };
   return { pool, webhook, pass };
 }

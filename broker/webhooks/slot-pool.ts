@@ -19,7 +19,7 @@ const protectedMs = 5_000;
  * The age from which a request may be cancelled for a user or webhook without a slot, so that they
  * take turns.
  */
-const turnMs = 60_000;
+const timeSliceMs = 60_000;
 /** A webhook is quick if its last request ended within this time. */
 const quickMs = 1_000;
 
@@ -252,7 +252,7 @@ export class SlotPool {
           ? [share.held, waiter.held]
           : [share.user.held, waiter.user.held];
       const age = now - request.startedAt;
-      if ((theirs >= own + 2 && age >= protectedMs) || (own === 0 && age >= turnMs)) {
+      if ((theirs >= own + 2 && age >= protectedMs) || (own === 0 && age >= timeSliceMs)) {
         found = slot;
       }
     }

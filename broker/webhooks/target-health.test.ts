@@ -84,7 +84,7 @@ test('messages that the target calls bad never mean an outage', () => {
   assert.is(health.outage, undefined);
 });
 
-test('a hundred messages that always fail do not keep a good one from its turn', () => {
+test('a hundred messages that always fail do not keep a good one from being sent', () => {
   const health = new TargetHealth();
   const dueAt = new Array<number>(101).fill(0);
   for (let requests = 0, ms = 0; ; requests++, ms = health.resumeAt) {

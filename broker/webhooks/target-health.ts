@@ -352,7 +352,7 @@ export class TargetHealth {
     if (isDown || streak.signs >= failedMessagesMax) {
       const since = this.#pause(cause, askedMs, at);
       // A message that fails again is delayed for as long as the outage has lasted, so that all
-      // messages get a turn.
+      // messages get tried.
       const outageMs = message.failures > 1 ? Math.max(0, Math.ceil(at.now - since)) : 0;
       const delayMs = Math.min(delayMsMax, outageMs + 2 * probePauseMs.first);
       return { nack: [{ lease, delayMs, error, temporary: true }] };

@@ -223,10 +223,10 @@ function groupedBy(symptoms: readonly ClientSymptom[], field: 'user' | 'client')
 }
 
 /** Sorts symptoms so that each user's first comes before any user's second. */
-export function usersInTurn(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
+export function interleaveByUser(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
   return groupedBy(symptoms, 'user')
-    .flatMap((ofUser) => ofUser.map((symptom, turn) => ({ symptom, turn })))
-    .sort((a, b) => a.turn - b.turn)
+    .flatMap((ofUser) => ofUser.map((symptom, round) => ({ symptom, round })))
+    .sort((a, b) => a.round - b.round)
     .map(({ symptom }) => symptom);
 }
 
@@ -281,7 +281,7 @@ const oldestFirst = (a: ClientSymptom, b: ClientSymptom): number =>
 /** The clients that the details name. Their order does not follow the latest attempt. */
 function namedClients({ row, symptoms }: ClientFinding): ClientSymptom[] {
   const sorted = symptoms.toSorted(row.happened ? oldestFirst : byProblem);
-  return usersInTurn(sorted).slice(0, namedMax);
+  return interleaveByUser(sorted).slice(0, namedMax);
 }
 
 /** One sentence that names a client, and says what has happened to it. */

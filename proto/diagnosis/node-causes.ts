@@ -347,7 +347,7 @@ function effectsOn(
   const catchUps = partition.catchUps?.filter(({ node }) => !causeOf(node));
   const isExplained = (node: string) =>
     causeOf(node) || isStalled(catchUps?.find((one) => one.node === node));
-  // Repeated outages move the leader, and so take turns in which replica they leave behind.
+  // Repeated outages move the leader, and so leave a different replica behind each time.
   const isShaken = causes.some(
     ({ facts, nodes }) => facts.outages && nodes.every((node) => replicas.includes(node)),
   );

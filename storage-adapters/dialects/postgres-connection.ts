@@ -120,7 +120,7 @@ export class PostgresConnection extends ServerConnection {
   }
 
   /**
-   * Sends the statements of one event loop turn in one packet: a system call costs more than a
+   * Sends the statements of one event loop tick in one packet: a system call costs more than a
    * statement.
    */
   #gather(): void {

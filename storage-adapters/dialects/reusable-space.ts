@@ -17,8 +17,8 @@ import { type StoredHeads, segmentBytesOf } from '../log-segment.ts';
 import { type Query, type SegmentChange, select } from '../queries/query.ts';
 import type { DatabaseServer, StoreSize } from './database-server.ts';
 
-/** The rows that one turn counts. Writes wait for it. */
-const rowsPerTurn = 256;
+/** The rows that one time slice counts. Writes wait for it. */
+const rowsPerSlice = 256;
 /** The shortest time between a deletion and the reuse of its space, and between two vacuums. */
 const reclaimMs = 1_000;
 /** Deleted rows are reclaimed from this share of the table on. A vacuum reads the whole index. */
@@ -29,7 +29,7 @@ interface Tools {
   /** Lists the partitions that have rows. */
   partitions(): Iterable<number>;
   /** Runs a query between two writes, and calls `onResult` before the next write. */
-  readInTurn<T>(createQuery: () => Query<T>, onResult: (result: T) => void): Promise<void>;
+  readBetweenWrites<T>(createQuery: () => Query<T>, onResult: (result: T) => void): Promise<void>;
 }
 
 /** The space in the log's table that an open store can fill again. */
@@ -115,8 +115,8 @@ export class ReusableSpace {
   async #count(): Promise<void> {
     while (!this.#isCounted) {
       this.#closing.signal.throwIfAborted();
-      await this.#tools.readInTurn(
-        () => select<StoredHeads>(sql.readHeads.some({ ...this.#next, limit: rowsPerTurn })),
+      await this.#tools.readBetweenWrites(
+        () => select<StoredHeads>(sql.readHeads.some({ ...this.#next, limit: rowsPerSlice })),
         (rows) => this.#counted(rows),
       );
     }
@@ -126,7 +126,7 @@ export class ReusableSpace {
     this.#add(rows, 1);
 
     const { partition } = this.#next;
-    if (rows.length === rowsPerTurn) {
+    if (rows.length === rowsPerSlice) {
       this.#next = { partition, offset: rows.at(-1)!.lastOffset + 1 };
       return;
     }

@@ -104,7 +104,7 @@ export class ServerDialect implements Dialect {
       retries: this.#retries,
       connect: () => this.#connectReader(),
       withWriter: (work) =>
-        this.#inTurn(async () => work(await this.#retries.run(() => this.#connected()))),
+        this.#runSequentially(async () => work(await this.#retries.run(() => this.#connected()))),
     });
   }
 
@@ -150,7 +150,7 @@ export class ServerDialect implements Dialect {
 
   write(operation: WriteOperation): Promise<WriteOperation | undefined> {
     const fullSeen = this.#fullCount;
-    return this.#inTurn(async () => {
+    return this.#runSequentially(async () => {
       if (this.#options.readOnly) {
         throw new StorageError('invalid', 'the store is open only for reading');
       }
@@ -189,7 +189,7 @@ export class ServerDialect implements Dialect {
       yield* guard;
       yield sql.deleteLoss(loss!);
     }
-    await this.#inTurn(() => this.#write(deleteLoss));
+    await this.#runSequentially(() => this.#write(deleteLoss));
   }
 
   read(operation: ReadOperation): Promise<ReadResult> {
@@ -298,7 +298,8 @@ export class ServerDialect implements Dialect {
     this.#reusable = new ReusableSpace({
       server: this.#server,
       partitions: () => store.partitions,
-      readInTurn: (createQuery, onResult) => this.#inTurn(() => read(createQuery).then(onResult)),
+      readBetweenWrites: (createQuery, onResult) =>
+        this.#runSequentially(() => read(createQuery).then(onResult)),
     });
 
     await this.#disk.measure(await read(() => readSize(this.#server)), this.#reusable);
@@ -311,7 +312,7 @@ export class ServerDialect implements Dialect {
   async #dropLeftovers(): Promise<void> {
     let goesOn = true;
     while (goesOn) {
-      goesOn = await this.#inTurn(() => this.#dropLeftover());
+      goesOn = await this.#runSequentially(() => this.#dropLeftover());
     }
   }
 
@@ -350,7 +351,7 @@ export class ServerDialect implements Dialect {
     return result.continueWith;
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #runSequentially<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#earlier.then(work);
     this.#earlier = done.catch(() => {});
     return done;
@@ -378,7 +379,7 @@ export class ServerDialect implements Dialect {
       }
     };
 
-    this.#checking ??= this.#inTurn(() => this.#retries.run(() => this.#attempt(look)));
+    this.#checking ??= this.#runSequentially(() => this.#retries.run(() => this.#attempt(look)));
     try {
       await this.#checking;
     } catch (error) {

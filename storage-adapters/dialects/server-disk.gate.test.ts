@@ -63,7 +63,7 @@ async function checkProof(server: MysqlRig | PostgresRig, database: string): Pro
   });
 }
 
-/** Appends 20 MB to each of two partitions, in turns. */
+/** Appends 20 MB to each of two partitions, alternately. */
 async function fill(adapter: StorageAdapter): Promise<void> {
   const batch = sampleBatch({ partition: 1, from: 0, count: 10, size: rowBytes });
   for (let baseOffset = 0; baseOffset < rows; baseOffset += 10) {

@@ -210,7 +210,7 @@ for (const floors of [[50], [25, 50], [10, 20, 30, 40, 45, 47, 48, 49, 50]]) {
     }));
 }
 
-/** Appends to four partitions in turns, until not even the smallest entry fits. */
+/** Appends to four partitions round robin, until not even the smallest entry fits. */
 async function fillWithReplicas({ adapter }: OpenStore): Promise<void> {
   const ends = await Promise.all(
     [0, 1, 2, 3].map(async (partition) => (await adapter.readState(partition))?.end ?? 0),
@@ -218,15 +218,15 @@ async function fillWithReplicas({ adapter }: OpenStore): Promise<void> {
 
   for (const count of [30, 1]) {
     const entries = sampleBatch({ partition: 0, from: 0, count, size: 1_000 });
-    for (let turn = 0, fits = true; fits; turn++) {
-      const partition = turn % ends.length;
+    for (let round = 0, fits = true; fits; round++) {
+      const partition = round % ends.length;
       const append = adapter.append([{ ...entries, partition, baseOffset: ends[partition]! }]);
       fits = await append.then(
         () => true,
         () => false,
       );
       ends[partition]! += fits ? count : 0;
-      if (turn % 20 === 0) {
+      if (round % 20 === 0) {
         await adapter.stats(); // This fills the reserve.
       }
     }

@@ -39,7 +39,7 @@ export function readCells(styled: string): CellRun[][] {
     .split('\n')
     .map((row) => {
       const runs: CellRun[] = [];
-      // Splitting by a group gives text and parameters in turn.
+      // Splitting by a group gives text and parameters alternately.
       for (const [index, part] of row.split(styling).entries()) {
         if (index % 2 === 1) {
           style = (part.match(/[34]8;5;\d+|[34]8;2(;\d+){3}|\d+/g) ?? ['0']).reduce(

@@ -47,7 +47,7 @@ export async function measureFarWorker(
   }
 }
 
-/** Starts a node. The returned function runs a worker's turn, and gives its jobs per second. */
+/** Starts a node. The returned function runs a worker once, and gives its jobs per second. */
 async function startFarWorker(checkout: Checkout, scale: Scale, stack: AsyncDisposableStack) {
   const { broker, client, connect } = await startNode(checkout, stack, undefined);
   const relay = stack.use(await startRelay(Number(new URL(broker.url).port)));
@@ -55,10 +55,10 @@ async function startFarWorker(checkout: Checkout, scale: Scale, stack: AsyncDisp
   const far = queueCalls(await connect(`http://${relay.host}`), queue);
   relay.delay(delayMs);
 
-  // A turn has several round trips at any scale. Each brings at most the jobs that a worker holds.
-  const turnMs = Math.max(scale.seconds * 500, 5 * delayMs);
-  const leadInMs = turnMs / 4;
-  const trips = Math.ceil((leadInMs + turnMs) / delayMs);
+  // A run has several round trips at any scale. Each brings at most the jobs that a worker holds.
+  const runMs = Math.max(scale.seconds * 500, 5 * delayMs);
+  const leadInMs = runMs / 4;
+  const trips = Math.ceil((leadInMs + runMs) / delayMs);
 
   return async (prefetch: number) => {
     await fill(near, trips * (concurrency + prefetch));
@@ -70,8 +70,8 @@ async function startFarWorker(checkout: Checkout, scale: Scale, stack: AsyncDisp
     await pause(leadInMs);
 
     const handledBefore = handled;
-    await pause(turnMs);
-    const perSecond = ((handled - handledBefore) * 1_000) / turnMs;
+    await pause(runMs);
+    const perSecond = ((handled - handledBefore) * 1_000) / runMs;
 
     await stop();
     await near.purge!();

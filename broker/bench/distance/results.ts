@@ -65,5 +65,5 @@ export function inOrderOf<T>(round: number, sides: readonly T[]): readonly T[] {
   return round % 2 === 0 ? sides : sides.toReversed();
 }
 
-/** Returns the number of rounds for work whose turns take seconds. */
+/** Returns the number of rounds for work whose runs take seconds. */
 export const fewRounds = ({ peerRounds }: Scale): number => Math.ceil(peerRounds / 3);

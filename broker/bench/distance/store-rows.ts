@@ -3,7 +3,7 @@ import type { Scale } from '../question.ts';
 import { startRelay } from './relay.ts';
 import { type Cell, inOrderOf, type Measurement, type Results } from './results.ts';
 import { type Database, type Program, type Server, type Store, startServer } from './sides.ts';
-import { type RelayedSide, type StoreWork, storeWorks, type Turn } from './store-works.ts';
+import { type MeasuredRun, type RelayedSide, type StoreWork, storeWorks } from './store-works.ts';
 
 /** A program on a store. */
 export interface Entrant {
@@ -40,7 +40,7 @@ interface Planned {
   readonly cell: Cell;
   readonly delayMs: number;
   readonly side: RelayedSide;
-  readonly turn: Turn;
+  readonly run: MeasuredRun;
 }
 
 /** Measures the cells that `--only` asks for. Returns the durability settings of each store. */
@@ -57,7 +57,7 @@ export async function measureStores(
     }
     for (const group of Map.groupBy(planned, ({ delayMs }) => delayMs).values()) {
       scale.note(group[0]!.cell.title);
-      await takeTurns(group, work.rounds(scale), results);
+      await runAlternately(group, work.rounds(scale), results);
     }
   }
 
@@ -87,19 +87,19 @@ async function plan(
           scale.note(`preparing ${work.title}`);
         }
         const side = await sides.get(entrant);
-        planned.push({ cell, delayMs, side, turn: await work.plan(side, scale, delayMs) });
+        planned.push({ cell, delayMs, side, run: await work.plan(side, scale, delayMs) });
       }
     }
   }
   return planned;
 }
 
-async function takeTurns(group: readonly Planned[], rounds: number, results: Results) {
+async function runAlternately(group: readonly Planned[], rounds: number, results: Results) {
   const measurements = new Map<Cell, Measurement[]>();
   for (let round = 0; round < rounds; round++) {
-    for (const { cell, delayMs, side, turn } of inOrderOf(round, group)) {
+    for (const { cell, delayMs, side, run } of inOrderOf(round, group)) {
       side.relay?.delay(delayMs);
-      measurements.set(cell, await turn());
+      measurements.set(cell, await run());
       side.relay?.delay(0);
     }
   }

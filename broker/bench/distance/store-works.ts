@@ -14,17 +14,17 @@ import { fill, type Program, type Side, sendAndWork } from './sides.ts';
 /** A side and the relay in front of its database. SQLite has none. */
 export type RelayedSide = Side & { readonly relay: Relay | undefined };
 
-/** Runs one turn. Returns the figures of all turns so far. */
-export type Turn = () => Promise<Measurement[]>;
+/** Runs the workload once. Returns the measurements of all runs so far. */
+export type MeasuredRun = () => Promise<Measurement[]>;
 
 export interface StoreWork {
   readonly title: string;
   readonly delaysMs: readonly number[];
   readonly kinds: readonly Program['kind'][];
   rounds(scale: Scale): number;
-  /** Sets up a side's turns at one distance. The relay adds no delay yet. */
-  plan(side: RelayedSide, scale: Scale, delayMs: number): Promise<Turn>;
-  /** Runs once for each side, after `plan` and before the first turn. */
+  /** Sets up a side's runs at one distance. The relay adds no delay yet. */
+  plan(side: RelayedSide, scale: Scale, delayMs: number): Promise<MeasuredRun>;
+  /** Runs once for each side, after `plan` and before the first run. */
   prepare?(side: Side, scale: Scale): Promise<unknown>;
 }
 
@@ -32,7 +32,7 @@ function latencyMeasurement(latency: Latency): Measurement {
   return { unit: 'p50 / p99 ms', value: latency.percentiles().p50Ms!, text: latencyText(latency) };
 }
 
-/** The jobs in a backlog for each of `--seconds`, by distance. A turn then takes a few seconds. */
+/** The jobs in a backlog for each of `--seconds`, by distance. A run then takes a few seconds. */
 const backlogSizes = new Map([
   [0, 3_000],
   [1, 2_000],
@@ -55,7 +55,7 @@ async function workOff(calls: Calls, jobs: number, relay: Relay | undefined) {
   return { perSecond, perTrip };
 }
 
-/** Each turn has its own queue, so that no turn profits from what another has read ahead. */
+/** Each run has its own queue, so that no run profits from what another has read ahead. */
 const backlog: StoreWork = {
   title: 'a backlog',
   delaysMs: [...backlogSizes.keys()],
@@ -71,12 +71,12 @@ const backlog: StoreWork = {
       queues.push({ calls, jobs });
     }
 
-    const turns: Awaited<ReturnType<typeof workOff>>[] = [];
+    const runs: Awaited<ReturnType<typeof workOff>>[] = [];
     return async () => {
       const { calls, jobs } = queues.shift()!;
-      turns.push(await workOff(calls, jobs, side.relay));
+      runs.push(await workOff(calls, jobs, side.relay));
 
-      const { perSecond, perTrip } = median(turns, (turn) => turn.perSecond);
+      const { perSecond, perTrip } = median(runs, (run) => run.perSecond);
       const rate = { unit: 'jobs/s', value: perSecond };
       return delayMs === 0 ? [rate] : [rate, { unit: 'jobs per round trip', value: perTrip! }];
     };

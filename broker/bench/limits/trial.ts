@@ -12,7 +12,7 @@ import type { Scale } from '../question.ts';
 export interface Cost {
   readonly what: string;
   readonly cpuMs: number;
-  readonly longestTurnMs: number;
+  readonly longestTickMs: number;
   readonly peakBytes: number;
 }
 
@@ -88,8 +88,8 @@ export class Trial extends DisposableStack {
     const before = cpuMsOf(node);
     return async () => {
       await untilQuiet(node);
-      const longestTurnMs = Number(await node.ask('longestTurn'));
-      return { what, cpuMs: cpuMsOf(node) - before, longestTurnMs, peakBytes: peakBytesOf(node) };
+      const longestTickMs = Number(await node.ask('longestTurn'));
+      return { what, cpuMs: cpuMsOf(node) - before, longestTickMs, peakBytes: peakBytesOf(node) };
     };
   }
 

@@ -66,7 +66,7 @@ class Jobs {
   failed = 0;
   readonly #unhandled: number[] = new Array(queueCount).fill(0);
   #handled = 0;
-  #turn = 0;
+  #roundRobin = 0;
   #due = 0;
 
   handle(queueIndex: number): void {
@@ -90,8 +90,8 @@ class Jobs {
 
   fillBacklogs(): void {
     while (this.#unhandled.some((count) => count < backlog)) {
-      this.#turn += 1;
-      if (this.#unhandled[this.#turn % queueCount]! < backlog) {
+      this.#roundRobin += 1;
+      if (this.#unhandled[this.#roundRobin % queueCount]! < backlog) {
         this.#send();
       }
     }
@@ -99,14 +99,14 @@ class Jobs {
 
   offer(count: number): void {
     for (this.#due += count; this.#due >= 1; this.#due--) {
-      this.#turn += 1;
+      this.#roundRobin += 1;
       this.#send();
     }
   }
 
   #send(): void {
-    this.#unhandled[this.#turn % queueCount]! += 1;
-    this.senders[this.#turn % senderCount]!(textPayload).catch(() => {
+    this.#unhandled[this.#roundRobin % queueCount]! += 1;
+    this.senders[this.#roundRobin % senderCount]!(textPayload).catch(() => {
       this.failed += 1;
     });
   }

@@ -86,7 +86,7 @@ export const bullMqOnPostgres: Rival = {
   program: postgresProgram('postgres'),
   package: 'postgresql',
   async start(servers) {
-    // The pools keep their connections while the other brokers have their turns.
+    // The pools keep their connections while the other brokers are measured.
     const connection = {
       connectionString: await startPostgres(servers),
       migrate: true,

@@ -22,7 +22,7 @@ export interface WorkerPlan {
 export interface Calls {
   readonly send: Send;
   /**
-   * The part of the usual backlog that a slow broker's worker gets, so that its turn does not take
+   * The part of the usual backlog that a slow broker's worker gets, so that its run does not take
    * minutes.
    */
   readonly backlogShare?: number;

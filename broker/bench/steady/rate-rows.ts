@@ -69,7 +69,7 @@ async function warmUp({ name, address, calls }: Side, scale: Scale): Promise<voi
   );
 }
 
-/** Measures memory and garbage in one long turn, because a node tidies up in a pause. */
+/** Measures memory and garbage in one long run, because a node tidies up when it is idle. */
 async function measureMemory({ scale, results }: Run, side: Side): Promise<void> {
   const rate = `${whole(usualRate)}/s`;
   const title = `${rate}: memory, MB`;
@@ -94,12 +94,12 @@ async function measureMemory({ scale, results }: Run, side: Side): Promise<void>
   }
 }
 
-/** Runs `turn` for each side that `--only` asks for, round after round. */
-async function inTurns(
+/** Runs `runSide` for each side that `--only` asks for, round after round. */
+async function runAlternately(
   run: Run,
   title: string,
   rounds: number,
-  turn: (side: Side) => Promise<void>,
+  runSide: (side: Side) => Promise<void>,
 ): Promise<void> {
   const sides = run.sides.filter((side) => run.results.wants(title, side));
   if (sides.length > 0) {
@@ -108,7 +108,7 @@ async function inTurns(
   for (let round = 0; round < rounds; round++) {
     // Every other round is reversed, because a broker that still tidies up slows down the next one.
     for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-      await turn(side);
+      await runSide(side);
     }
   }
 }
@@ -120,7 +120,7 @@ async function measureLatency(run: Run, perSecond: number, syncMs: number): Prom
   const { sides, scale, results } = run;
   const title = `${whole(perSecond)}/s${syncMs > 0 ? `, syncs ${syncMs} ms slower` : ''}: p50 / p99 ms`;
   const latencies = new Map(sides.map((side) => [side, new Latency()]));
-  await inTurns(run, title, scale.peerRounds, async (side) => {
+  await runAlternately(run, title, scale.peerRounds, async (side) => {
     const latency = latencies.get(side);
     if (latency === undefined) {
       return;
@@ -175,7 +175,7 @@ async function workOff(calls: Calls, messages: number, concurrency: number): Pro
 
 function measureSingleJobs(run: Run): Promise<void> {
   const title = 'one job at a time, syncs 10 ms slower: jobs/s';
-  return inTurns(run, title, 1, async (side) => {
+  return runAlternately(run, title, 1, async (side) => {
     const { calls, disk } = side;
     const messages = Math.ceil(100 * run.scale.seconds);
     await keepSending(() => calls.send(payload), { inFlight, messages });
@@ -193,7 +193,7 @@ function measureLargeJobs(run: Run, kibibytes: number): Promise<void> {
   const large = payloadOf(kibibytes);
   const plan = { inFlight: 20, seconds: run.scale.seconds };
   const worker = { concurrency: plan.inFlight, prefetch: 0 };
-  return inTurns(run, title, 1, async (side) => {
+  return runAlternately(run, title, 1, async (side) => {
     const sendAndWork = () =>
       withWorker(side.calls, (send) => keepSending(() => send(large), plan), worker);
     run.results.set(title, side, whole((await measure(side, title, sendAndWork)).perSecond));
@@ -206,7 +206,7 @@ function measureLargeWorker(run: Run): Promise<void> {
   const large = payloadOf(1_024);
   const messages = Math.ceil(40 * run.scale.seconds);
   const times = new Map(run.sides.map((side) => [side, [] as number[]]));
-  return inTurns(run, title, run.scale.peerRounds, async (side) => {
+  return runAlternately(run, title, run.scale.peerRounds, async (side) => {
     await keepSending(() => side.calls.send(large), { inFlight: 20, messages });
 
     const { clientMicros } = await measure(side, title, () => workOff(side.calls, messages, 20));

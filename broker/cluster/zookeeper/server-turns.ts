@@ -8,7 +8,7 @@ import type { ServerAddress } from './parse-zookeeper-url.ts';
 const pauseMs = { next: 50, round: 500 };
 
 /** Chooses ZooKeeper servers round robin, starting at a random one. */
-export class ServerTurns {
+export class RoundRobinServers {
   readonly #servers: readonly ServerAddress[];
   #next: number;
   #tried = 0;

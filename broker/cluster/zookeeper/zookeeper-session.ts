@@ -1,5 +1,5 @@
 import type { ServerAddress } from './parse-zookeeper-url.ts';
-import { ServerTurns } from './server-turns.ts';
+import { RoundRobinServers } from './server-turns.ts';
 import { inOrder, type Znode, type ZnodeChange } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
@@ -48,7 +48,7 @@ const openShares = { first: 1 / 2, again: 1 / 6 };
  */
 export class ZooKeeperSession {
   readonly #options: SessionOptions;
-  readonly #turns: ServerTurns;
+  readonly #roundRobin: RoundRobinServers;
   /** The newest TCP connection to ZooKeeper. It rejects requests while it is not open. */
   #connection!: ZooKeeperConnection;
   /** The credentials with which the next connection resumes the ZooKeeper session. */
@@ -67,7 +67,7 @@ export class ZooKeeperSession {
   constructor(options: SessionOptions) {
     this.#options = options;
     this.#timeoutMs = options.timeoutMs;
-    this.#turns = new ServerTurns(options.servers);
+    this.#roundRobin = new RoundRobinServers(options.servers);
     this.#connect();
     this.#lookTimer = setInterval(() => this.#look(), Math.max(5, options.timeoutMs * shares.look));
   }
@@ -136,7 +136,7 @@ export class ZooKeeperSession {
     const { timeoutMs, secret, oldSecret } = this.#options;
     const share = this.#key === undefined ? openShares.first : openShares.again;
     const connection = new ZooKeeperConnection({
-      server: this.#turns.next(),
+      server: this.#roundRobin.next(),
       session: this.#key,
       timeoutMs,
       openMs: this.#timeoutMs * share,
@@ -153,7 +153,7 @@ export class ZooKeeperSession {
     if (this.#isOver || !connection.isOpen) {
       return;
     }
-    this.#turns.succeeded();
+    this.#roundRobin.succeeded();
     this.#timeoutMs = connection.timeoutMs;
     this.#key = connection.session;
     this.#confirmedAt = connection.confirmedAt;
@@ -169,7 +169,7 @@ export class ZooKeeperSession {
       this.#key = newerKey(this.#key, connection.session);
     }
     this.#setReachable(false);
-    this.#nextTimer = setTimeout(() => this.#connect(), this.#turns.pauseMs());
+    this.#nextTimer = setTimeout(() => this.#connect(), this.#roundRobin.pauseMs());
   }
 
   /**

@@ -121,8 +121,8 @@ function election(
   { partition, versioned, nodes, nonce }: PartitionState,
 ): Decision | undefined {
   // The partition number itself would spread badly: one node often leads every second partition.
-  const turn = Math.floor(partition / 2);
-  const proposal = electLeader(versioned, nodes, nonce, logsOf(view, partition), turn);
+  const rotation = Math.floor(partition / 2);
+  const proposal = electLeader(versioned, nodes, nonce, logsOf(view, partition), rotation);
   if (proposal === undefined) {
     return undefined;
   }

@@ -37,15 +37,15 @@ export function electLeader(
   nodes: LiveNodes,
   nonce: string,
   reports: ReadonlyMap<string, LogReport> = new Map(),
-  turn = 0,
+  rotation = 0,
 ): Proposal | undefined {
   if (!needsLeader(record, nodes)) {
     return undefined;
   }
   const candidates = candidatesOf(record, nodes);
-  // Among equal logs the preferred replica wins, then the member chosen by `turn`. Varying `turn`
-  // spreads the partitions of a failed node.
-  candidates.unshift(...candidates.splice(turn % (candidates.length || 1)));
+  // Among equal logs the preferred replica wins, then the member chosen by `rotation`. Varying
+  // `rotation` spreads the partitions of a failed node.
+  candidates.unshift(...candidates.splice(rotation % (candidates.length || 1)));
   const isPreferred = ({ node }: Member) => Number(node === record.replicas[0]);
   candidates.sort((a, b) => isPreferred(b) - isPreferred(a));
   if (candidates.length === 0) {

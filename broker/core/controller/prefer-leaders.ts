@@ -24,7 +24,7 @@ interface LeaderChange {
   readonly gain: number;
 }
 
-/** Orders the replica lists of new partitions, so that the nodes lead them in turns. */
+/** Orders the replica lists of new partitions, so that the nodes lead them round robin. */
 export function firstLeaders(
   partitions: ReadonlyMap<number, readonly string[]>,
   nodes: readonly string[],

@@ -131,7 +131,7 @@ test('controllers with and without zones that take turns come to rest, and the z
     fc.property(layouts, (letters) => {
       const world = zonedWorld(letters);
       world.featureLevel = zonesFeatureLevel - 1;
-      const takeTurns = () => {
+      const alternate = () => {
         // A controller of an older release sees no zones.
         for (const seen of ['', letters]) {
           giveZones(world, seen);
@@ -139,8 +139,8 @@ test('controllers with and without zones that take turns come to rest, and the z
           world.settle();
         }
       };
-      takeTurns();
-      assert.equal(replicasMadeBy(world, takeTurns), []);
+      alternate();
+      assert.equal(replicasMadeBy(world, alternate), []);
       world.featureLevel = zonesFeatureLevel;
       world.settle();
       assertSpread(replicasIn(world), nodesFrom(letters), 3, world.zones);

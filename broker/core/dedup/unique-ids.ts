@@ -43,7 +43,7 @@ const holderIn = (row: TableRow): UniqueIdHolder => ({
  * waits for the end of that lease.
  */
 export class UniqueIds {
-  /** The messages whose turn came with the last entry that ended messages of this queue. */
+  /** The messages that were unblocked by the last entry that ended messages of this queue. */
   unblocked: number[] = [];
   readonly prefixes: PrefixFilter;
   /**

@@ -69,22 +69,24 @@ function mergeCauses(parts: readonly CausePart[]): CausePart[] {
 }
 
 /**
- * Merges the samples by time. The messages of one batch have one date, so their partitions take
- * turns.
+ * Merges the samples by time. The messages of one batch have one date, so their partitions are
+ * interleaved.
  */
 function* inOrderOfSends(samples: readonly FailureSample[]): Steps<ComparedMessage[]> {
-  const all: (ComparedMessage & { readonly turn: number })[] = [];
+  const all: (ComparedMessage & { readonly batchIndex: number })[] = [];
   for (const { messages } of samples) {
-    let turn = 0;
+    let batchIndex = 0;
     for (const [index, message] of messages.entries()) {
       if (index % 100 === 0) {
         yield;
       }
-      turn = message.sentAt === messages[index - 1]?.sentAt ? turn + 1 : 0;
-      all.push({ ...unpack(message), turn });
+      batchIndex = message.sentAt === messages[index - 1]?.sentAt ? batchIndex + 1 : 0;
+      all.push({ ...unpack(message), batchIndex });
     }
   }
-  return samples.length === 1 ? all : all.sort((a, b) => a.sentAt - b.sentAt || a.turn - b.turn);
+  return samples.length === 1
+    ? all
+    : all.sort((a, b) => a.sentAt - b.sentAt || a.batchIndex - b.batchIndex);
 }
 
 function describe(

@@ -9,7 +9,9 @@ import { between, type Random, shareOf } from './test/random-queues.ts';
 
 const hourMs = 3_600_000;
 
-/** Three workers that take turns. Each turn takes 10 ms, in a partition that `random` chooses. */
+/**
+ * Three workers that take turns. Each attempt takes 10 ms, in a partition that `random` chooses.
+ */
 class Crew {
   now = 0;
   /** The process of each worker. A new one starts without counts. */
@@ -25,12 +27,12 @@ class Crew {
   }
 
   /**
-   * Gives each worker `turns` deliveries. A delivery fails if `errorOf` returns a text for the
+   * Gives each worker `rounds` deliveries. A delivery fails if `errorOf` returns a text for the
    * worker's number.
    */
-  work(turns: number, errorOf: (worker: number) => string | false = () => false): void {
-    for (let turn = 0; turn < 3 * turns; turn++) {
-      const worker = 1 + (turn % 3);
+  work(rounds: number, errorOf: (worker: number) => string | false = () => false): void {
+    for (let attempt = 0; attempt < 3 * rounds; attempt++) {
+      const worker = 1 + (attempt % 3);
       const counts = this.#partitions[between(this.#random, 0, this.#partitions.length - 1)]!;
       const leases = Array.from({ length: this.batch }, () => this.#leaseOf(worker));
       const error = errorOf(worker);

@@ -14,23 +14,27 @@ const trait = { search: 'json.tenant:acme', failed: 9, acked: 0, sentence: '' };
 /** Three workers that take turns. */
 class Queue {
   readonly #record = new AttemptRecord();
-  #turn = 0;
+  #attempt = 0;
 
   /** Runs new jobs, or the job at `offset` again. */
   run(
     count: number,
-    errorOf: (turn: number) => string | false = () => false,
+    errorOf: (attempt: number) => string | false = () => false,
     offset?: number,
   ): this {
-    for (const end = this.#turn + count; this.#turn < end; this.#turn++) {
-      const turn = this.#turn;
-      const held = { offset: offset ?? turn, isReturned: offset !== undefined, grantedAt: turn };
-      const lease = { group: 1, user: 'ann', consumer: `web-${turn % 3}`, ...held } as Lease;
-      const error = errorOf(turn);
+    for (const end = this.#attempt + count; this.#attempt < end; this.#attempt++) {
+      const attempt = this.#attempt;
+      const held = {
+        offset: offset ?? attempt,
+        isReturned: offset !== undefined,
+        grantedAt: attempt,
+      };
+      const lease = { group: 1, user: 'ann', consumer: `web-${attempt % 3}`, ...held } as Lease;
+      const error = errorOf(attempt);
       if (error) {
-        this.#record.addFailure(lease, error, turn, true);
+        this.#record.addFailure(lease, error, attempt, true);
       } else {
-        this.#record.addAcks(1, [lease], turn);
+        this.#record.addAcks(1, [lease], attempt);
       }
     }
     return this;
@@ -40,13 +44,13 @@ class Queue {
    * The cause of the dead letters with this error. A comparison has found that they share `shared`.
    */
   cause(error: string, shared: FailureCause['shared'] = []): FailureCause {
-    const record = mergeWorkers([this.#record.report(1, [], this.#turn)]);
+    const record = mergeWorkers([this.#record.report(1, [], this.#attempt)]);
     const dead = [{ id: causeIdOf(error), error, shared, workers: [] } as unknown as FailureCause];
     const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
     const reasons = withCauses(
       [reason],
       { dead, retrying: [] },
-      finishAtOnce(findUnhealthyWorkers(record, this.#turn)),
+      finishAtOnce(findUnhealthyWorkers(record, this.#attempt)),
       record,
     );
     return reasons.at(-1)!.causes![0]!;
@@ -61,7 +65,7 @@ test('other successes prove nothing for the failed messages', () => {
 });
 
 test('one failed message that is acked later is evidence, until the error occurs again', () => {
-  const queue = new Queue().run(100, (turn) => turn % 10 === 0 && 'bad').run(100);
+  const queue = new Queue().run(100, (attempt) => attempt % 10 === 0 && 'bad').run(100);
   assert.is(queue.cause('bad', [trait]).succeedsAgain, false);
   assert.is(queue.run(1, undefined, 30).cause('bad', [trait]).succeedsAgain, true);
   assert.is(queue.run(1, () => 'bad').cause('bad', [trait]).succeedsAgain, false);
@@ -76,8 +80,8 @@ test('a lucky retry is no evidence while most attempts are refused', () => {
 });
 
 test('an unhealthy worker explains all errors that only it has, and their traits are not accused', () => {
-  const errorOf = (turn: number) =>
-    turn % 3 === 0 && `cannot open /data/${'x'.repeat(1 + ((turn / 3) % 20))}`;
+  const errorOf = (attempt: number) =>
+    attempt % 3 === 0 && `cannot open /data/${'x'.repeat(1 + ((attempt / 3) % 20))}`;
   const queue = new Queue().run(180, errorOf);
   const { shared, workers, succeedsAgain } = queue.cause('cannot open /data/xx', [trait]);
   assert.equal([shared, workers.map(({ name }) => name), succeedsAgain], [[], ['web-0'], false]);

@@ -62,7 +62,7 @@ export class Audience {
 export class Audiences {
   readonly #group: DeliveryGroup;
   readonly #newReader: () => BacklogReader;
-  /** The audiences by their hidden routes. The one whose turn is next comes first. */
+  /** The audiences by their hidden routes. They are in round-robin order. */
   readonly #all = new Map<string | undefined, Audience>();
   #routes: readonly string[] = [];
 
@@ -76,10 +76,10 @@ export class Audiences {
   }
 
   /**
-   * Yields the audiences of these consumers in turn. Each goes to the end of the line when it is
-   * yielded.
+   * Yields the audiences of these consumers round robin. Each goes to the end of the line when it
+   * is yielded.
    */
-  *inTurn(waiters: Iterable<Waiter>, now: number): Generator<Audience> {
+  *roundRobin(waiters: Iterable<Waiter>, now: number): Generator<Audience> {
     // A change of the routes may give an audience a message that it has skipped.
     if (this.#routes !== this.#group.definition.routes) {
       this.clear();

@@ -213,7 +213,7 @@ export class GroupDispatcher {
       return;
     }
 
-    for (const _ of this.#picker.audiencesInTurn(context.now)) {
+    for (const _ of this.#picker.audiencesRoundRobin(context.now)) {
       this.#pickAndRead(context);
       if (this.#reading !== undefined) {
         return;

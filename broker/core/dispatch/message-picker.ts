@@ -86,12 +86,14 @@ export class MessagePicker {
     return this.#audience?.backlog !== undefined;
   }
 
-  /** Yields the waiting audiences of a `$share` group in turn. Each is then the one to pick for. */
-  *audiencesInTurn(now: number): Generator<Audience> {
+  /**
+   * Yields the waiting audiences of a `$share` group round robin. Each is then the one to pick for.
+   */
+  *audiencesRoundRobin(now: number): Generator<Audience> {
     this.#audiences ??= new Audiences(this.#group, () =>
       this.#backlogWithout((offset) => this.isKept(offset)),
     );
-    for (const audience of this.#audiences.inTurn(this.#served.waiters.values(), now)) {
+    for (const audience of this.#audiences.roundRobin(this.#served.waiters.values(), now)) {
       this.#audience = audience;
       yield audience;
     }
@@ -176,7 +178,7 @@ export class MessagePicker {
       }
     }
 
-    for (const at of gate.rules.flatMap((conditions) => conditions.nextTurnAt(context.now) ?? [])) {
+    for (const at of gate.rules.flatMap((conditions) => conditions.nextSlotAt(context.now) ?? [])) {
       this.#act({ type: 'pumpAt', at });
     }
     return undefined;

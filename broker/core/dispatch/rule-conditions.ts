@@ -67,7 +67,7 @@ export class RuleConditions {
   }
 
   /** When the rate allows the next match. Undefined if it does now. */
-  nextTurnAt(now: number): number | undefined {
+  nextSlotAt(now: number): number | undefined {
     if (this.#byRate(now) > 0) {
       return undefined;
     }
@@ -77,7 +77,7 @@ export class RuleConditions {
     if (assumed === 0) {
       return this.window.opensAt(this.#rate!);
     }
-    // The next whole ms is after the turn, however the division rounds.
+    // The next whole ms is after the slot, however the division rounds.
     return Math.floor(this.#unknownBefore! + ((count - assumed) * periodMs) / count) + 1;
   }
 

@@ -11,8 +11,8 @@ interface Untested extends Candidate {
 }
 
 /**
- * The order to test messages while they are read. The runtime does that, because it may take many
- * turns.
+ * The request to test messages while they are read. The runtime does that, because it may take many
+ * time slices.
  */
 export interface RuleTest {
   readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'or' | 'kind' | 'id' | 'since'>;

@@ -36,7 +36,7 @@ type Pair = readonly [low: number, high: number];
 
 const bits = (value: bigint) => BigInt.asUintN(64, value);
 const whole = ([low, high]: Pair) => bits((BigInt(high) << 32n) | BigInt(low >>> 0));
-const turn = (value: bigint, by: bigint) => bits((value << by) | (value >> (64n - by)));
+const rotate = (value: bigint, by: bigint) => bits((value << by) | (value >> (64n - by)));
 
 /** SipHash with 64-bit arithmetic, as in the paper. */
 function plainSipHash(k0: Pair, k1: Pair, message: readonly Pair[]): Pair {
@@ -47,13 +47,13 @@ function plainSipHash(k0: Pair, k1: Pair, message: readonly Pair[]): Pair {
   const round = () => {
     a = bits(a + b);
     c = bits(c + d);
-    b = turn(b, 13n) ^ a;
-    d = turn(d, 16n) ^ c;
-    a = bits(turn(a, 32n) + d);
+    b = rotate(b, 13n) ^ a;
+    d = rotate(d, 16n) ^ c;
+    a = bits(rotate(a, 32n) + d);
     c = bits(c + b);
-    b = turn(b, 17n) ^ c;
-    d = turn(d, 21n) ^ a;
-    c = turn(c, 32n);
+    b = rotate(b, 17n) ^ c;
+    d = rotate(d, 21n) ^ a;
+    c = rotate(c, 32n);
   };
   for (const word of message.map(whole)) {
     d ^= word;

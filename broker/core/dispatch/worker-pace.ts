@@ -18,7 +18,7 @@ class RecentMean {
 export class WorkerThroughput {
   /** The run time of a match. The other jobs may be much quicker. */
   readonly matchRunMs = new RecentMean();
-  /** The deliveries of messages that can go before a ready match, by priority or by turn. */
+  /** The deliveries of messages that can go before a ready match, by priority or by round robin. */
   readonly overtaking = new RateMeter();
   /** The time before a receive in which no consumer waited. */
   readonly #pauseMs = new RecentMean();

@@ -1,9 +1,10 @@
 // The choice of the next message among those that no other message blocks (`delivery-order.ts`).
 //
 // Only the leader chooses. `choose` takes the highest priority, but gives every twentieth delivery
-// to a lower one, so that none starves. With turns among keys, it continues after the key that was
-// served last. A chosen message must still be read from disk, and its consumer may leave meanwhile.
-// So the turn advances only in `delivered`, and `putBack` makes a message deliverable again.
+// to a lower one, so that none starves. With round robin among keys, it continues after the key
+// that was served last. A chosen message must still be read from disk, and its consumer may leave
+// meanwhile. So the round robin advances only in `delivered`, and `putBack` makes a message
+// deliverable again.
 
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -38,7 +39,7 @@ export interface OrderedMessage {
  * The position of the round robin among message priorities and keys, as it will be after one
  * delivery.
  */
-export interface Turn {
+export interface RoundRobinPosition {
   readonly priority: number;
   readonly key: number;
   readonly share: Share;
@@ -91,7 +92,7 @@ function nextPriority(
 
 /** A message chosen for delivery. */
 export interface Choice extends Pick<OrderedMessage, 'offset' | 'from'> {
-  readonly turn?: Turn;
+  readonly turn?: RoundRobinPosition;
   /** Whether the message may be delivered although a worker holds its group or key. */
   readonly passesHolds?: boolean;
 }
@@ -164,10 +165,10 @@ export class DeliveryLane {
     key: Float64Array,
     offset: Float64Array,
   ): void {
-    const turnKey = this.#options.fairBy === 'key' ? key : new Float64Array(key.length);
+    const roundRobinKey = this.#options.fairBy === 'key' ? key : new Float64Array(key.length);
     for (const [level, ofLevel] of Map.groupBy(positions, (at) => priority[at]!)) {
-      const byTurn = sortPositions(new Uint32Array(ofLevel), turnKey);
-      this.#deliverableOf(level).load(byTurn, turnKey, offset);
+      const byRoundRobin = sortPositions(new Uint32Array(ofLevel), roundRobinKey);
+      this.#deliverableOf(level).load(byRoundRobin, roundRobinKey, offset);
     }
   }
 
@@ -230,15 +231,15 @@ export class DeliveryLane {
     for (const table of this.#deliverable.values()) {
       let row = table.first([0]);
       while (row !== undefined) {
-        const [turnKey, offset] = row as [number, number];
+        const [roundRobinKey, offset] = row as [number, number];
         const hasCapacity = capacityOf(this.#messageAt(offset)!.key) > 0;
         if (hasCapacity && !isTaken(offset)) {
           return true;
         }
 
         // The rows of a key are adjacent if keys take turns, so one step skips them all.
-        const skipsKey = !hasCapacity && turnKey !== 0;
-        row = table.first(skipsKey ? [turnKey + 1] : [turnKey, offset + 1]);
+        const skipsKey = !hasCapacity && roundRobinKey !== 0;
+        row = table.first(skipsKey ? [roundRobinKey + 1] : [roundRobinKey, offset + 1]);
       }
     }
     return false;
@@ -265,9 +266,9 @@ export class DeliveryLane {
   }
 
   /** Sorts ascending messages as `choose` would if there were no others, and gives each its turn. */
-  inTurn<M extends Pick<OrderedMessage, 'key' | 'priority'>>(
+  inRoundRobinOrder<M extends Pick<OrderedMessage, 'key' | 'priority'>>(
     messages: readonly M[],
-  ): (M & { turn: Turn })[] {
+  ): (M & { turn: RoundRobinPosition })[] {
     const levels = Map.groupBy(messages, ({ priority }) => priority);
     const waiting = [...levels.keys()].sort((a, b) => b - a);
     const left = new Map(waiting.map((one) => [one, this.#byKeys(levels.get(one)!).reverse()]));

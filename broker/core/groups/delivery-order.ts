@@ -1,16 +1,16 @@
 // How a group finds its next message when keys or priorities decide.
 //
 // The problem. A plain queue needs only a cursor: the next message is the oldest. With priorities,
-// order per key, or turns among keys, the next message can be anywhere in the backlog. Reading
-// ahead in the log until one fits does not work. One customer with a million messages, or one key
-// that is blocked, would make every receive read that million from disk.
+// order per key, or round robin among keys, the next message can be anywhere in the backlog.
+// Reading ahead in the log until one fits does not work. One customer with a million messages, or
+// one key that is blocked, would make every receive read that million from disk.
 //
 // So such a group keeps a few numbers about each message in memory, in two layers. Payloads stay on
 // disk.
 //
 // 1. The `OrderIndex` (`indexed-messages.ts`) has one row per message: the hash of its key, its
-//    priority, its state and its round. It is part of the fold, so checkpoints store it. A message
-//    that needs none of this gets no row.
+//    priority, its state and its round. It is part of the partition state, so checkpoints store it.
+//    A message that needs none of this gets no row.
 // 2. The `DeliveryOrder` sorts these rows for the question "which one is next?". Every change of a
 //    row passes through `update`, on every replica. It is not stored: a restart sorts the rows
 //    once, in `load`.
@@ -22,13 +22,13 @@
 //               key B:  4 ← 8                           priority 0:  3
 //
 // Message 5 is offered when 3 has ended or has become a dead letter. While 3 is leased or waits for
-// a retry, it keeps its place, and so blocks its key. A delayed message joins the line only when it
-// is due, and a dead letter when it is redriven. Both belong at the end, but may have low offsets.
-// So a line is sorted by *round* first, and they get a round that puts them last.
+// a retry, it keeps its position, and so blocks its key. A delayed message joins the line only when
+// it is due, and a dead letter when it is redriven. Both belong at the end, but may have low
+// offsets. So a line is sorted by *round* first, and they get a round that puts them last.
 //
 // The deliverable messages stand in a *lane* (`delivery-lane.ts`), from which the leader chooses.
-// Each rule of postponement has a lane of its own beside the main one, so that priorities and turns
-// hold among its matches too.
+// Each rule of postponement has a lane of its own beside the main one, so that priorities and round
+// robin hold among its matches too.
 
 import { sumOf } from '../../../proto/sum.ts';
 import { firstOf } from '../first-of.ts';

@@ -143,7 +143,7 @@ test('a full queue drops the oldest message of the lowest priority, even if that
   }
 });
 
-test('with fair turns each key gets one delivery per round, oldest first', () => {
+test('with round robin each key gets one delivery per round, oldest first', () => {
   const leader = new OneQueueLeader({ fairBy: 'key' });
   leader.send(...times(50, { key: 'a' }), ...times(2, { key: 'b' }), ...times(2, {}));
   const grants = [...leader.receive(2), ...drain(leader)];

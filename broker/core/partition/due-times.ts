@@ -5,8 +5,8 @@ import { hasConditions, type PostponeRule } from '../groups/postpone-rule.ts';
 
 /** The share of its remaining life that a message may spend postponed. */
 export const postponedShare = 0.5;
-/** The share of its remaining life that a message may wait for a turn. */
-const turnShare = 0.9;
+/** The share of its remaining life that a message may wait for a slot. */
+const slotShare = 0.9;
 
 /**
  * The middle between now and a message's expiry. Unlike the half life (`dispatch/holds.ts`), it
@@ -15,9 +15,9 @@ const turnShare = 0.9;
 export const halfwayToExpiry = (deadline: number, now: number): number =>
   Math.floor(now + (deadline - now) * postponedShare);
 
-/** Whether a message that expires at `deadline` can wait for a turn. */
-export const canAwaitTurn = (turnAt: number, deadline: number, now: number): boolean =>
-  turnAt - now <= (deadline - now) * turnShare;
+/** Whether a message that expires at `deadline` can wait for a slot. */
+export const canAwaitSlot = (slotAt: number, deadline: number, now: number): boolean =>
+  slotAt - now <= (deadline - now) * slotShare;
 
 /** The due time of a match that expires at `deadline`. Undefined if it has expired. */
 export function dueTimeUnder(
@@ -30,25 +30,25 @@ export function dueTimeUnder(
 }
 
 /** Hands out the due times of a rule of the kind `turns`. */
-export class Turns {
+export class SlotAllocator {
   /** The time between two matches in one partition. 0 without a rate. */
   readonly #intervalMs: number;
-  #nextTurnAt: number;
+  #nextSlotAt: number;
 
   constructor({ rate, partitions, until, lastDueAt }: PostponeRule) {
     const perSecond = rateOf(rate);
     this.#intervalMs = perSecond === undefined ? 0 : (1000 * partitions) / perSecond;
-    this.#nextTurnAt = perSecond === undefined ? until : lastDueAt + this.#intervalMs;
+    this.#nextSlotAt = perSecond === undefined ? until : lastDueAt + this.#intervalMs;
   }
 
   /** The due time of a match that expires at `deadline`. Undefined if it cannot wait. */
   next(deadline: number, now: number): number | undefined {
-    const turnAt = Math.max(now, this.#nextTurnAt);
-    if (!canAwaitTurn(turnAt, deadline, now)) {
+    const slotAt = Math.max(now, this.#nextSlotAt);
+    if (!canAwaitSlot(slotAt, deadline, now)) {
       return undefined;
     }
 
-    this.#nextTurnAt = turnAt + this.#intervalMs;
-    return Math.min(Math.ceil(turnAt), undatedAt);
+    this.#nextSlotAt = slotAt + this.#intervalMs;
+    return Math.min(Math.ceil(slotAt), undatedAt);
   }
 }

@@ -49,12 +49,12 @@ function goneBack(options = {}): OneQueueLeader {
 /** Receives and acks until nothing is left, and returns the offsets. */
 function drain(leader: OneQueueLeader): number[] {
   const offsets: number[] = [];
-  for (let emptyTurns = 0; emptyTurns < 3; ) {
+  for (let emptyRounds = 0; emptyRounds < 3; ) {
     const grants = leader.receive(4);
     settle(leader, leasesOf(grants));
     offsets.push(...offsetsOf(grants));
     assert.ok(offsets.length < 1_000, 'messages are delivered without end');
-    emptyTurns = grants.length === 0 ? emptyTurns + 1 : 0;
+    emptyRounds = grants.length === 0 ? emptyRounds + 1 : 0;
     if (grants.length === 0) {
       leader.pass(2_000);
     }

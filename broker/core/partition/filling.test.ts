@@ -52,7 +52,7 @@ test('many parallel fills all finish, even if a slice has fewer rows than there 
     leader.request(applyOne({ type: 'define', definition: { ...subscription, id } }));
   }
   leader.store();
-  for (let turn = 0; leader.reads.length > 0 && turn < 100; turn++) {
+  for (let round = 0; leader.reads.length > 0 && round < 100; round++) {
     leader.read(3);
     leader.store();
   }

@@ -225,7 +225,7 @@ export class PassingSearch {
     const { free = [], leased = [] } = Object.groupBy(messages, ({ offset }) =>
       leases?.has(offset) ? 'leased' : 'free',
     );
-    return [free, leased].flatMap((part) => index?.order.main.inTurn(part) ?? part);
+    return [free, leased].flatMap((part) => index?.order.main.inRoundRobinOrder(part) ?? part);
   }
 
   /** The offsets to read next: an even sample of the messages that may pass earlier than known. */

@@ -45,7 +45,7 @@ test('matches wait until the rule ends, also those that arrive later, and the ot
   );
 });
 
-test('below level 9, matches run one by one at a rate, and keep their turns across a restart', () => {
+test('below level 9, matches run one by one at a rate, and keep their slots across a restart', () => {
   const leader = new OneQueueLeader(belowLevel9);
   leader.send(flood, flood, flood);
   postpone(leader, { rate: '1/s' });

@@ -15,7 +15,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { followsTtl, hasConditions, type PostponeRule } from '../groups/postpone-rule.ts';
 import { postponedAt, ruleById } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
-import { dueTimeUnder, Turns } from './due-times.ts';
+import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
@@ -30,7 +30,7 @@ const againMs = 1_000;
 
 /** The numbers of matches that a leader's sweep has left ready. */
 export interface LeftAlone {
-  /** They, or a message of their key, would have expired before their turn. */
+  /** They, or a message of their key, would have expired before their slot. */
   expiring: number;
   /** The group had too many scheduled messages. */
   overLimit: number;
@@ -42,7 +42,7 @@ class RunningRule {
   readonly rule: PostponeRule;
   readonly sweep: RuleSweep;
   readonly left: LeftAlone = { expiring: 0, overLimit: 0 };
-  readonly turns: Turns | undefined;
+  readonly slots: SlotAllocator | undefined;
   /** The group's time to live, from which the due times were computed. */
   readonly ttlMs: number;
 
@@ -50,7 +50,7 @@ class RunningRule {
     this.group = group;
     this.rule = group.postponeRule!;
     this.sweep = sweep;
-    this.turns = this.rule.kind === 'turns' ? new Turns(this.rule) : undefined;
+    this.slots = this.rule.kind === 'turns' ? new SlotAllocator(this.rule) : undefined;
     this.ttlMs = group.definition.ttlMs;
   }
 }
@@ -373,7 +373,7 @@ export class Postponing extends PartitionPart {
   #postpone(running: RunningRule, tested: readonly Tested[], left: LeftAlone): number | undefined {
     const { leader } = this;
     const { now } = leader;
-    const { group, turns } = running;
+    const { group, slots } = running;
     const covered = tested.flatMap((message) => {
       const rule = ruleFor(running, message, now);
       return rule ? { message, rule } : [];
@@ -397,7 +397,7 @@ export class Postponing extends PartitionPart {
         group.deadlineOf(offset, publishedAt),
         this.#keysOf(group).earliestFrom(offset, now),
       );
-      const dueAt = turns ? turns.next(deadline, now) : dueTimeUnder(rule, deadline, now);
+      const dueAt = slots ? slots.next(deadline, now) : dueTimeUnder(rule, deadline, now);
       if (dueAt === undefined) {
         left.expiring += 1;
         continue;

@@ -130,7 +130,7 @@ export class RuleChanges {
     }
   }
 
-  /** Whether no message needs a group's rule. A turn from below feature level 9 needs none. */
+  /** Whether no message needs a group's rule. A slot from below feature level 9 needs none. */
   #mayEnd(group: DeliveryGroup): boolean {
     if (group.postponeRule!.kind === 'turns') {
       return true;

@@ -166,7 +166,7 @@ test('at level 9, a replacing rule takes over all postponed messages, with or wi
   assert.equal([leader.receive(10).length, leader.group.postponeRule], [4, undefined]);
 });
 
-test('turns from below level 9 are kept after the upgrade', () => {
+test('slots from below level 9 are kept after the upgrade', () => {
   let level = 8;
   const leader = queueWith({ featureLevel: () => level });
   leader.send(...times(3, flood));

@@ -6,7 +6,7 @@ import type { Exception } from '../groups/exception-set.ts';
 import { followsTtl } from '../groups/postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
-import { canAwaitTurn, halfwayToExpiry } from './due-times.ts';
+import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import type { LeaderState } from './leader-state.ts';
 import { overdueMatches } from './overdue-matches.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -118,7 +118,7 @@ export class Staging extends PartitionPart {
     const { now } = this.leader;
     const rule = ruleById(group, message.ruleId);
     if (!followsTtl(rule)) {
-      if (!canAwaitTurn(message.at, deadline, now)) {
+      if (!canAwaitSlot(message.at, deadline, now)) {
         this.#due.bringForward(group.id, message);
       }
       return;

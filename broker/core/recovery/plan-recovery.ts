@@ -154,27 +154,29 @@ function choose(
   { stores, records, cluster }: StoreSurvey,
   mayCut: boolean,
 ): Choice {
-  // The turn spreads the leaders of equal logs over the nodes.
-  const turn = partition % stores.length;
-  const inTurn = [...stores.slice(turn), ...stores.slice(0, turn)];
-  const storedReplicas = inTurn.flatMap((store) =>
+  // The rotation spreads the leaders of equal logs over the nodes.
+  const rotation = partition % stores.length;
+  const rotated = [...stores.slice(rotation), ...stores.slice(0, rotation)];
+  const storedReplicas = rotated.flatMap((store) =>
     store.copies
       .filter((replica) => replica.partition === partition && replica.end > 0)
       .map((replica) => ({ ...replica, store })),
   );
   const known = records.get(partition)?.record;
   const ranked = rankReplicas(storedReplicas, known?.minInSync ?? cluster.minInSync);
-  const without = inTurn.filter(
+  const without = rotated.filter(
     (store) => !storedReplicas.some((replica) => replica.store === store),
   );
-  const first = ranked[0]?.store ?? without[0] ?? (mayCut ? inTurn[0] : undefined);
+  const first = ranked[0]?.store ?? without[0] ?? (mayCut ? rotated[0] : undefined);
   if (first === undefined) {
     throw new RecoveryRefusal(
       `Every replica of partition ${partition} is damaged. Add a node with an empty store first.`,
     );
   }
-  const placed = inTurn.filter(({ node }) => known !== undefined && placedOf(known).includes(node));
-  const replicas = new Set([first, ...placed, ...ranked.map(({ store }) => store), ...inTurn]);
+  const placed = rotated.filter(
+    ({ node }) => known !== undefined && placedOf(known).includes(node),
+  );
+  const replicas = new Set([first, ...placed, ...ranked.map(({ store }) => store), ...rotated]);
   return {
     partition,
     storedReplicas,

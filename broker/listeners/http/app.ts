@@ -143,7 +143,7 @@ export function createFastify(
     },
   });
   app.server.maxConnections = limits.connectionsMax;
-  pipelined.takeTurns(app, payerOf);
+  pipelined.serializeReads(app, payerOf);
   limitUploads(app, router.memory.uploads, payerOf);
   limitResponses(app, router.memory.answers, payerOf);
   return app;
@@ -242,7 +242,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     sockets.addRoute(scope);
     referencePages(scope);
 
-    // In one turn, all this work would hold up a small node's heartbeats for seconds.
+    // In one tick, all this work would hold up a small node's heartbeats for seconds.
     await nextTurn();
     refuseOthers(scope);
     await nextTurn();

@@ -4,10 +4,10 @@ import { waitUntil } from '../../test/rig/wait-until.ts';
 import { HeldAcks } from './held-acks.ts';
 
 /**
- * Lets acks arrive in one turn, and returns how many have started at its end. No timer can fire
+ * Lets acks arrive in one tick, and returns how many have started at its end. No timer can fire
  * before that.
  */
-function startedInTurn(
+function startedInTick(
   count: number,
   isFollowedByDelivery: boolean,
   seen = { started: 0 },
@@ -22,15 +22,15 @@ function startedInTurn(
   return new Promise((resolve) => setImmediate(() => resolve(seen.started)));
 }
 
-test('an ack that no delivery follows starts in the same turn', async () => {
-  assert.is(await startedInTurn(2, false), 2);
+test('an ack that no delivery follows starts in the same tick', async () => {
+  assert.is(await startedInTick(2, false), 2);
 });
 
 test('acks that a delivery follows wait a moment for others, unless they are eight', async () => {
   const seen = { started: 0 };
-  assert.is(await startedInTurn(7, true, seen), 0);
+  assert.is(await startedInTick(7, true, seen), 0);
   await waitUntil('they start', () => seen.started === 7);
-  assert.is(await startedInTurn(8, true), 8);
+  assert.is(await startedInTick(8, true), 8);
 });
 
 test.run();

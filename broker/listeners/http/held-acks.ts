@@ -14,7 +14,7 @@ export class HeldAcks {
   #isChecking = false;
   #hasDelivered = false;
 
-  /** Holds a request with acks at least until the end of this turn of the event loop. */
+  /** Holds a request with acks at least until the end of this tick of the event loop. */
   add(start: () => void): void {
     this.#starts.push(start);
     this.#hasDelivered = false;

@@ -213,7 +213,7 @@ test('a call on an idle connection of a closing listener is refused cleanly', ()
         syncBuiltinESMExports();
         const closed = listener.close(1000);
         // Let all work finish that does not wait for a timer.
-        for (let turn = 0; turn < 50; turn++) {
+        for (let tick = 0; tick < 50; tick++) {
           await new Promise((resolve) => setImmediate(resolve));
         }
         socket.write(request('GET', '/v1/me'));

@@ -25,8 +25,8 @@ import {
 } from './outgoing-messages.ts';
 import { toRuns } from './packed-body.ts';
 import type { HttpEdge } from './request-handling.ts';
-import { sendInTurn } from './send-in-turn.ts';
-import { turnToBuild } from './unsent-answers.ts';
+import { sendWhenAdmitted } from './send-in-turn.ts';
+import { tickToBuild } from './unsent-answers.ts';
 
 interface CallWithBody<Body> {
   readonly identity: Identity;
@@ -39,7 +39,7 @@ export interface SendCall extends CallWithBody<schemas.SendMessages> {
   readonly idempotencyKey: string | undefined;
   readonly trace: NonNullable<BatchContext['trace']>;
   /** Whether the call has passed the line of sends before its body was parsed. */
-  readonly hasHadTurn: boolean;
+  readonly isAdmitted: boolean;
 }
 
 export interface GroupCall<Body> extends CallWithBody<Body> {
@@ -84,9 +84,9 @@ export async function send(
 
   const context = { target, now: clock.now(), earliest: clock.earliest(), trace };
   const messages = toOutgoing(body.messages as readonly BodyMessage[], context);
-  const sent = call.hasHadTurn
+  const sent = call.isAdmitted
     ? await router.lines.sends.proceed(() => router.send(identity, messages, sender))
-    : await sendInTurn(router, identity, messages, sender);
+    : await sendWhenAdmitted(router, identity, messages, sender);
 
   const results = isPacked(body) ? toRuns(sent) : sent.map(toResultJson);
   const refusals = sent.filter((result) => 'error' in result);
@@ -154,9 +154,9 @@ export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallRe
   );
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
 
-  const turn = turnToBuild(call.reservation);
-  if (turn) {
-    await turn;
+  const tick = tickToBuild(call.reservation);
+  if (tick) {
+    await tick;
   }
   return {
     status: 200,

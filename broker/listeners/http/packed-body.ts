@@ -8,7 +8,7 @@ import { invalidField, payloadProblem } from '../../router/input-checks.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
 import { partBytesMax, readAny, readBody, toParser } from './request-body.ts';
-import { startInTurn } from './send-in-turn.ts';
+import { startWhenAdmitted } from './send-in-turn.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;
@@ -30,7 +30,7 @@ export function acceptPackedBatches(app: FastifyInstance, router: Router): void 
     };
 
     const user = request.identity?.user ?? '';
-    const wait = async () => startInTurn(router, user, () => body.length, start);
+    const wait = async () => startWhenAdmitted(router, user, () => body.length, start);
     wait().catch(done);
   });
 
@@ -61,14 +61,14 @@ export function readPackedBatch(body: Buffer): unknown {
   }
 
   const steps = attachPayloads(head.messages, body, headEnd + 1);
-  return steps.next().done ? head : finishInTurns(steps).then(() => head);
+  return steps.next().done ? head : finishStepPerTick(steps).then(() => head);
 }
 
 /**
- * Takes one step in each turn of the event loop. Checking megabytes of JSON at once would hold up
+ * Takes one step in each tick of the event loop. Checking megabytes of JSON at once would hold up
  * other requests.
  */
-async function finishInTurns(steps: Iterator<void>): Promise<void> {
+async function finishStepPerTick(steps: Iterator<void>): Promise<void> {
   do {
     await nextTurn();
   } while (!steps.next().done);

@@ -42,10 +42,10 @@ test('parsing in parts accepts exactly the texts that parse as a whole', () =>
 test('other work comes in between the parts of a large text', async () => {
   const payload = JSON.stringify('x'.repeat(200_000));
   const json = Buffer.from(`{"messages":[${Array(6).fill(`{"payload":${payload}}`)}]}`);
-  let turns = 0;
+  let ticks = 0;
   let isParsing = true;
   const count = () => {
-    turns += 1;
+    ticks += 1;
     if (isParsing) {
       setImmediate(count);
     }
@@ -55,7 +55,7 @@ test('other work comes in between the parts of a large text', async () => {
   const parsed = (await parseInParts(json, spans, parse)) as { messages: unknown[] };
   isParsing = false;
   assert.is(parsed.messages.length, 6);
-  assert.ok(turns >= 4, `${turns} turns`);
+  assert.ok(ticks >= 4, `${ticks} turns`);
 });
 
 test.run();

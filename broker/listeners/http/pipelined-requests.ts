@@ -26,7 +26,7 @@ type HttpSocket = Socket & { readonly _httpMessage?: { readonly payer?: () => st
  * budget `uploads`.
  */
 class Pipeline {
-  /** The number of requests that have not started, because they wait for their turn. */
+  /** The number of requests that have not started, because they wait for earlier ones. */
   unstarted = 0;
   readonly #socket: HttpSocket;
   readonly #budget: Budget;
@@ -131,11 +131,11 @@ export class PipelinedRequests {
   }
 
   /**
-   * Makes a pipelined read wait for its turn, so that a connection has one large answer at a time.
-   * Other requests start at once, because sends share their writes to the disk. Call it before any
-   * other hook is added.
+   * Makes a pipelined read wait for the earlier requests, so that a connection has one large
+   * response at a time. Other requests start at once, because sends share their writes to the disk.
+   * Call it before any other hook is added.
    */
-  takeTurns(app: FastifyInstance, payerOf: PayerOf): void {
+  serializeReads(app: FastifyInstance, payerOf: PayerOf): void {
     app.addHook('onRequest', (request, { raw }, done) => {
       if (!(raw instanceof this.ServerResponse)) {
         return done();
@@ -156,7 +156,7 @@ export class PipelinedRequests {
         pipeline.unstarted -= 1;
         done();
       };
-      // Other connections get a turn of the event loop between two answers.
+      // Other connections get a tick of the event loop between two responses.
       raw.once('socket', () => setImmediate(start));
     });
   }

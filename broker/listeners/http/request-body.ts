@@ -239,7 +239,7 @@ export function keepOnePayloadText(app: FastifyInstance): void {
 }
 
 /**
- * Bytes of a large JSON body to parse per turn of the event loop (about 1 ms). A larger value is
+ * Bytes of a large JSON body to parse per tick of the event loop (about 1 ms). A larger value is
  * parsed whole.
  */
 export const partBytesMax = 256 * 1024;

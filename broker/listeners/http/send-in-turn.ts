@@ -6,7 +6,7 @@ import type { Router } from '../../router/router.ts';
 const messageBytes = 300;
 
 /** Starts a send when the node has time for it. Until then, its bytes count as an upload. */
-export function startInTurn<T>(
+export function startWhenAdmitted<T>(
   { lines: { sends }, memory: { uploads } }: Router,
   user: string,
   countBytes: () => number,
@@ -17,12 +17,14 @@ export function startInTurn<T>(
 }
 
 /** Calls `router.send` when the node has time for it. */
-export function sendInTurn(
+export function sendWhenAdmitted(
   router: Router,
   ...[actor, messages, sender]: Parameters<Router['send']>
 ): ReturnType<Router['send']> {
   const countBytes = () => sumOf(messages, bytesOf);
-  return startInTurn(router, actor.user, countBytes, () => router.send(actor, messages, sender));
+  return startWhenAdmitted(router, actor.user, countBytes, () =>
+    router.send(actor, messages, sender),
+  );
 }
 
 function bytesOf({ payload, headers }: MessageToSend): number {

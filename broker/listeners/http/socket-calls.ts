@@ -25,7 +25,7 @@ import { noteFailure } from './refused-calls.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
-import { startInTurn } from './send-in-turn.ts';
+import { startWhenAdmitted } from './send-in-turn.ts';
 import { SocketMemory } from './socket-memory.ts';
 import { UnsentResponses } from './unsent-answers.ts';
 import { WebSocketEnd } from './web-socket.ts';
@@ -211,7 +211,7 @@ export class SocketCalls {
     if (kind === frameKinds.send || kind === frameKinds.sendJson) {
       const countBytes = () => waitingCallBytes + bytes.length;
       const start = () => this.#send(frame, identity);
-      this.#await(call, startInTurn(this.#edge.router, identity.user, countBytes, start));
+      this.#await(call, startWhenAdmitted(this.#edge.router, identity.user, countBytes, start));
       return;
     }
 
@@ -264,7 +264,7 @@ export class SocketCalls {
       target: undefined,
       idempotencyKey,
       trace: head,
-      hasHadTurn: true,
+      isAdmitted: true,
     });
   }
 

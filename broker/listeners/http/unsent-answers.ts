@@ -12,7 +12,7 @@ const unrefusedBytes = 64 * 1024;
 const responseOverheadBytes = 1_000;
 /** A larger text is turned into bytes, which wait outside the heap. */
 const textLengthMax = 8 * 1024;
-const ownTurnBytes = 1024 * 1024;
+const ownTickBytes = 1024 * 1024;
 
 /**
  * The responses of one connection that have a reservation in a budget. They lose it when the
@@ -71,19 +71,19 @@ export class UnsentResponses implements ResponseReader {
   }
 }
 
-/** The turn of the event loop in which the latest large answer is built. */
-let lastTurn: Promise<void> = Promise.resolve();
+/** The tick of the event loop in which the latest large response is built. */
+let lastTick: Promise<void> = Promise.resolve();
 
 /**
- * Waits for a turn of its own if an answer is large. Many that are built at once would hold up all
+ * Waits for a tick of its own if a response is large. Many that are built at once would hold up all
  * other requests.
  */
-export function turnToBuild({ bytes }: Reservation): Promise<void> | undefined {
-  if (bytes < ownTurnBytes) {
+export function tickToBuild({ bytes }: Reservation): Promise<void> | undefined {
+  if (bytes < ownTickBytes) {
     return undefined;
   }
-  lastTurn = lastTurn.then(() => nextTurn());
-  return lastTurn;
+  lastTick = lastTick.then(() => nextTurn());
+  return lastTick;
 }
 
 /** The responses that count already. */

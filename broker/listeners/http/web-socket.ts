@@ -123,7 +123,7 @@ export class WebSocketEnd {
     }
   }
 
-  /** Holds back the writes of this turn of the event loop, so that they leave together. */
+  /** Holds back the writes of this tick of the event loop, so that they leave together. */
   gatherWrites(): void {
     if (this.#socket.writableCorked) {
       return;

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { ReadProgress } from '../read-progress.ts';
 import { joinUnshared, largeBytes } from '../shared-payloads.ts';
-import { inTurns } from './in-turns.ts';
+import { forEachTimeSliced } from './in-turns.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { type OutgoingMemory, shortText, smallBytes } from './outgoing-memory.ts';
@@ -204,7 +204,7 @@ export class MqttConnection {
   }
 
   /**
-   * Sends a packet, which may end with a separate `payload`. The packets of one turn share one
+   * Sends a packet, which may end with a separate `payload`. The packets of one tick share one
    * system call.
    */
   write(packet: Buffer, payload?: Uint8Array): void {
@@ -545,7 +545,7 @@ export class MqttConnection {
   }
 
   static #flushDue(): void {
-    void inTurns(MqttConnection.#due.splice(0), (connection) => connection.#flush());
+    void forEachTimeSliced(MqttConnection.#due.splice(0), (connection) => connection.#flush());
   }
 
   #flush(): void {

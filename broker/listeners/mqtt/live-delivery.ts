@@ -25,10 +25,10 @@ function levelsOf(text: string): string[] {
 }
 
 /**
- * After so many offers of a message to a filter, the rest of a page waits for the next turn of the
+ * After so many offers of a message to a filter, the rest of a page waits for the next tick of the
  * event loop.
  */
-const offersPerTurn = 20_000;
+const offersPerTick = 20_000;
 
 /**
  * Reads each new message once for the whole node, and passes it to the connected clients whose
@@ -111,12 +111,12 @@ export class LiveDelivery {
     return new Set(Array.from(this.#all, ({ subscriber }) => subscriber));
   }
 
-  /** Returns the first message that is left for a later turn, if any. */
+  /** Returns the first message that is left for a later tick, if any. */
   #deliver(messages: readonly LiveMessage[]): LiveMessage | undefined {
     let previous: string | undefined;
     let offers = 0;
     for (const message of messages) {
-      if (offers >= offersPerTurn) {
+      if (offers >= offersPerTick) {
         return message;
       }
       const publication = new Publication(message);

@@ -27,7 +27,7 @@ export interface MessageSupplier {
 
 interface Exchange {
   readonly source: MessageSupplier;
-  /** The packet that the client must send next. Undefined while it is the source's turn. */
+  /** The packet that the client must send next. Undefined while the source must act. */
   awaits: Ack['type'] | undefined;
 }
 

@@ -398,7 +398,7 @@ export class Subscriber implements MessageSupplier {
     }
   }
 
-  /** Reads the partitions in turn, a page at a time, until each has reached live delivery. */
+  /** Reads the partitions round robin, a page at a time, until each has reached live delivery. */
   async #catchUp(behind: Map<number, number>): Promise<void> {
     // A partition that is set again goes to the end of the map, and the loop meets it again.
     for (const [partition, from] of behind) {

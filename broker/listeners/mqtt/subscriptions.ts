@@ -4,7 +4,7 @@ import { coreFilters } from '../../core/routing/filter.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
-import { inTurns } from './in-turns.ts';
+import { forEachTimeSliced } from './in-turns.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
@@ -127,7 +127,7 @@ export class Subscriptions {
       },
     );
     await this.#watchAll(requests);
-    await inTurns(requests, (request) => this.#activate(request));
+    await forEachTimeSliced(requests, (request) => this.#activate(request));
   }
 
   start(): void {
@@ -144,7 +144,7 @@ export class Subscriptions {
     const refusals = await this.#check(requests);
     const granted = () => requests.filter(({ filter }) => !refusals.has(filter));
     const resume = this.#pump?.pause();
-    await inTurns(groupsOf(granted()), (group) => this.#store(group, refusals));
+    await forEachTimeSliced(groupsOf(granted()), (group) => this.#store(group, refusals));
     for (const filter of refusals.keys()) {
       if (!this.active.has(filter)) {
         this.#uncount(filter);
@@ -156,7 +156,7 @@ export class Subscriptions {
     // packet.
     const early = granted();
     const last = early.splice(-filtersAtOnce);
-    await inTurns(early, (request) => this.#activate(request));
+    await forEachTimeSliced(early, (request) => this.#activate(request));
     if (connection.isClosed) {
       return;
     }
@@ -214,7 +214,7 @@ export class Subscriptions {
   async #check(requests: readonly FilterRequest[]): Promise<Map<string, MqttError>> {
     const { context, actor, connection } = this.#client;
     const refusals = new Map<string, MqttError>();
-    await inTurns(requests, async ({ filter }) => {
+    await forEachTimeSliced(requests, async ({ filter }) => {
       if (connection.isClosed) {
         return;
       }
@@ -348,7 +348,7 @@ export class Subscriptions {
   }
 
   #watchAll(requests: readonly FilterRequest[]): Promise<void> {
-    return inTurns(groupsOf(requests), (group) =>
+    return forEachTimeSliced(groupsOf(requests), (group) =>
       Promise.all(group.map((request) => this.#watch(request))),
     );
   }
@@ -391,7 +391,7 @@ export class Subscriptions {
 
   async #deactivateAll(filters: readonly string[]): Promise<void> {
     const stopping: Promise<void>[] = [];
-    await inTurns(filters, (filter) => stopping.push(this.#deactivate(filter)));
+    await forEachTimeSliced(filters, (filter) => stopping.push(this.#deactivate(filter)));
     await Promise.all(stopping);
   }
 
@@ -417,7 +417,7 @@ export class Subscriptions {
     const resume = this.#pump?.pause();
     this.#isSendingRetained = true;
     while (this.#retainedDue.size > 0) {
-      await inTurns(
+      await forEachTimeSliced(
         this.#retainedDue,
         ([filter, request]) => this.#retainedDue.delete(filter) && this.#sendRetained(request),
       );

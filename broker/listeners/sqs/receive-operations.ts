@@ -8,7 +8,7 @@ import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
-import { turnToBuild } from '../http/unsent-answers.ts';
+import { tickToBuild } from '../http/unsent-answers.ts';
 import { type Fields, integerIn, missing } from './decode-request.ts';
 import { mapOf } from './encode-answer.ts';
 import { type Attribute, digestOf, fromStored, isBinary } from './message-content.ts';
@@ -75,7 +75,7 @@ const receiveMessage: Operation = async (call) => {
       nack: deliveries.map(toNack),
     });
   }
-  await turnToBuild(call.reservation);
+  await tickToBuild(call.reservation);
   return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
 };
 

@@ -5,7 +5,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { MessageToSend, SendResult } from '../../router/messages/message-types.ts';
-import { sendInTurn } from '../http/send-in-turn.ts';
+import { sendWhenAdmitted } from '../http/send-in-turn.ts';
 import type { Fields } from './decode-request.ts';
 import { digestOf, readContent, type SqsContent, sizeOf, toStored } from './message-content.ts';
 import { attributeOf } from './queue-attributes.ts';
@@ -131,7 +131,7 @@ async function publish(
     return [];
   }
   const sender = { withUuids: true, ...(invocationId && { idempotencyKey: invocationId }) };
-  const results = await sendInTurn(router, identity, messages, sender);
+  const results = await sendWhenAdmitted(router, identity, messages, sender);
   const errors = results.flatMap((result) => ('error' in result ? result.error : []));
   const common = errors.find(({ code }) => ![400, 413].includes(errorCatalogue[code].status));
   // The invocation id keeps a retry from doubling the accepted messages.

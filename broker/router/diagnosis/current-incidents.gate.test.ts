@@ -103,8 +103,8 @@ test('late queues merge if they share a culprit, but not for a caller who may no
   withRuntime(async (rig) => {
     const queues = await Promise.all(['a', 'b', 'c'].map((name) => create(rig, name)));
     const work = async (rounds: number) => {
-      for (let turn = 0; turn < 3 * rounds; turn++) {
-        await queues[turn % 3]!.work(1);
+      for (let step = 0; step < 3 * rounds; step++) {
+        await queues[step % 3]!.work(1);
       }
     };
     await work(20);

@@ -73,14 +73,14 @@ function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = '
      * Lets four processes take turns. The last one fails each job, which is ready again at once.
      */
     async workWithUnhealthyWorker() {
-      for (let turn = 0; ; turn++) {
+      for (let round = 0; ; round++) {
         clock.tick(1);
-        const [{ lease = '' } = {}] = await take(1, `web-${turn % 4}:7`);
+        const [{ lease = '' } = {}] = await take(1, `web-${round % 4}:7`);
         if (lease === '') {
           return;
         }
         const end =
-          turn % 4 === 3 ? { nack: [{ lease, error: 'EROFS', delayMs: 0 }] } : { ack: [lease] };
+          round % 4 === 3 ? { nack: [{ lease, error: 'EROFS', delayMs: 0 }] } : { ack: [lease] };
         await groups.settle(ann, 'q', { ...nothing, ...end });
       }
     },

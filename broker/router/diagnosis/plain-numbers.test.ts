@@ -54,9 +54,9 @@ function tools({ router, runtime, clock }: RuntimeRig, kind: 'queue' | 'subscrip
   };
 }
 
-async function repeat(times: number, step: (turn: number) => Promise<void>): Promise<void> {
-  for (let turn = 0; turn < times; turn++) {
-    await step(turn);
+async function repeat(times: number, step: (round: number) => Promise<void>): Promise<void> {
+  for (let round = 0; round < times; round++) {
+    await step(round);
   }
 }
 
@@ -89,16 +89,16 @@ test('nobody is named if the consumers share the growing leases, or if the numbe
   withRuntime(async (rig) => {
     const { lease, pass, why } = tools(rig);
     await rig.router.createQueue(ann, 'q', patient);
-    await repeat(20, async (turn) => {
-      await lease(`worker-${turn % 2}`, 2);
+    await repeat(20, async (round) => {
+      await lease(`worker-${round % 2}`, 2);
       pass();
     });
     assert.match((await why()).sentence, /^0 ready, 40 leased, in \S+ out 0\/s\.$/);
 
     await lease('worker-0', 100);
     await repeat(30, async () => pass());
-    await repeat(12, async (turn) => {
-      const ack = await lease('worker-0', 1 + (turn % 5));
+    await repeat(12, async (round) => {
+      const ack = await lease('worker-0', 1 + (round % 5));
       pass();
       assert.not.match((await why()).sentence, 'rose');
       await ack();

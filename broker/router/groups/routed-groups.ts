@@ -78,7 +78,7 @@ export class RoutedGroups implements GroupCalls {
   readonly #kind: GroupKind;
   readonly #leaseKey: SipKey;
   /** Counts receive calls, so that each starts at another partition of a subscription. */
-  #turn = 0;
+  #roundRobin = 0;
   readonly #steady = () => this.#catalog.runtime.steadyNow;
   readonly #ensureRetries = () => this.#catalog.runtime.featureLevel.ensure(retryFeatureLevel);
 
@@ -112,8 +112,8 @@ export class RoutedGroups implements GroupCalls {
       consumer.retries = undefined;
     }
 
-    this.#turn += 1;
-    const turn = this.#turn;
+    this.#roundRobin += 1;
+    const roundRobin = this.#roundRobin;
     const { after, memory, backlogs } = this.#catalog.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
     using own = given ? undefined : memory.answers.open(actor.user);
@@ -124,7 +124,7 @@ export class RoutedGroups implements GroupCalls {
       const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
       const granted = await receiveMessages(target, consumer, {
         signal,
-        turn,
+        roundRobin,
         after,
         steady,
         reservation,

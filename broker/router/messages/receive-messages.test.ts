@@ -87,9 +87,14 @@ const tools = () => ({
   reservation: new NodeMemory().answers.open('u'),
 });
 
-const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefined = false) => {
+const receive = async (
+  ports: PartitionPort[],
+  waitMs: number,
+  roundRobin = 0,
+  isDefined = false,
+) => {
   const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => isDefined);
-  const receiving = { ...tools(), turn, after, giveBack };
+  const receiving = { ...tools(), roundRobin, after, giveBack };
   const granted = await receiveMessages(target, { ...request, waitMs }, receiving);
   return granted.map(({ grant }) => grant.lease.offset);
 };
@@ -157,7 +162,7 @@ test('a wait that ends without messages leaks no memory', async () => {
     const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => false);
     const receiving = {
       ...tools(),
-      turn: 0,
+      roundRobin: 0,
       after: (...asked: Parameters<After>) => after(...asked),
       giveBack,
     };

@@ -27,7 +27,7 @@ interface Consumer extends ReceiveRequest {
 interface RunningReceive {
   readonly signal: AbortSignal;
   /** A round-robin counter that selects the partition to ask for messages first. */
-  readonly turn: number;
+  readonly roundRobin: number;
   readonly after: After;
   /** A monotonic clock, in ms. */
   readonly steady: () => number;
@@ -66,14 +66,14 @@ const graceMs = 200;
  * How often a receive reserves memory although its wait is over, if other consumers take the
  * messages first.
  */
-const turnsAfterDeadline = 4;
+const triesAfterDeadline = 4;
 /** The time that a notice may take. A shorter wait, or a younger line, does not rely on notices. */
 const noticeMs = 1_000;
 
 /**
- * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits
- * until a partition delivers. Several may deliver at once, so the caller must release
- * messages beyond `consumer.max`. If the node has no room for the messages in time, a long poll
+ * Leases messages from the partitions of a queue or subscription round robin. If none is ready,
+ * waits until a partition delivers. Several may deliver at once, so the caller must release
+ * messages beyond `consumer.max`. If the node has no memory for the messages in time, a long poll
  * ends empty, and any other receive rejects.
  */
 export function receiveMessages(
@@ -102,8 +102,8 @@ async function receiveWithinBudget(
   let need = first;
   let bytes = 0;
 
-  for (let turn = 0; need instanceof NeededMemory; turn++) {
-    if (turn >= turnsAfterDeadline && leftMs() === 0) {
+  for (let tries = 0; need instanceof NeededMemory; tries++) {
+    if (tries >= triesAfterDeadline && leftMs() === 0) {
       return [];
     }
 
@@ -174,7 +174,7 @@ async function takeReady(
   const { isEmpty, ask } = askerOf(target, consumer, call);
   const granted: Granted[] = [];
   let isKnown = false;
-  for (const port of portsInTurn(target, call.turn % target.ports.length, granted)) {
+  for (const port of portsRoundRobin(target, call.roundRobin % target.ports.length, granted)) {
     if (granted.length >= consumer.max) {
       break;
     }
@@ -224,7 +224,7 @@ function askerOf(target: Target, consumer: Consumer, call: RunningReceive) {
  * Yields the partitions to ask. One without a leader refuses the receive, so it comes only if
  * nothing is `granted`.
  */
-function* portsInTurn(
+function* portsRoundRobin(
   { ports }: Target,
   first: number,
   granted: readonly Granted[],

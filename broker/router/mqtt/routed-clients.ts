@@ -2,9 +2,9 @@ import {
   type ClientFinding,
   type ClientSymptom,
   findClientCauses,
+  interleaveByUser,
   refusalsMin,
   symptomsMax,
-  usersInTurn,
 } from '../../../proto/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
@@ -473,7 +473,7 @@ function worstOf(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
   const worstFirst = symptoms.toSorted((a, b) => b.count - a.count);
   const repeated = worstFirst.filter(({ count }) => count >= refusalsMin);
   const rare = worstFirst.slice(repeated.length);
-  return [...usersInTurn(repeated), ...rare].slice(0, symptomsMax);
+  return [...interleaveByUser(repeated), ...rare].slice(0, symptomsMax);
 }
 
 /** Describes a client without a connection by its stored session. */

@@ -163,8 +163,8 @@ export class AddressTree {
   }
 
   /**
-   * Reads a partition's topics in turns. It rests a third of the time, so that publishing goes on
-   * beside it.
+   * Reads a partition's topics in time slices. It rests a third of the time, so that publishing
+   * goes on beside it.
    */
   async #read(port: PartitionPort, parts: Set<PartitionIndexer>): Promise<void> {
     const { runtime } = this.#catalog;

@@ -35,7 +35,7 @@ export interface LiveListener {
   /**
    * Takes new messages, each once and in the order of its partition. They may include private and
    * unwatched topics. It may return a message other than the first, to get that one and the rest in
-   * a later turn of the event loop.
+   * a later tick of the event loop.
    */
   deliver(messages: LiveMessage[]): unknown;
   /** Reports that messages of these topics were dropped before they could be delivered. */

@@ -4,7 +4,7 @@ import { TestClock } from '../test/with-runtime.ts';
 import { afterOn } from '../time/clock.ts';
 import { SharedCatalog } from './shared-catalog.ts';
 
-const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 test('a wait for the catalog ends after 5 s, even if the node changes in between', async () => {
   const clock = new TestClock();
@@ -25,15 +25,15 @@ test('a wait for the catalog ends after 5 s, even if the node changes in between
   new SharedCatalog(laggingNode as never).catchUp().catch((error) => {
     code = error.code;
   });
-  await nextTurn();
+  await nextTick();
   clock.tick(4_999);
   for (const watcher of [...watchers]) {
     watcher();
   }
-  await nextTurn();
+  await nextTick();
   assert.is(code, undefined);
   clock.tick(1);
-  await nextTurn();
+  await nextTick();
   assert.equal([code, watchers.size], ['catalog_unavailable', 0]);
 });
 

@@ -128,11 +128,11 @@ export function shortenLargest(
 /**
  * Returns a function that fetches a replica's chart data from its leader. Hundreds of replicas take
  * turns in lanes, or they would slow a start. The default number need not wait, because a replica
- * that leads before its turn keeps a gap.
+ * that leads before its fetch keeps a gap.
  */
 export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes = 40) {
-  const lastTurns = new Map<number, Promise<unknown>>();
-  /** Asks once. Resolves with whether the replica needs no further turn. */
+  const lastAttempts = new Map<number, Promise<unknown>>();
+  /** Asks once. Resolves with whether the replica needs no further attempt. */
   const ask = async (partition: number, fold: RecordingFold): Promise<boolean> => {
     const runner = runtime.runner(partition);
     if (signal.aborted || runner?.isServing || runner?.log.fold !== fold) {
@@ -158,10 +158,10 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
   };
   return async (partition: number, fold: RecordingFold): Promise<void> => {
     for (let times = 0; times < asking.times; times++) {
-      const earlier = lastTurns.get(partition % lanes);
-      const turn = earlier?.then(() => ask(partition, fold)) ?? ask(partition, fold);
-      lastTurns.set(partition % lanes, turn);
-      if (await turn) {
+      const earlier = lastAttempts.get(partition % lanes);
+      const attempt = earlier?.then(() => ask(partition, fold)) ?? ask(partition, fold);
+      lastAttempts.set(partition % lanes, attempt);
+      if (await attempt) {
         return;
       }
       await pause(runtime.after, asking.pauseMs, signal);

@@ -97,8 +97,8 @@ export async function readErrors(
     tally.chosen.map(({ offset, at }) => ({ tally, offset, at })),
   );
   const byEntry = Map.groupBy(wanted, ({ at }) => at);
-  const entries = Array.from(byEntry.keys(), (at, index) => ({ at, turn: scatter(index) }))
-    .sort((a, b) => a.turn - b.turn)
+  const entries = Array.from(byEntry.keys(), (at, index) => ({ at, order: scatter(index) }))
+    .sort((a, b) => a.order - b.order)
     .map(({ at }) => at);
   const atOnce = Math.max(readSteps.entriesMin, Math.ceil(entries.length / readSteps.count));
   while (entries.length > 0 && !reader.isUsedUp) {

@@ -42,7 +42,7 @@ interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
 export class ReplicaOpener {
   readonly #tools: OpenerTools;
   /** Partition → the end of the last work that opens, closes or deletes its replica. */
-  readonly #turns = new Map<number, Promise<void>>();
+  readonly #lastTasks = new Map<number, Promise<void>>();
 
   constructor(tools: OpenerTools) {
     this.#tools = tools;
@@ -83,15 +83,15 @@ export class ReplicaOpener {
   }
 
   /** Runs work on a replica, after all earlier work that opens, closes or deletes it. */
-  inTurn(partition: number, work: () => Promise<void>): Promise<void> {
-    const turn = this.#turns.get(partition)?.then(work) ?? work();
-    this.#turns.set(partition, turn);
-    return turn;
+  runSequentially(partition: number, work: () => Promise<void>): Promise<void> {
+    const task = this.#lastTasks.get(partition)?.then(work) ?? work();
+    this.#lastTasks.set(partition, task);
+    return task;
   }
 
   #openOnce(partition: number): Promise<void> {
     const { hosted, isClosed } = this.#tools;
-    return this.inTurn(partition, async () => {
+    return this.runSequentially(partition, async () => {
       if (hosted.runnerOf(partition) === undefined && !isClosed()) {
         await this.#open(partition);
       }

@@ -96,7 +96,9 @@ export class RetiredReplicas {
     const { hosted, membership, onFailure } = this.#tools;
     for (const runner of hosted.data) {
       if (this.#hasMoved(runner.partition) && !runner.isClosed) {
-        membership.replicas.inTurn(runner.partition, () => this.#close(runner)).catch(onFailure);
+        membership.replicas
+          .runSequentially(runner.partition, () => this.#close(runner))
+          .catch(onFailure);
       }
     }
 
@@ -176,7 +178,9 @@ export class RetiredReplicas {
     const trusted = await admission.trustedRecords();
     for (const { partition, known } of due) {
       if (trusted?.records.get(partition)?.version === known.version) {
-        await membership.replicas.inTurn(partition, () => this.#delete(partition, known, trusted));
+        await membership.replicas.runSequentially(partition, () =>
+          this.#delete(partition, known, trusted),
+        );
       }
     }
     this.#deleteAt = clock.steady() + Math.min(keepMs * pauseShare, pauseMsMax);

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { TimeSliceQueue, TimeSlicer, timeSlicing } from './paced-reader.ts';
 
 /** Computes until time-sliced work has used up this tick of the event loop. */
-function useUpTurn(): void {
-  const until = performance.now() + timeSlicing.turnMs;
+function useUpSlice(): void {
+  const until = performance.now() + timeSlicing.sliceMs;
   while (performance.now() <= until) {
     // Only the time matters.
   }
@@ -18,7 +18,7 @@ test('work in a line of its own does not wait behind the reads', async () => {
   };
 
   await new TimeSlicer().giveWay();
-  useUpTurn();
+  useUpSlice();
   const searches = [1, 2, 3].map(() => work('search', new TimeSlicer()));
   await Promise.all([...searches, work('rule', new TimeSlicer(undefined, new TimeSliceQueue()))]);
 

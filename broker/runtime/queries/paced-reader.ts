@@ -34,42 +34,42 @@ import { WorkMeter } from './work-meter.ts';
  * The time that time-sliced work may take in one tick of the event loop. The simulator lifts it,
  * because it is real time.
  */
-export const timeSlicing = { turnMs: 4 };
+export const timeSlicing = { sliceMs: 4 };
 
 /** Time-sliced work that shares one allowance in each tick of the event loop. */
 export class TimeSliceQueue {
-  /** When its work began in this turn of the event loop. Undefined if none has run in it. */
-  #turnBegan: number | undefined;
-  /** The end of the line of work that waits for a turn. */
+  /** When its work began in this tick of the event loop. Undefined if none has run in it. */
+  #sliceBegan: number | undefined;
+  /** The end of the queue of work that waits for a time slice. */
   #last: Promise<void> = Promise.resolve();
 
-  /** Takes a share of this turn. Returns a promise if the caller must wait for a later one. */
+  /** Takes a share of this tick. Returns a promise if the caller must wait for a later one. */
   enter(): Promise<void> | undefined {
-    if (this.#turnBegan === undefined) {
-      this.#beginTurn();
+    if (this.#sliceBegan === undefined) {
+      this.#beginSlice();
       return undefined;
     }
 
-    const usedMs = performance.now() - this.#turnBegan;
-    if (usedMs < timeSlicing.turnMs) {
+    const usedMs = performance.now() - this.#sliceBegan;
+    if (usedMs < timeSlicing.sliceMs) {
       return undefined;
     }
 
     this.#last = this.#last.then(() => nextTurn());
-    return this.#last.then(() => this.#beginTurn());
+    return this.#last.then(() => this.#beginSlice());
   }
 
-  #beginTurn(): void {
-    this.#turnBegan = performance.now();
+  #beginSlice(): void {
+    this.#sliceBegan = performance.now();
     void nextTurn().then(() => {
-      this.#turnBegan = undefined;
+      this.#sliceBegan = undefined;
     });
   }
 }
 
 const lineOfReads = new TimeSliceQueue();
 
-/** Splits long work into short turns of the event loop, and stops it when `signal` aborts. */
+/** Splits long work into short time slices, and stops it when `signal` aborts. */
 export class TimeSlicer {
   readonly #signal: AbortSignal | undefined;
   readonly #meter: WorkMeter | undefined;
@@ -82,12 +82,13 @@ export class TimeSlicer {
   }
 
   /**
-   * Waits for a later turn if paced work has used up this one. Rejects once the signal has aborted.
+   * Waits for a later tick if time-sliced work has used up this one. Rejects once the signal has
+   * aborted.
    */
   async giveWay(): Promise<void> {
-    const turn = this.#line.enter();
-    if (turn !== undefined) {
-      await turn;
+    const slice = this.#line.enter();
+    if (slice !== undefined) {
+      await slice;
     }
 
     stopIfAborted(this.#signal);

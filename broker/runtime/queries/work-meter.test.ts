@@ -3,19 +3,19 @@ import * as assert from 'uvu/assert';
 import { TimeSlicer } from './paced-reader.ts';
 import { WorkMeter } from './work-meter.ts';
 
-const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Measures three steps of 10 ms. Between them, the thread does other work for `otherMs`. */
 async function measure(otherMs: number): Promise<number> {
   let cpuMs = 0;
   const { signal } = new AbortController();
   const meter = new WorkMeter(signal, () => cpuMs);
-  await nextTurn();
+  await nextTick();
 
   for (let step = 0; step < 3; step++) {
     await new TimeSlicer(signal).giveWay();
     cpuMs += 10;
-    await nextTurn();
+    await nextTick();
     cpuMs += otherMs;
   }
   return meter.ms;

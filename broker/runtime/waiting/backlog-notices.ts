@@ -13,7 +13,10 @@ import {
   type WatchResponse,
 } from './watch-calls.ts';
 
-/** How long the nodes whose turn it is can take a backlog before the others hear of it. */
+/**
+ * How long the nodes that are next in the round robin can take a backlog before the others learn of
+ * it.
+ */
 const headStartMs = 25;
 /** A node is forgotten if it has had no open watch call for this long. */
 const absentMs = 5_000;
@@ -41,7 +44,7 @@ interface Watcher {
   wake: (() => void) | undefined;
 }
 
-/** The time in which only the nodes whose turn it is know of a backlog. */
+/** The time in which only the nodes that are next in the round robin know of a backlog. */
 interface HeadStart {
   /** Notifies the other nodes now, unless they were notified before. */
   end(): void;
@@ -53,7 +56,7 @@ interface Subscription {
   /** The partitions whose backlog is announced. */
   readonly announced: Map<number, HeadStart>;
   /** The position of the next worker in the round robin over all nodes. */
-  turn: number;
+  nextIndex: number;
 }
 
 /** Tells the watching nodes where a backlog begins: the leader's side of `backlog-watch.ts`. */
@@ -204,7 +207,7 @@ export class BacklogNotices implements Watchers {
     }
 
     if (!this.has(group)) {
-      this.#subscriptions.set(group, { watchers: new Map(), announced: new Map(), turn: 0 });
+      this.#subscriptions.set(group, { watchers: new Map(), announced: new Map(), nextIndex: 0 });
     }
     this.#subscriptions.get(group)!.watchers.set(watcher, watched);
     this.#notifyOfAll(watcher, watched);
@@ -252,7 +255,7 @@ export class BacklogNotices implements Watchers {
       return;
     }
 
-    const first = this.#takeTurns(group, subscription, backlog);
+    const first = this.#pickRoundRobin(group, subscription, backlog);
     for (const watcher of first) {
       this.#notify(watcher, group, partition);
     }
@@ -268,15 +271,15 @@ export class BacklogNotices implements Watchers {
   }
 
   /** Chooses the nodes of the next `count` workers. In a race, the leader's own would always win. */
-  #takeTurns(group: number, subscription: Subscription, count: number): ReadonlySet<Watcher> {
+  #pickRoundRobin(group: number, subscription: Subscription, count: number): ReadonlySet<Watcher> {
     const all = [...subscription.watchers.keys()];
     const seats = all.flatMap((watcher) => this.#workersAt(watcher, group).map(() => watcher));
     if (count >= seats.length) {
       return new Set(all);
     }
 
-    const from = subscription.turn % seats.length;
-    subscription.turn = from + count;
+    const from = subscription.nextIndex % seats.length;
+    subscription.nextIndex = from + count;
     return new Set([...seats, ...seats].slice(from, from + count));
   }
 

@@ -31,7 +31,7 @@ export class WaitingLine {
   readonly createdAt: number;
   usedAt: number;
   readonly #owner: LineOwner;
-  /** The receives by kind. The one whose turn is next comes first. */
+  /** The receives by kind. The one that is served next comes first. */
   readonly #kinds = new Map<string, Set<WaitingReceive>>();
   /** The receives that ended a moment ago, by worker, oldest first. */
   readonly #ended = new Map<string, { readonly worker: WorkerIdentity; readonly at: number }[]>();

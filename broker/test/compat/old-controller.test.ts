@@ -1,4 +1,4 @@
-// Runs old controllers in turns with today's (docs/internals/replication.md, rules 54 and 67).
+// Runs old controllers alternately with today's (docs/internals/replication.md, rules 54 and 67).
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { test } from 'uvu';
@@ -55,8 +55,8 @@ test('old and new controllers that take turns during a growth come to rest', () 
     const world = grownWorld(growth, OldController);
     startNodes(world, world.nodes.size + 2, growth.zones);
 
-    for (let turn = 0; turn < 60 / rounds; turn++) {
-      world.newController(turn % 2 === 0 ? Controller : OldController);
+    for (let term = 0; term < 60 / rounds; term++) {
+      world.newController(term % 2 === 0 ? Controller : OldController);
       for (let round = 0; round < rounds; round++) {
         world.catchUp();
         world.round(10_000);

@@ -9,7 +9,7 @@ import { testNodeSettings } from '../rig/with-node.ts';
 import { unpackRelease } from './releases.ts';
 import { asAdmin, withOldNode } from './with-old-node.ts';
 
-const turnMs = 6_000;
+const intervalMs = 6_000;
 
 async function withNewNode<T>(data: string, use: (admin: Chasqui) => Promise<T>): Promise<T> {
   const node = await startNode(testNodeSettings(data));
@@ -50,8 +50,8 @@ for (const [release, commit] of [
       const upgradedAt = Date.now();
       const counts = [await withNewNode(data, takeAll), await withNewNode(data, takeAll)];
 
-      const turns = 1 + Math.floor((Date.now() - upgradedAt) / turnMs);
-      assert.ok(counts[0]! >= 1 && counts[0]! + counts[1]! <= turns, `${counts} jobs began`);
+      const intervals = 1 + Math.floor((Date.now() - upgradedAt) / intervalMs);
+      assert.ok(counts[0]! >= 1 && counts[0]! + counts[1]! <= intervals, `${counts} jobs began`);
     }));
 }
 

@@ -65,8 +65,8 @@ function received(call: PeerCall, damaged: Damage): PeerCall | undefined {
  * Gives up on a response after some ticks of the event loop. Some calls wait for an event, and the
  * clock stands still here.
  */
-async function someTurns(): Promise<{ readonly type: 'nothing yet' }> {
-  for (let turn = 0; turn < 20; turn++) {
+async function someTicks(): Promise<{ readonly type: 'nothing yet' }> {
+  for (let tick = 0; tick < 20; tick++) {
     await new Promise((resolve) => setImmediate(resolve));
   }
   return { type: 'nothing yet' };
@@ -81,7 +81,7 @@ async function outcomeOf(
   try {
     const response = handlePeerCall(runtime, 'n2', call, caller.signal);
     response.catch(() => {});
-    const outcome = await Promise.race([response, someTurns()]);
+    const outcome = await Promise.race([response, someTicks()]);
     return (outcome as { readonly type?: string } | undefined)?.type ?? 'answered';
   } catch (error) {
     if (error instanceof BrokerError && error.code !== 'internal') {

@@ -64,8 +64,8 @@ export class Crew {
     await client.queues.create({ name: 'payments', maxAttempts });
     const crew = new Crew(client.queue('payments'), bugs);
     await crew.#queue.send(jobs);
-    for (const turn of jobs.keys()) {
-      await crew.#takeTurn(workerNames[turn % workerNames.length]!);
+    for (const index of jobs.keys()) {
+      await crew.#runOneJob(workerNames[index % workerNames.length]!);
     }
     for (const consumer of workerNames) {
       const handle = (message: ReceivedMessage) => {
@@ -86,7 +86,7 @@ export class Crew {
     await this.#workers.get(worker)!.stop();
   }
 
-  async #takeTurn(consumer: string): Promise<void> {
+  async #runOneJob(consumer: string): Promise<void> {
     const [message] = await this.#queue.receiveBatch({ consumer, max: 1 });
     const error = this.#errorOf(message!, consumer);
     await (error ? message!.nack({ error, delayMs: hourMs }) : message!.ack());

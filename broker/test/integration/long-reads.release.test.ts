@@ -78,7 +78,7 @@ test('a search tests the whole of any payload, and the node responds to others m
       if (process.env.SHOW_LOAD) {
         console.log(index, JSON.stringify(load));
       }
-      // The time also covers the turns that pass while a busy machine delays the probe.
+      // The time also covers the time slices that pass while a busy machine delays the probe.
       assert.ok(
         load.healthCpuMs < 300 && load.peakMb < 500,
         `case ${index}: ${JSON.stringify(load)}`,

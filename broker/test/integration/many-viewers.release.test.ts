@@ -38,10 +38,10 @@ const openSdkFeed: OpenViewer = (server, visitor) =>
 
 const openTicketStream: OpenViewer = async (server, visitor, nodes) => {
   const filter = `shop/${visitor}`;
-  const open = async (turn: number, cursor = '') => {
+  const open = async (index: number, cursor = '') => {
     const { ticket } = await server.feedTicket({ filter });
     const query = new URLSearchParams({ filter, ticket, cursor });
-    const stream = await followEvents(`${nodes[turn % nodes.length]}/v1/feed?${query}`, {});
+    const stream = await followEvents(`${nodes[index % nodes.length]}/v1/feed?${query}`, {});
     await stream.until(1);
     return stream;
   };

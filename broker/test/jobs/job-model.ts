@@ -26,7 +26,7 @@ export interface Rule {
   readonly key: string;
   readonly until: number;
   /** Whether the rule was set below feature level 9. */
-  readonly givesTurns: boolean;
+  readonly givesSlots: boolean;
   /** Whether the rule was set at feature level 9, and so takes over every postponed job. */
   readonly takesAll: boolean;
   readonly hasRate: boolean;
@@ -372,7 +372,7 @@ function isCovered({ postponeRule: rule, now }: JobModel, job: Job): boolean {
 }
 
 export const hasConditions = (rule: Rule | undefined): boolean =>
-  rule?.givesTurns === false && Boolean(rule.hasRate || rule.whenIdle || rule.maxLeased);
+  rule?.givesSlots === false && Boolean(rule.hasRate || rule.whenIdle || rule.maxLeased);
 
 /** The rule that postpones a job at the leader. */
 export const ruleOf = ({ rules, leader }: JobModel, { offset }: Job): Rule | undefined =>
@@ -392,7 +392,7 @@ const mayExpire = (model: JobModel, job: Job) =>
 export const mustWait = (model: JobModel, job: Job): boolean =>
   isCovered(model, job) && !mayExpire(model, job);
 
-/** Whether a job has passed the rule's conditions, or its free turn, within one step. */
+/** Whether a job has passed the rule's conditions, or its free time slot, within one step. */
 export function hasPassedRule(model: JobModel, job: Job): boolean {
   const rule = model.postponeRule;
   if (hasConditions(rule)) {
@@ -421,7 +421,7 @@ function followPostponement(model: JobModel, job: Job): void {
 function followRule(model: JobModel, job: Job): void {
   const rule = ruleOf(model, job)!;
   const mayTake =
-    rule === model.postponeRule && (rule.key === job.key || rule.takesAll || rule.givesTurns);
+    rule === model.postponeRule && (rule.key === job.key || rule.takesAll || rule.givesSlots);
   assert.ok(rule === job.rule || mayTake, `job ${job.offset} is taken by a rule for other jobs`);
   job.rule = rule;
 }
@@ -431,14 +431,14 @@ function followNewTime(model: JobModel, job: Job, dueAt: number): void {
   const rule = ruleOf(model, job);
   const wasFree = job.state === 'ready' || job.dueAt <= now || job.isPostponed;
   // A rule gives its jobs new times, and keeps those whose lease is released.
-  const isKept = job.isPostponed && !rule!.givesTurns;
+  const isKept = job.isPostponed && !rule!.givesSlots;
   assert.ok(
     isKept || (wasFree && isCovered(model, job)),
     `job ${job.offset} is postponed while it is ${job.state}`,
   );
 
   const deadline = Math.min(...heldBackWith(model, job).map((one) => model.deadlineOf(one)));
-  const halfLife = rule!.givesTurns ? never : (now + deadline) / 2 - lateMs;
+  const halfLife = rule!.givesSlots ? never : (now + deadline) / 2 - lateMs;
   assert.ok(
     rule!.hasRate || hasConditions(rule) || dueAt >= Math.min(rule!.until, halfLife),
     `job ${job.offset} returns before the rule ends`,
@@ -453,18 +453,18 @@ function followNewTime(model: JobModel, job: Job, dueAt: number): void {
 /** Notes that a ready job was postponed. With a free turn, that took no time. */
 function followReturn(model: JobModel, job: Job): void {
   const rule = model.postponeRule;
-  const hadFreeTurn = isCovered(model, job) && hasPassedRule(model, job);
-  if (job.isPostponed || hadFreeTurn) {
-    job.waitedUnder = hadFreeTurn ? rule : job.rule;
+  const hadFreeSlot = isCovered(model, job) && hasPassedRule(model, job);
+  if (job.isPostponed || hadFreeSlot) {
+    job.waitedUnder = hadFreeSlot ? rule : job.rule;
   }
 
   // Nothing but a due time ends a hold.
   const own = job.rule;
-  const givesWay = own?.givesTurns ? model.options.ordered === 'key' : hasConditions(own);
+  const givesWay = own?.givesSlots ? model.options.ordered === 'key' : hasConditions(own);
   const wasTakenOver = hasConditions(rule) && (rule!.takesAll || rule!.key === job.key);
   const isHurried = mayExpire(model, job) && (givesWay || wasTakenOver);
   const isOver = own?.takesAll && !hasConditions(own) && own.until <= model.now;
-  if (job.isPostponed && (hadFreeTurn || isHurried || isOver)) {
+  if (job.isPostponed && (hadFreeSlot || isHurried || isOver)) {
     job.dueAt = Math.min(job.dueAt, model.now);
   }
 }

@@ -15,9 +15,9 @@ export function postpone(model: JobModel): void {
   const key = random.pick(['x', 'y']);
   const rate = random.pick(['', '1/s']);
   const forMs = random.pick([2_000, 10_000]);
-  const givesTurns = model.level < 9;
-  const whenIdle = !givesTurns && random.chance(0.6);
-  const maxLeased = givesTurns ? undefined : random.pick([undefined, undefined, 1]);
+  const givesSlots = model.level < 9;
+  const whenIdle = !givesSlots && random.chance(0.6);
+  const maxLeased = givesSlots ? undefined : random.pick([undefined, undefined, 1]);
   const until = now + forMs;
   const takesAll = model.level === 9;
   const postponed = model.inState('scheduled').filter(({ isPostponed }) => isPostponed);
@@ -25,7 +25,7 @@ export function postpone(model: JobModel): void {
   model.postponeRule = {
     key,
     until,
-    givesTurns,
+    givesSlots,
     takesAll,
     hasRate: rate !== '',
     whenIdle,

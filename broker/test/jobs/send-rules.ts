@@ -78,8 +78,8 @@ export function send(model: JobModel): void {
   }
   const holders = model.holders(message.dedupId);
   const newest = holders.at(-1);
-  // A job whose longest wait is over keeps its turn. The leader may have forgotten when that wait
-  // began.
+  // A job whose longest wait is over keeps its position. The leader may have forgotten when that
+  // wait began.
   const mayStay =
     message.maxDelayMs && holders.length === 1 && newest!.attempts === 0 && isDue(model, newest!);
   const hasStayed =

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { turnMax } from '../../listeners/mqtt/in-turns.ts';
+import { timeSliceMax } from '../../listeners/mqtt/in-turns.ts';
 import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../listeners/mqtt/packets/decode.ts';
 import { Subscriber } from '../../listeners/mqtt/subscriber.ts';
@@ -158,19 +158,19 @@ scenario(
   },
 );
 
-/** Counts the most calls of a method in one turn of the event loop. */
+/** Counts the most calls of a method in one tick of the event loop. */
 function watchCalls(method: 'add' | 'remove' | 'offer') {
-  const calls = { all: 0, inTurn: 0, most: 0 };
+  const calls = { all: 0, inTick: 0, most: 0 };
   const original = Subscriber.prototype[method] as (...values: unknown[]) => unknown;
   const replaced = replace(
     Subscriber.prototype,
     method,
     function (this: Subscriber, ...values: unknown[]) {
-      if (calls.inTurn++ === 0) {
-        setImmediate(() => (calls.inTurn = 0));
+      if (calls.inTick++ === 0) {
+        setImmediate(() => (calls.inTick = 0));
       }
       calls.all += 1;
-      calls.most = Math.max(calls.most, calls.inTurn);
+      calls.most = Math.max(calls.most, calls.inTick);
       return original.apply(this, values);
     },
   );
@@ -178,7 +178,7 @@ function watchCalls(method: 'add' | 'remove' | 'offer') {
 }
 
 scenario(
-  'the most filters are added and removed over many turns, and all work after the SUBACK',
+  'the most filters are added and removed over many ticks, and all work after the SUBACK',
   async (node) => {
     using added = watchCalls('add');
     using removed = watchCalls('remove');
@@ -204,7 +204,7 @@ scenario(
     await client.disconnect();
     await waitUntil('all filters are removed', () => removed.all >= filters.length);
     assert.ok(
-      Math.max(added.most, removed.most) < 2 * turnMax.steps,
+      Math.max(added.most, removed.most) < 2 * timeSliceMax.steps,
       `${added.most} and ${removed.most} in a turn`,
     );
   },
@@ -217,7 +217,7 @@ scenario('a packet with too many filters closes its connection', async (node) =>
 });
 
 scenario(
-  'a burst for many readers is delivered over several turns, whole and in order',
+  'a burst for many readers is delivered over several ticks, whole and in order',
   async (node) => {
     using offered = watchCalls('offer');
     const readers = await Promise.all(numbers(50).map(() => node.connect()));

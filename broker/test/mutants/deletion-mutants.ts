@@ -98,7 +98,7 @@ export const deletionMutants: readonly Mutant[] = [
   },
   {
     name: 'deletion: a replica goes while it is reopened',
-    find: 'this.#turns.get(partition)?.then(work) ?? work()',
+    find: 'this.#lastTasks.get(partition)?.then(work) ?? work()',
     replace: 'work()',
     killer: ofNodes,
   },

@@ -10,7 +10,7 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: all matches get the same turn',
-    find: 'this.#nextTurnAt = turnAt + this.#intervalMs;',
+    find: 'this.#nextSlotAt = slotAt + this.#intervalMs;',
     replace: '',
     killer: { test: 'partition/postponing.test' },
   },

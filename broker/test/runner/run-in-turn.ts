@@ -1,5 +1,5 @@
 // Runs the test files in its arguments one after another, so that they load and warm up the code
-// only once. A file's turn ends when it has left nothing open, just as its own process would. This
+// only once. A file's run ends when it has left nothing open, just as its own process would. This
 // process ends early after a file that fails or leaves a process running. The runner then judges
 // that file, and gives the others a new process.
 import { once } from 'node:events';

@@ -42,7 +42,7 @@ export interface RunOptions {
   readonly onResult?: (result: FileResult, index: number) => void;
 }
 
-interface Turn {
+interface FileRun {
   /** The age of the process when the file began. */
   readonly fromMs: number;
   readonly output: string;
@@ -73,10 +73,10 @@ const garbageOptions = [
 const afterFailureMs = 2_000;
 const outputLengthMax = 4 * 1024 * 1024;
 
-const runInTurn = fileURLToPath(import.meta.resolve(`./run-in-turn${extension}`));
+const sequentialRunner = fileURLToPath(import.meta.resolve(`./run-in-turn${extension}`));
 /** The line that run-in-turn.ts prints before each file, with the age of the process in ms. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: no test prints this character
-const turnLine = /\u001d(\d+)\n/;
+const fileStartLine = /\u001d(\d+)\n/;
 
 /**
  * Runs one test file in a process group, home and temporary directory of its own, and judges how it
@@ -109,18 +109,18 @@ export async function runTestFiles(
       results.push(judge(ended, ms / 1000));
       options.onResult?.(results.at(-1)!, results.length - 1);
     };
-    /** Judges the files whose turn is over. Returns the turn of the file that runs. */
-    const addEndedTurns = (output: string): Turn => {
-      const turns = turnsIn(output);
-      while (results.length < turns.length - 1) {
-        const { fromMs, output } = turns[results.length]!;
-        add({ ...cleanEnd, output }, turns[results.length + 1]!.fromMs - fromMs);
+    /** Judges the files that have ended. Returns the run of the current file. */
+    const addEndedRuns = (output: string): FileRun => {
+      const runs = fileRunsIn(output);
+      while (results.length < runs.length - 1) {
+        const { fromMs, output } = runs[results.length]!;
+        add({ ...cleanEnd, output }, runs[results.length + 1]!.fromMs - fromMs);
       }
-      return turns.at(-1)!;
+      return runs.at(-1)!;
     };
-    const ended = await runToItsEnd(programs, directory, options, addEndedTurns);
+    const ended = await runToItsEnd(programs, directory, options, addEndedRuns);
     // How the process ended concerns the last file.
-    const { fromMs, output } = addEndedTurns(ended.output);
+    const { fromMs, output } = addEndedRuns(ended.output);
     add({ ...ended, output }, performance.now() - startedAt - fromMs);
     return results;
   } finally {
@@ -128,9 +128,9 @@ export async function runTestFiles(
   }
 }
 
-/** Splits the output of a process by file. A process that runs a single file has one turn. */
-function turnsIn(output: string): Turn[] {
-  const [before, ...parts] = output.split(turnLine);
+/** Splits the output of a process by file. A process that runs a single file has one run. */
+function fileRunsIn(output: string): FileRun[] {
+  const [before, ...parts] = output.split(fileStartLine);
   if (parts.length === 0) {
     return [{ fromMs: 0, output: before! }];
   }
@@ -157,7 +157,7 @@ async function runToItsEnd(
   programs: readonly string[],
   directory: string,
   options: RunOptions,
-  onTurn: (output: string) => void,
+  onFileStart: (output: string) => void,
 ): Promise<Ended> {
   const mark = randomUUID();
   const child = spawn(
@@ -165,7 +165,7 @@ async function runToItsEnd(
     [
       ...garbageOptions,
       ...preloadsFor(programs),
-      ...(programs.length > 1 ? [runInTurn] : []),
+      ...(programs.length > 1 ? [sequentialRunner] : []),
       ...programs,
     ],
     {
@@ -195,12 +195,12 @@ async function runToItsEnd(
   beginFile();
   const output = collectOutput(child);
   const watchForSummary = (chunk: string) => {
-    if (turnLine.test(chunk)) {
+    if (fileStartLine.test(chunk)) {
       beginFile();
-      onTurn(output());
+      onFileStart(output());
     }
     const summary = chunk.includes('Duration:')
-      ? readUvuSummary(turnsIn(output()).at(-1)!.output)
+      ? readUvuSummary(fileRunsIn(output()).at(-1)!.output)
       : undefined;
     if (summary === undefined) {
       return;

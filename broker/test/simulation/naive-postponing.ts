@@ -17,7 +17,7 @@ export function setPostponeRule(queue: NaiveQueue, stored: IPostponeRule): void 
       id: stored.id ?? 0,
       words: [search, ...(or ?? [])],
       hasConditions: Boolean(rate || whenIdle || maxLeased),
-      givesTurns: !isCorrected,
+      givesSlots: !isCorrected,
       until: until ?? 0,
     };
     queue.rules = { ...queue.rules, [queue.postponeRule.id]: queue.postponeRule };
@@ -37,10 +37,10 @@ const isReadyOrPostponed = ({ state, isPostponed }: NaiveMessage) =>
 
 /** Whether a message is the rule's own, or is a match that the present rule may take. */
 function covers(queue: NaiveQueue, rule: NaiveRule, message: NaiveMessage, now: number) {
-  if (message.ruleId === rule.id && !rule.givesTurns) {
+  if (message.ruleId === rule.id && !rule.givesSlots) {
     return true;
   }
-  const isInTime = now < rule.until || (message.ruleId !== undefined && !rule.givesTurns);
+  const isInTime = now < rule.until || (message.ruleId !== undefined && !rule.givesSlots);
   const isMatch = rule.words.some((word) => message.payload.includes(word));
   return rule.id === queue.postponeRule!.id && isInTime && isMatch;
 }
@@ -102,8 +102,8 @@ export function mayReturnEarly(
   if (!isPostponed) {
     return false;
   }
-  const { id, givesTurns, hasConditions } = queue.rules![ruleId!]!;
+  const { id, givesSlots, hasConditions } = queue.rules![ruleId!]!;
   const blocksKey = queue.isOrdered && key !== '';
   // A timed rule without an id may end before it has dated the messages that it took over.
-  return blocksKey || (!givesTurns && (hasConditions || id === 0));
+  return blocksKey || (!givesSlots && (hasConditions || id === 0));
 }

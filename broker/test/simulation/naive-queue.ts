@@ -595,6 +595,6 @@ export interface NaiveRule {
   readonly id: number;
   readonly words: readonly string[];
   readonly hasConditions: boolean;
-  readonly givesTurns: boolean;
+  readonly givesSlots: boolean;
   readonly until: number;
 }

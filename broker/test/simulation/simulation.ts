@@ -195,13 +195,13 @@ export class Simulation {
     // Simulated outages are short, and some runs of schedules should still count as missed.
     Object.assign(limits, this.profile.caps, { scheduleLateMsMax: 2_500 });
     // A seed repeats its run only if the machine's speed does not decide when a read gives way.
-    const { turnMs } = timeSlicing;
-    timeSlicing.turnMs = Number.POSITIVE_INFINITY;
+    const { sliceMs } = timeSlicing;
+    timeSlicing.sliceMs = Number.POSITIVE_INFINITY;
     try {
       await this.#run();
     } finally {
       Object.assign(limits, caps);
-      timeSlicing.turnMs = turnMs;
+      timeSlicing.sliceMs = sliceMs;
       process.off('unhandledRejection', onRejection);
     }
     return this.#report();
@@ -272,7 +272,7 @@ export class Simulation {
       );
     }
     this.#steps += 1;
-    await turn();
+    await nextTick();
     this.#look();
   }
 
@@ -307,7 +307,7 @@ export class Simulation {
         isDone = true;
       },
     );
-    await turn();
+    await nextTick();
     await this.pass(what, () => isDone);
     return value;
   }
@@ -682,7 +682,7 @@ function wholeMilliseconds(time: VirtualTime): World['time'] {
 }
 
 /** Waits until all promise callbacks of the last event have run. */
-function turn(): Promise<void> {
+function nextTick(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });

@@ -28,7 +28,7 @@ class Storm {
   readonly #rig: ClusterRig;
   readonly #key: Key;
   readonly #clients = new Map<string, SQS>();
-  #turn = 0;
+  #roundRobin = 0;
 
   constructor(rig: ClusterRig, key: Key) {
     this.#rig = rig;
@@ -58,7 +58,9 @@ class Storm {
       const clients = [...this.#clients.values()];
       try {
         return {
-          response: this.isOver ? undefined : await call(clients[this.#turn++ % clients.length]!),
+          response: this.isOver
+            ? undefined
+            : await call(clients[this.#roundRobin++ % clients.length]!),
         };
       } catch (error) {
         const { $metadata, message } = error as Error & { $metadata?: { httpStatusCode?: number } };

@@ -69,16 +69,16 @@ test('a feed may pause between its calls, and what comes meanwhile is in the nex
   await withClient(script, async ({ client }) => {
     const seen: [unknown, number][] = [];
     const start = performance.now();
-    let hasTurnEnded = false;
+    let hasTickEnded = false;
     for await (const one of client.queue('jobs').feed({ pauseMs: 40 })) {
       seen.push([one.json(), performance.now() - start]);
       if (seen.length === 2) {
         setImmediate(() => {
-          hasTurnEnded = true;
+          hasTickEnded = true;
         });
       }
       if (seen.length === 3) {
-        assert.not(hasTurnEnded, 'one answer has no pause in it');
+        assert.not(hasTickEnded, 'one answer has no pause in it');
         break;
       }
     }

@@ -10,7 +10,7 @@ import type { Chasqui } from '../chasqui.ts';
 import type { QueueClient } from '../resources/queue-client.ts';
 import { gate } from '../test/gate.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
-import { nextTurn } from '../transport/timers.ts';
+import { nextTick } from '../transport/timers.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 interface Rig {
@@ -99,7 +99,7 @@ async function abortsAfter(rig: Rig, actions: Record<string, Action>) {
   let ended = 0;
   const run = async (message: ReceivedMessage, { signal }: { signal: AbortSignal }) => {
     const id = message.dedupId!;
-    await nextTurn();
+    await nextTick();
     await actions[id]!(message, id);
     await rig.untilRefused(ids.length);
 

@@ -31,27 +31,27 @@ function startInSlice(start: () => void): void {
   }
   // The extra round lets acks and extensions leave first.
   else {
-    soon(() => inOwnTurn(start));
+    soon(() => startInOwnTick(start));
   }
 }
 
 /**
- * Calls `start` in a turn of the event loop of its own, so that a handler that blocks has ended
+ * Calls `start` in a tick of the event loop of its own, so that a handler that blocks has ended
  * before the next one starts. Quick handlers start within one round of the loop, and so their acks
  * share a request.
  */
-export function inOwnTurn(start: () => void): void {
+export function startInOwnTick(start: () => void): void {
   soon(() => startInSlice(start));
 }
 
 /**
  * Calls `start` at once if no handler has started in this round of the loop, and otherwise in its
- * own turn.
+ * own tick.
  */
-export function inThisTurn(start: () => void): void {
+export function startInThisTick(start: () => void): void {
   if (sliceStart === undefined) {
     startInSlice(start);
   } else {
-    inOwnTurn(start);
+    startInOwnTick(start);
   }
 }

@@ -12,7 +12,7 @@ import { CallbackRuns, callbackGraceMs } from './callback-runs.ts';
 import { failureText } from './failure-text.ts';
 import type { Heartbeat } from './heartbeat.ts';
 import { interruption, JobContext, type JobEnd, JobRun } from './job.ts';
-import { inOwnTurn, inThisTurn } from './own-turn.ts';
+import { startInOwnTick, startInThisTick } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import { checked, ReceivedMessage } from './received-message.ts';
 import type { Settler } from './settler.ts';
@@ -101,7 +101,7 @@ export class Worker implements WorkerControls {
   readonly #jobs = new BusyMap<ReceivedMessage, JobRun>();
   /** The number of acks without a response. */
   #unconfirmed = 0;
-  /** The number of jobs that wait for their turn of the event loop. */
+  /** The number of jobs that wait for their tick of the event loop. */
   #starting = 0;
   /** The number of calls of the handler that have not ended and are not abandoned. */
   #calls = 0;
@@ -372,7 +372,7 @@ export class Worker implements WorkerControls {
     }
 
     // Among several jobs, one that starts early would be acked alone.
-    const plan = this.#waiting.length <= batch.size ? inThisTurn : inOwnTurn;
+    const plan = this.#waiting.length <= batch.size ? startInThisTick : startInOwnTick;
     this.#startWaiting(this.#isDue, plan);
   }
 
@@ -386,7 +386,7 @@ export class Worker implements WorkerControls {
   }
 
   /** Plans a job for each full batch, and for the rest if it is due. */
-  #startWaiting(isDue = this.#isDue, plan = inOwnTurn): void {
+  #startWaiting(isDue = this.#isDue, plan = startInOwnTick): void {
     const { size, waitMs } = this.#options.batch;
     while (this.#mayStart && this.#taken + this.#starting < this.#concurrency) {
       const left = this.#waiting.length - this.#starting * size;
@@ -579,7 +579,7 @@ export class Worker implements WorkerControls {
         resolve();
         this.#unconfirmed -= 1;
       };
-      // The ack is written by the end of this turn. A prefetched job must not start before, because
+      // The ack is written by the end of this tick. A prefetched job must not start before, because
       // it may crash.
       const onSent = () => (this.#waiting.length > 0 ? this.#freeSoon(resolve) : resolve());
 

@@ -1,7 +1,7 @@
 import { soon } from '../transport/timers.ts';
 
 /**
- * Collects items into batches without a timer. It sends at the end of the current event loop turn.
+ * Collects items into batches without a timer. It sends at the end of the current event loop tick.
  * Items added while a batch is in flight form the next batch.
  */
 export class Batcher<Item> {
@@ -44,7 +44,7 @@ export class Batcher<Item> {
   }
 
   /**
-   * Forms batches later in this turn, so that callers that just got their result can add their next
+   * Forms batches later in this tick, so that callers that just got their result can add their next
    * item.
    */
   #wake(): void {

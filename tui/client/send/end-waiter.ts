@@ -230,7 +230,7 @@ class SharedPoll {
     this.#onStop();
   }
 
-  /** Starts a call at the end of this turn of the event loop, unless an open one has all ids. */
+  /** Starts a call at the end of this tick of the event loop, unless an open one has all ids. */
   #plan(): void {
     if (this.#isPlanned) {
       return;

@@ -11,7 +11,7 @@ import { rejection } from '../test/rejection.ts';
 import { problem } from '../test/scripted-node.ts';
 import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
-import { nextTurn } from '../transport/timers.ts';
+import { nextTick } from '../transport/timers.ts';
 import { IdOrder } from './id-order.ts';
 
 const cancelPath = queuePaths.cancel('q');
@@ -20,7 +20,7 @@ const job = (dedupId: string, payload: unknown = dedupId) => ({ payload, dedupId
 const slowSchema = {
   '~standard': {
     version: 1,
-    validate: (value: unknown) => nextTurn().then(() => ({ value })),
+    validate: (value: unknown) => nextTick().then(() => ({ value })),
   },
 } as const;
 
@@ -351,7 +351,7 @@ test('a cancel waits for an open send that thousands of ended sends have followe
 
   let hasStarted = false;
   const cancelled = order.cancel('q', 'x', {}, async () => (hasStarted = true));
-  await nextTurn();
+  await nextTick();
   assert.not.ok(hasStarted);
 
   order.endTurn(open);

@@ -20,7 +20,7 @@
 // its round when a cancel comes.
 
 import type { CallOptions } from '../transport/call.ts';
-import { waitForTurn } from './wait-for-turn.ts';
+import { waitForEarlierCalls } from './wait-for-turn.ts';
 
 /** A cancel of an id, and the sends of that id until the next cancel. */
 interface Round {
@@ -127,7 +127,7 @@ export class IdOrder {
     const earlier = this.#rounds.get(name);
     const ended = earlier && endOf(earlier);
     const result = ended
-      ? waitForTurn({ ended, detail: behindCalls }, options, this.#timeoutMs).then(cancel)
+      ? waitForEarlierCalls({ ended, detail: behindCalls }, options, this.#timeoutMs).then(cancel)
       : cancel(options);
 
     const round: Round = { name, openCalls: 1, cancelEnded: undefined, onEnd: undefined };
@@ -152,7 +152,7 @@ export class IdOrder {
         return await send(options);
       }
       const earlier = { ended: Promise.all(cancels), detail: behindCancel };
-      return await this.#track(waitForTurn(earlier, options, this.#timeoutMs).then(send));
+      return await this.#track(waitForEarlierCalls(earlier, options, this.#timeoutMs).then(send));
     } finally {
       for (const round of rounds) {
         this.#leave(round);

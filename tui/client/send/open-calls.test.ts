@@ -9,7 +9,7 @@ import { ScriptedLog } from '../test/scripted-log.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { type ClientRig, withClient } from '../test/with-client.ts';
 import { type Pass, withClock } from '../test/with-clock.ts';
-import { nextTurn } from '../transport/timers.ts';
+import { nextTick } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 const timeoutMs = 2_000;
@@ -26,9 +26,9 @@ const schemaOf = (validate: (value: unknown) => unknown) =>
 const schemas = {
   no: undefined,
   'a synchronous': schemaOf((value) => ({ value })),
-  'an asynchronous': schemaOf((value) => nextTurn().then(() => ({ value }))),
+  'an asynchronous': schemaOf((value) => nextTick().then(() => ({ value }))),
   'a partly asynchronous': schemaOf((value) =>
-    (value as number) % 7 === 3 ? nextTurn().then(() => ({ value })) : { value },
+    (value as number) % 7 === 3 ? nextTick().then(() => ({ value })) : { value },
   ),
 };
 
@@ -77,7 +77,7 @@ test('single sends and lists of one handle keep their order, however long each c
       const calls: Promise<unknown>[] = [];
       while (messages.length > 0) {
         calls.push(queue.send(messages.shift()!), queue.send(messages.splice(0, 3)));
-        await (calls.length % 3 === 0 ? nextTurn() : undefined);
+        await (calls.length % 3 === 0 ? nextTick() : undefined);
       }
 
       await Promise.all(calls);
@@ -137,7 +137,7 @@ function withSlowNode(body: (rig: SlowRig) => Promise<void>): Promise<void> {
         const closeInOneTimeout = async () => {
           let isClosed = false;
           const closed = rig.client.close().then(() => (isClosed = true));
-          await nextTurn();
+          await nextTick();
           await pass(timeoutMs - 100);
           assert.not(isClosed);
           await pass(100);

@@ -1,5 +1,5 @@
 import type { CallOptions } from '../transport/call.ts';
-import { waitForTurn } from './wait-for-turn.ts';
+import { waitForEarlierCalls } from './wait-for-turn.ts';
 
 /** A cancel by prefix, for which the later sends to its queue wait. */
 export interface OpenCancel {
@@ -72,6 +72,10 @@ export class PrefixOrder {
     }
 
     const detail = 'Earlier sends to the queue are not confirmed yet. Nothing was cancelled.';
-    return waitForTurn({ ended: Promise.allSettled(sends), detail }, options, this.#timeoutMs);
+    return waitForEarlierCalls(
+      { ended: Promise.allSettled(sends), detail },
+      options,
+      this.#timeoutMs,
+    );
   }
 }

@@ -9,7 +9,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { dice } from '../test/dice.ts';
 import { type Pass, withClock } from '../test/with-clock.ts';
 import type { MessageCall, MessageResponse } from '../transport/message-call.ts';
-import { nextTurn } from '../transport/timers.ts';
+import { nextTick } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 
@@ -101,7 +101,7 @@ class Rig {
     for (
       const until = performance.now() + patienceMs;
       this.requests.length === 0;
-      await nextTurn()
+      await nextTick()
     ) {
       assert.ok(performance.now() < until, 'no request came');
     }
@@ -110,8 +110,8 @@ class Rig {
 
   /** Returns the requests that the sender makes without any further response or delay. */
   async made(): Promise<Request[]> {
-    for (let turns = 0; turns < 5; turns++) {
-      await nextTurn();
+    for (let ticks = 0; ticks < 5; ticks++) {
+      await nextTick();
     }
     return this.requests.splice(0);
   }
@@ -124,7 +124,7 @@ class Rig {
     const payloads: string[] = [];
     let isClosed = false;
     void this.sender.close().then(() => (isClosed = true));
-    for (; !isClosed; await nextTurn()) {
+    for (; !isClosed; await nextTick()) {
       for (const request of this.requests.splice(0)) {
         payloads.push(...request.payloads);
         request.respond();
@@ -169,7 +169,7 @@ test('a request that looks up a topic does not overtake messages that need new n
   void rig.sendMany('a', 'third');
   await rig.made();
   first.respond(['unknown_producer']);
-  await nextTurn();
+  await nextTick();
   spread.resolve(1);
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
 });
@@ -183,7 +183,7 @@ test('a message is sent although its topic was recreated while its request looke
   void rig.sendMany('topic', 'third');
   await rig.made();
   first.respond(['topic_not_found']);
-  await nextTurn();
+  await nextTick();
   spread.resolve(1);
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
 });
@@ -239,7 +239,7 @@ test('requests that wait at the leader for a request that was too large are reca
     call.onSent!();
   }
   first.refuse('body_too_large', 413);
-  await nextTurn();
+  await nextTick();
   assert.ok(later.every(({ call }) => call.signal!.aborted));
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
 });

@@ -230,7 +230,7 @@ export class SendLane {
   }
 
   /**
-   * Opens requests at the end of this turn of the event loop, so that the program can add more
+   * Opens requests at the end of this tick of the event loop, so that the program can add more
    * messages before.
    */
   #wake(): void {

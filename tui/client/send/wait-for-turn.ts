@@ -14,7 +14,7 @@ export interface EarlierCalls {
  * time that is left.
  * @throws ChasquiError `timed_out`, or the reason of the signal.
  */
-export async function waitForTurn(
+export async function waitForEarlierCalls(
   { ended, detail }: EarlierCalls,
   options: CallOptions,
   defaultTimeoutMs: number,

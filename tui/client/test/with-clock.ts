@@ -1,6 +1,6 @@
 import { mock } from 'node:test';
 import { longPatienceMs } from '../../../broker/test/rig/wait-until.ts';
-import { nextTurn, unlessAborted } from '../transport/timers.ts';
+import { nextTick, unlessAborted } from '../transport/timers.ts';
 
 /** Advances the virtual clock. Callbacks and promises run after each step. */
 export type Pass = (ms: number) => Promise<void>;
@@ -22,7 +22,7 @@ export async function withClock(body: (pass: Pass) => Promise<void>): Promise<vo
   const pass: Pass = async (ms) => {
     for (let leftMs = ms; leftMs > 0; leftMs -= stepMs) {
       mock.timers.tick(Math.min(stepMs, leftMs));
-      await nextTurn();
+      await nextTick();
     }
   };
   try {

@@ -1,6 +1,6 @@
 import { mock } from 'node:test';
 import { GroupMessages } from '../resources/group-messages.ts';
-import { nextTurn, sleep } from '../transport/timers.ts';
+import { nextTick, sleep } from '../transport/timers.ts';
 import type { Asked } from './scripted-node.ts';
 import type { ScriptedQueue } from './scripted-queue.ts';
 import type { Pass } from './with-clock.ts';
@@ -11,8 +11,8 @@ export const roundTripMs = 60;
 /** How often an open poll looks for messages. */
 const lookMs = 10;
 
-/** The turns of the event loop between the end of a job and the start of the next. */
-const turnsPerJob = 3;
+/** The ticks of the event loop between the end of a job and the start of the next. */
+const ticksPerJob = 3;
 
 export interface FarRig extends WorkerRig {
   /** Adds this many messages. Their payloads count up from 0. */
@@ -63,13 +63,13 @@ export function withFarQueue(action: (rig: FarRig) => Promise<void>): Promise<vo
   });
 }
 
-/** Advances the clock by single milliseconds, so that a worker's own turns take no time. */
+/** Advances the clock by single milliseconds, so that a worker's own ticks take no time. */
 function inSmallSteps(pass: Pass): Pass {
   return async (ms) => {
     for (let step = 0; step < ms; step++) {
       await pass(1);
-      for (let turn = 0; turn < turnsPerJob; turn++) {
-        await nextTurn();
+      for (let tick = 0; tick < ticksPerJob; tick++) {
+        await nextTick();
       }
     }
   };

@@ -9,7 +9,7 @@ import { withClock } from '../test/with-clock.ts';
 import { CallSocket } from './call-socket.ts';
 import { exchangeOnSocket } from './exchange-on-socket.ts';
 import type { MessageCall, NodePool, SocketTry } from './message-call.ts';
-import { nextTurn } from './timers.ts';
+import { nextTick } from './timers.ts';
 
 const { Receiver } = createRequire(import.meta.url)('ws');
 const kindNames = new Map(Object.entries(frameKinds).map(([name, kind]) => [kind as number, name]));
@@ -99,7 +99,7 @@ test('a settle shares its write with the receive that follows it, and leaves alo
   call(receive);
   assert.equal([seen.writes, written], [1, ['settle 2', 'receive 3 q']]);
   call({ kind: 'settle' });
-  await nextTurn();
+  await nextTick();
   assert.is(written.at(-1), 'settle 4');
   socket.destroy();
 });

@@ -80,7 +80,7 @@ export class CallSocket {
   #isSweepDue = false;
   /** The response whose parts are arriving. */
   #arriving: CallResponseReader | undefined;
-  /** A settle's frame that waits for the next frame of this turn. */
+  /** A settle's frame that waits for the next frame of this tick. */
   #held: Buffer | undefined;
 
   /** `token` is the token of the upgrade. */

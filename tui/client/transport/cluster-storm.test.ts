@@ -16,7 +16,7 @@ interface Message {
 const messagesPerSeed = 400;
 const inFlightMax = 60;
 const queues = 6;
-const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 const queueOf = (payload: number): string => `q${payload % queues}`;
 
 /**
@@ -139,8 +139,8 @@ async function sendAll(client: Chasqui, roll: Roll) {
     if (payload >= inFlightMax) {
       await sent[payload - inFlightMax]!.catch(() => {});
     }
-    for (let turns = roll(8); turns > 0; turns--) {
-      await nextTurn();
+    for (let ticks = roll(8); ticks > 0; ticks--) {
+      await nextTick();
     }
     sent.push(client.queue(queueOf(payload)).send({ payload }));
   }

@@ -52,7 +52,7 @@ test('calls on a subscription go to the leader of its last message', () => {
   });
 });
 
-test('a subscription without messages, and a partition that nobody is known to lead, are asked for in turn', () =>
+test('a subscription without messages, and a partition that nobody is known to lead, are asked for round robin', () =>
   withCluster(3, serve, async (rig) => {
     rig.nodes[2]!.leads = [partition];
     const client = await connected(rig);
@@ -69,7 +69,7 @@ test('a subscription without messages, and a partition that nobody is known to l
     );
   }));
 
-test('messages of one request that go to several partitions go to the nodes in turn', () =>
+test('messages of one request that go to several partitions go to the nodes round robin', () =>
   withCluster(2, serve, async (rig) => {
     rig.nodes[1]!.leads = [partition];
     rig.nodes[0]!.leads = [other];

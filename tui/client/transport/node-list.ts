@@ -63,7 +63,7 @@ export class NodeList {
    */
   readonly #leaving = new Set<Node>();
   #outage: OutageReport | undefined;
-  #turn = 0;
+  #roundRobinIndex = 0;
 
   /**
    * Builds the client's node list from the configured addresses and those discovered earlier.
@@ -105,7 +105,7 @@ export class NodeList {
     for (const node of this.#given) {
       node.awaitsProbe = others.length > 0;
     }
-    this.#turn = Math.floor(Math.random() * this.#nodes.length);
+    this.#roundRobinIndex = Math.floor(Math.random() * this.#nodes.length);
   }
 
   get all(): readonly Node[] {
@@ -164,7 +164,7 @@ export class NodeList {
 
     const isWanted = (node: Node) => node.name === leader && node.isFirstChoice && !tried.has(node);
     const wanted = leader === undefined ? undefined : this.#nodes.find(isWanted);
-    const chosen = wanted ?? this.#nextInTurn(tried, hasPassword);
+    const chosen = wanted ?? this.#nextRoundRobin(tried, hasPassword);
 
     for (const node of this.#nodes) {
       if (node.awaitsProbe && !node.isDown) {
@@ -176,10 +176,13 @@ export class NodeList {
     return chosen;
   }
 
-  #nextInTurn(tried: ReadonlySet<Node>, hasPassword: boolean | undefined): Node {
-    const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
-    const chosen = bestNode(usableNodes(inTurn, hasPassword), tried);
-    this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
+  #nextRoundRobin(tried: ReadonlySet<Node>, hasPassword: boolean | undefined): Node {
+    const rotated = [
+      ...this.#nodes.slice(this.#roundRobinIndex),
+      ...this.#nodes.slice(0, this.#roundRobinIndex),
+    ];
+    const chosen = bestNode(usableNodes(rotated, hasPassword), tried);
+    this.#roundRobinIndex = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
     return chosen;
   }
 
@@ -301,7 +304,7 @@ export class NodeList {
       return node;
     });
     this.#nodes = [...this.#given, ...nodes];
-    this.#turn %= this.#nodes.length;
+    this.#roundRobinIndex %= this.#nodes.length;
     for (const node of before.values()) {
       this.#retire(node);
     }

@@ -33,7 +33,7 @@ export class RequestLimit {
     if (this.#waiting.size === 0) {
       this.open -= 1;
     } else {
-      // undici frees the connection at the end of this turn. Before, it would open another.
+      // undici frees the connection at the end of this tick. Before, it would open another.
       queueMicrotask(() => soon(this.#passOn));
     }
   }

@@ -49,7 +49,7 @@ export function holdProcess(): () => void {
   return () => stopRepeating(timer as NodeJS.Timeout);
 }
 
-/** Calls `action` at the end of this turn of the event loop. */
+/** Calls `action` at the end of this tick of the event loop. */
 export function soon(action: () => void): void {
   if (immediate === undefined) {
     setTimeout(action, 0);
@@ -58,7 +58,7 @@ export function soon(action: () => void): void {
   }
 }
 
-export const nextTurn = (): Promise<void> => new Promise(soon);
+export const nextTick = (): Promise<void> => new Promise(soon);
 
 /** Settles as `promise` does, or rejects with the reason of the signal when that fires before. */
 export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T> {

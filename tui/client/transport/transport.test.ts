@@ -51,7 +51,7 @@ const oneTry: ConnectOptions = {
   backoff: { baseMs: 5 * hourMs, maxMs: 5 * hourMs },
 };
 
-test('calls go to the nodes in turn', async () => {
+test('calls go to the nodes round robin', async () => {
   const serve: Script = () => ({ body: user });
   await withTwoNodes([serve, serve], async (first, second) => {
     // On a very busy machine a node can look silent, and is then left out. Such a round does not
@@ -72,7 +72,7 @@ test('calls go to the nodes in turn', async () => {
       assert.equal(client.nodes, [first.url, second.url]);
       return retries === 0;
     });
-    // The discovery request takes a turn too.
+    // The discovery request counts in the round robin too.
     assert.ok(
       Math.abs(first.asked.length - second.asked.length) <= 2,
       `${first.asked.length} of 20`,

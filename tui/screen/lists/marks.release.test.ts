@@ -65,7 +65,7 @@ const withMarks = (
 ) =>
   withScreen({ view: 'queues', given }, async (ui) => {
     await ui.press(keys);
-    for (let turns = 0; tab && turns < 8 && !ui.text.includes(`[${tab} `); turns++) {
+    for (let presses = 0; tab && presses < 8 && !ui.text.includes(`[${tab} `); presses++) {
       await ui.press('l');
     }
     await ui.until(/\d of [34] /);

@@ -40,7 +40,7 @@ export interface FormatScope {
 }
 
 /** The time for decoding rows before the screen draws and takes keys again. */
-const turnMs = 100;
+const timeSliceMs = 100;
 /** The number of rows to keep. It is more than any list has. */
 const rowsMax = 8_000;
 const wholePayloadsMax = 4;
@@ -71,8 +71,8 @@ export class Decodings {
   readonly #rows = new Map<string, DecodedRow>();
   readonly #whole = new Map<string, Decoded>();
   #isEncoded = new WeakMap<Buffer, boolean>();
-  /** The time at which this turn of the event loop began to decode rows. */
-  #turnStart: number | undefined;
+  /** The time at which this tick of the event loop began to decode rows. */
+  #tickStart: number | undefined;
 
   constructor(screen: DecodingScreen) {
     this.#screen = screen;
@@ -124,7 +124,7 @@ export class Decodings {
     const key = messageKey(message);
     if (!this.#rows.has(key) && !this.#hasTime()) {
       // The end of this poll asks for the next frame, and a snapshot waits for it.
-      this.#screen.read(`decoding ${this.#turnStart}`, async () => {});
+      this.#screen.read(`decoding ${this.#tickStart}`, async () => {});
       return pendingRow;
     }
     return cached(this.#rows, key, rowsMax, () =>
@@ -138,13 +138,13 @@ export class Decodings {
 
   #hasTime(): boolean {
     const now = this.#screen.steadyNow();
-    if (this.#turnStart === undefined) {
-      this.#turnStart = now;
+    if (this.#tickStart === undefined) {
+      this.#tickStart = now;
       setImmediate(() => {
-        this.#turnStart = undefined;
+        this.#tickStart = undefined;
       });
     }
-    return now - this.#turnStart < turnMs;
+    return now - this.#tickStart < timeSliceMs;
   }
 }
 

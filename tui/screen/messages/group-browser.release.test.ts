@@ -109,7 +109,7 @@ test('the preview follows the cursor, and long numbers stay exact when shown, co
   );
 });
 
-test('the inspector turns to other messages, changes the format and scrolls through a large payload', () =>
+test('the inspector moves to other messages, changes the format and scrolls through a large payload', () =>
   withQueue(
     [{ payload: Array(20_000).fill(7), ttlMs: 19_800_000 }, { payload: Buffer.from([0, 255, 65]) }],
     async (ui) => {

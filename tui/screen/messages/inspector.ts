@@ -133,7 +133,7 @@ class Inspector implements Pane {
     const advance = (): void => {
       this.#mayAdvance = true;
     };
-    const turn = (key: 'next' | 'previous', by: number): Action => ({
+    const stepAction = (key: 'next' | 'previous', by: number): Action => ({
       key,
       label: key,
       inFooter: key === 'next',
@@ -148,8 +148,8 @@ class Inspector implements Pane {
     return [
       ...this.#actions([this.#message], advance).map((action) => ({ ...action, ...gone })),
       // When a message goes, the list's cursor is already on the next one.
-      turn('next', isGone ? 0 : 1),
-      turn('previous', -1),
+      stepAction('next', isGone ? 0 : 1),
+      stepAction('previous', -1),
       ...decodeActions(this.#screen, this.#message),
       { key: 'format', label: 'format', inFooter: true, run: () => this.#formatIndex++ },
       ...payloadActions(this.#screen, this.#message),

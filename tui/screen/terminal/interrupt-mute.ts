@@ -21,7 +21,10 @@ export class InterruptMute {
     }
   }
 
-  /** Ends the mute after this turn of the event loop, in which Node handles signals after input. */
+  /**
+   * Stops ignoring SIGINT after this tick of the event loop, in which Node handles signals after
+   * input.
+   */
   keyPressed(): void {
     clearImmediate(this.#ending);
     if (this.#listeners !== undefined) {

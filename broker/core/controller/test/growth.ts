@@ -6,7 +6,7 @@ import { World, withoutReports } from './world.ts';
 export interface Growth {
   /** The number of nodes at the founding, and after each step. */
   readonly sizes: readonly number[];
-  /** The number of zones, which the nodes join in turns. Default: no zones. */
+  /** The number of zones, which the nodes join round robin. Default: no zones. */
   readonly zones?: number;
   readonly partitions?: number;
 }

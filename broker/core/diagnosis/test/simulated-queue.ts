@@ -117,7 +117,7 @@ class Simulation {
   /** The coming ends of jobs and other timers, the next one last. */
   readonly #timers: { readonly at: number; fire(): void }[] = [];
   #now = start;
-  #turn = 0;
+  #nextWorker = 0;
 
   constructor(plan: Plan) {
     this.#plan = plan;
@@ -187,7 +187,7 @@ class Simulation {
   /** Gives the ready jobs to the workers that have capacity, round robin. */
   #deliver(): void {
     for (let refusals = 0; refusals < this.#workers.length; ) {
-      const worker = this.#workers[this.#turn % this.#workers.length]!;
+      const worker = this.#workers[this.#nextWorker % this.#workers.length]!;
       if (this.#hasCapacity(worker)) {
         const job = this.#takeReady();
         if (job === undefined) {
@@ -198,7 +198,7 @@ class Simulation {
       } else {
         refusals += 1;
       }
-      this.#turn += 1;
+      this.#nextWorker += 1;
     }
   }
 

@@ -215,13 +215,13 @@ export class TestLeader {
       return;
     }
     this.#isWorking = true;
-    let turns = 0;
+    let rounds = 0;
     while (
       (!this.delaysWrites && this.writes.length > 0) ||
       (!this.delaysReads && this.reads.length > 0)
     ) {
-      turns += 1;
-      assert(turns < 100_000, 'the partition reads or writes without end');
+      rounds += 1;
+      assert(rounds < 100_000, 'the partition reads or writes without end');
       if (!this.delaysWrites) {
         this.storeOne();
       }

@@ -7,7 +7,7 @@ import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { bytesTaken } from '../../read-progress.ts';
 import { deliveryEvent } from '../message-json.ts';
-import { turnToBuild, UnsentResponses } from '../unsent-answers.ts';
+import { tickToBuild, UnsentResponses } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
@@ -170,7 +170,7 @@ export class EventStream {
   async #pass(first: Delivery[]): Promise<void> {
     let deliveries = first;
     while (!this.#isOver) {
-      await turnToBuild(this.#reservation);
+      await tickToBuild(this.#reservation);
       // The list is emptied, or it would keep the payloads in memory during the next wait.
       await this.#writeAll(deliveries.splice(0));
       this.#reservation.resize(0);

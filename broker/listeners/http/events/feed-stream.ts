@@ -9,7 +9,7 @@ import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import { feedEvent } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
-import { turnToBuild, UnsentResponses } from '../unsent-answers.ts';
+import { tickToBuild, UnsentResponses } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
 import type { Viewer } from './feed-viewers.ts';
@@ -200,7 +200,7 @@ class FeedStream {
     const unsent = UnsentResponses.of(this.#edge.router.memory.answers, this.#raw.req.socket);
     try {
       reservation.resize(message.payload.length);
-      await turnToBuild(reservation);
+      await tickToBuild(reservation);
       const event = feedEvent(id, message, this.#options.payloadText);
       unsent.add(reservation, event.length);
       await this.#write(event);

@@ -187,7 +187,7 @@ async function sendByRest(
     target,
     idempotencyKey: headers['idempotency-key'],
     trace: headers,
-    hasHadTurn: isPacked(body),
+    isAdmitted: isPacked(body),
   });
 
   if (isPacked(body)) {

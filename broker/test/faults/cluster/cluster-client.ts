@@ -55,7 +55,7 @@ export class ClusterClient {
   #tokenUntil = 0;
   #login: Promise<void> | undefined;
   #admin: AdminSession | undefined;
-  #adminTurn = 0;
+  #adminRoundRobin = 0;
 
   constructor(nodes: () => readonly ServedNode[]) {
     this.#nodes = nodes;
@@ -83,11 +83,11 @@ export class ClusterClient {
    * Picks a listening node round-robin. Avoids nodes that recently failed to respond, unless all
    * did.
    */
-  nodeFor(turn: number): ServedNode | undefined {
+  nodeFor(index: number): ServedNode | undefined {
     const serving = this.#nodes().filter(({ address }) => address !== undefined);
     const good = serving.filter(({ name }) => (this.#avoidUntil.get(name) ?? 0) < now());
     const from = good.length > 0 ? good : serving;
-    return from[turn % from.length];
+    return from[index % from.length];
   }
 
   /**
@@ -191,7 +191,7 @@ export class ClusterClient {
       return known.token;
     }
     this.#admin = undefined;
-    const { data } = this.#nodes()[this.#adminTurn++ % this.#nodes().length]!;
+    const { data } = this.#nodes()[this.#adminRoundRobin++ % this.#nodes().length]!;
     const refreshToken =
       known?.refreshToken ?? readFileSync(join(data, 'admin.token'), 'utf8').trim();
     const { body } = await this.#post(userPaths.refresh, { refreshToken });

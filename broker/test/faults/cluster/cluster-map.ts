@@ -15,7 +15,7 @@ export class ClusterMap {
   readonly #client: ClusterClient;
   #partitions: readonly PartitionJson[] = [];
   #controller: string | undefined;
-  #turn = 0;
+  #roundRobin = 0;
   /** Partition → its nodes when it was last seen without an open move. */
   readonly #settled = new Map<number, readonly string[]>();
   #moves = 0;
@@ -29,7 +29,7 @@ export class ClusterMap {
    * fails.
    */
   async refresh(): Promise<void> {
-    const node = this.#client.nodeFor(this.#turn++);
+    const node = this.#client.nodeFor(this.#roundRobin++);
     if (node === undefined) {
       return;
     }

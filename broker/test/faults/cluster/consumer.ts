@@ -28,7 +28,7 @@ const drainMax = 500;
  */
 export class Consumer {
   readonly #options: ConsumerOptions;
-  #turn: number;
+  #roundRobin: number;
   /** Set while draining the queue: the consumer stops after this long without a message. */
   #patienceMs: number | undefined;
   /** When the last message came, or the last receive failed. */
@@ -40,7 +40,7 @@ export class Consumer {
 
   constructor(options: ConsumerOptions) {
     this.#options = options;
-    this.#turn = options.random.between(0, 100);
+    this.#roundRobin = options.random.between(0, 100);
   }
 
   /**
@@ -66,17 +66,17 @@ export class Consumer {
       (this.#emptyAt - this.#busyAt < this.#patienceMs && now() < this.#giveUpAt)
     ) {
       const longestPauseMs = this.#patienceMs === undefined ? receivePauseMs : pauseMs.taken;
-      const node = client.nodeFor(this.#turn);
+      const node = client.nodeFor(this.#roundRobin);
       if (node === undefined) {
         await pause(pauseMs.nobody);
       } else if (await this.#receive(node)) {
         await pause(random.between(1, longestPauseMs));
       } else {
-        this.#turn += 1;
+        this.#roundRobin += 1;
         await pause(pauseMs.failed);
       }
       if (random.chance(0.05)) {
-        this.#turn += 1;
+        this.#roundRobin += 1;
       }
     }
   }
@@ -128,9 +128,9 @@ export class Consumer {
     }
     // Sometimes settle through a different node than the one that delivered.
     if (random.chance(0.3)) {
-      this.#turn += 1;
+      this.#roundRobin += 1;
     }
-    const node = client.nodeFor(this.#turn);
+    const node = client.nodeFor(this.#roundRobin);
     if (node !== undefined && ack.length + nack.length > 0) {
       await this.#tell(node, ack, nack);
     }
@@ -171,7 +171,7 @@ export class Consumer {
       });
     }
     if (response?.status !== 200) {
-      this.#turn += 1;
+      this.#roundRobin += 1;
     }
   }
 }

@@ -49,7 +49,7 @@ export class Producer {
   readonly #name = `p${++producers}`;
   #id = newId();
   #count = 0;
-  #turn: number;
+  #roundRobin: number;
   #batch: Batch | undefined;
   #isEnding = false;
   #deadline: AbortSignal | undefined;
@@ -58,7 +58,7 @@ export class Producer {
 
   constructor(options: ProducerOptions) {
     this.#options = options;
-    this.#turn = options.random.between(0, 100);
+    this.#roundRobin = options.random.between(0, 100);
   }
 
   run(sendPauseMs: number): Promise<void> {
@@ -85,7 +85,7 @@ export class Producer {
       if (isDecided) {
         this.#batch = undefined;
       } else {
-        this.#turn += 1;
+        this.#roundRobin += 1;
       }
       await pause(isDecided ? random.between(1, sendPauseMs) : pauseMs.failed);
     }
@@ -108,7 +108,7 @@ export class Producer {
    */
   async #send(batch: Batch): Promise<boolean> {
     const { client } = this.#options;
-    const node = client.nodeFor(this.#turn);
+    const node = client.nodeFor(this.#roundRobin);
     if (node === undefined) {
       await pause(pauseMs.nobody);
       return false;

@@ -39,13 +39,13 @@ export class ResultReader {
   }
 
   async #run(pauseMs: number): Promise<void> {
-    for (let turn = 0; !this.#isEnding; turn++) {
+    for (let round = 0; !this.#isEnding; round++) {
       await pause(pauseMs);
       const recent = this.#history.deliveries
         .slice(-1_000)
         .filter(({ group }) => group === this.#queue);
       const ids = recent.slice(-idsPerCall).map(({ id }) => id);
-      const node = this.#client.nodeFor(turn);
+      const node = this.#client.nodeFor(round);
       if (node === undefined || ids.length === 0) {
         continue;
       }

@@ -19,7 +19,7 @@ export class RevokedToken implements Disposable {
   readonly #queues: readonly string[];
   #timer: NodeJS.Timeout | undefined;
   #id = '';
-  #turn = 0;
+  #roundRobin = 0;
   #isRevoking = false;
 
   constructor(client: ClusterClient, queues: readonly string[]) {
@@ -56,7 +56,7 @@ export class RevokedToken implements Disposable {
 
   async #send(token: string): Promise<void> {
     const at = now();
-    const queue = this.#queues[this.#turn++ % this.#queues.length]!;
+    const queue = this.#queues[this.#roundRobin++ % this.#queues.length]!;
     const sendThrough = async (node: string, url: string) => {
       const response = await request(url, sendTo(queue), token).catch(() => undefined);
       if (response?.status === 201 && at > this.lastAccepted.at) {

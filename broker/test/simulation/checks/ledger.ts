@@ -665,8 +665,8 @@ function sendOfSchedule({
 }
 
 /**
- * Whether key order, fair turns, a priority or a postponement may deliver the message out of log
- * order.
+ * Whether key order, round robin between keys, a priority or a postponement may deliver the message
+ * out of log order.
  */
 function isReordered({ queue, message }: Found): boolean {
   if (message.ruleId !== undefined) {

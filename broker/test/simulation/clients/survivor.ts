@@ -54,10 +54,10 @@ export class Survivor {
   /** Receives all messages of an idle cluster, and reports the new ones that never came. */
   async drain(): Promise<void> {
     const missing = () => this.#safeMessages().filter(([, { text }]) => !this.#arrived.has(text));
-    for (let emptyTurns = 0; emptyTurns < 30 && missing().length > 0; ) {
+    for (let emptyReceives = 0; emptyReceives < 30 && missing().length > 0; ) {
       const ack = (await this.#receive()).map(({ lease }) => lease);
       await this.#settle({ ...noLeases, ack });
-      emptyTurns = ack.length === 0 ? emptyTurns + 1 : 0;
+      emptyReceives = ack.length === 0 ? emptyReceives + 1 : 0;
       if (ack.length === 0) {
         await this.#world.time.wait(1_000);
       }

@@ -269,8 +269,8 @@ test('the map names the workers, and marks one that fails every job while the ot
   const given = async (client: Chasqui) => {
     await client.queues.create({ name: 'mail' });
     await client.queue('mail').send(orders(91));
-    for (let turn = 0; turn < 90; turn += 1) {
-      const consumer = `web-${turn % 3}`;
+    for (let round = 0; round < 90; round += 1) {
+      const consumer = `web-${round % 3}`;
       const [message] = await client.queue('mail').receiveBatch({ max: 1, consumer });
       await (consumer === 'web-2'
         ? message!.nack({ error: 'EROFS', delayMs: 600_000 })

@@ -141,10 +141,10 @@ async function runOnce(
   try {
     if (isDamagedFile(after)) {
       const onWaiting = (reason: string) => {
-        events.note('node_waits', { reason });
+        events.record('node_waits', { reason });
         node.waitingPages.show(() => reason);
       };
-      events.note('store_set_aside', {
+      events.record('store_set_aside', {
         file: (await setDamagedStoreAside(settings, onWaiting, node.clock, signal)) ?? '',
       });
     }
@@ -221,7 +221,7 @@ async function assembleNode(
     ({ level, code, text, facts }) =>
       log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
   );
-  const certificates = new CertificateRenewal(log, (code, facts) => events.note(code, facts));
+  const certificates = new CertificateRenewal(log, (code, facts) => events.record(code, facts));
   const runtime: NodeRuntime = new NodeRuntime({
     onJournalWritten: metrics.journalWrote,
     busyMs: () => performance.now() - performance.nodeTiming.idleTime,
@@ -524,7 +524,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   await node.waitingPages.close();
   const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
-  await keepNodeNote(node);
+  await maintainNodeFile(node);
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
   const webhooks = new Webhooks({
     runtime,
@@ -580,10 +580,10 @@ async function serve(node: NodeParts): Promise<RunningNode> {
  * Writes node.json, by which local commands find and trust the node, and again for each new CA. The
  * cluster id stays when the address changes.
  */
-async function keepNodeNote(node: NodeParts): Promise<void> {
+async function maintainNodeFile(node: NodeParts): Promise<void> {
   const { settings, addresses, runtime, clock, log } = node;
   const { id: cluster } = runtime.cluster;
-  const note = {
+  const nodeInfo = {
     address: addresses[0]!,
     addresses,
     cluster,
@@ -591,7 +591,7 @@ async function keepNodeNote(node: NodeParts): Promise<void> {
     startedAt: clock.now(),
   };
   const write = (ca: string | undefined) =>
-    writeNodeFile(settings.data, 'node.json', JSON.stringify({ ...note, ca }));
+    writeNodeFile(settings.data, 'node.json', JSON.stringify({ ...nodeInfo, ca }));
 
   await write(node.files.ca);
   node.certificates.onRenewal = (file, pem) => {

@@ -341,7 +341,7 @@ export type EventFacts<Code extends EventCode> = Readonly<
 >;
 
 /** A callback that reports an event to operators, for code that may not import `EventLog`. */
-export type NoteEvent = <Code extends EventCode>(code: Code, facts: EventFacts<Code>) => void;
+export type ReportEvent = <Code extends EventCode>(code: Code, facts: EventFacts<Code>) => void;
 
 export function eventText<Code extends EventCode>(code: Code, facts: EventFacts<Code>): string {
   const values: Readonly<Record<string, string | number>> = facts;

@@ -212,8 +212,8 @@ export const limits = {
    */
   polledJobs: { max: 1_000, bytesMax: 512 * 1024 },
   /**
-   * The memory in which a partition's leader notes the dedup ids that `find` has read. An id takes
-   * four bytes.
+   * The memory in which a partition's leader records the dedup ids that `find` has read. An id
+   * takes four bytes.
    */
   historyIdBytesMax: 2 * 1024 * 1024,
   /**

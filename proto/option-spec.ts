@@ -108,8 +108,8 @@ export function optionHint(
   if (value === undefined) {
     return summary;
   }
-  const zeroNote = zero === undefined ? '' : `, ${value === 0 ? '' : '0: '}${zero}`;
-  return `${summary}; default ${format(value)}${zeroNote}`;
+  const zeroHint = zero === undefined ? '' : `, ${value === 0 ? '' : '0: '}${zero}`;
+  return `${summary}; default ${format(value)}${zeroHint}`;
 }
 
 /** An option's full help text: summary, default and details. */

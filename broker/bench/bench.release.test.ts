@@ -29,7 +29,7 @@ const tinyScale: Scale = {
   backlogMegabytes: 1,
   sendsPerSecond: 10,
   warmUp: 100,
-  note: () => {},
+  logProgress: () => {},
 };
 
 for (const question of [send, receive]) {

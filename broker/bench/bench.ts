@@ -84,7 +84,7 @@ const fullScale = {
   partitions: 256,
   backlog: 1_000_000,
   warmUp: 50_000,
-  note: (text: string) => process.stderr.write(`  … ${text}\n`),
+  logProgress: (text: string) => process.stderr.write(`  … ${text}\n`),
 };
 
 const fileSystems: Readonly<Record<number, string>> = {

@@ -112,7 +112,7 @@ function failProcesses(scale: Scale): Promise<BenchResult> {
       if (scale.only?.test(title) === false) {
         continue;
       }
-      scale.note(title);
+      scale.logProgress(title);
       // A new cluster each time, so that every node leads its share.
       await using cluster = await startCluster(
         scale,
@@ -222,7 +222,7 @@ export const partitions: Question = {
 };
 
 async function observe(ensemble: ZooKeeperEnsemble, partitions: number, scale: Scale) {
-  scale.note(`a new cluster with ${partitions} partitions`);
+  scale.logProgress(`a new cluster with ${partitions} partitions`);
   const startedAt = performance.now();
   await using cluster = await startCluster(scale, ensemble, `of${partitions}x`, partitions);
   const startSeconds = (performance.now() - startedAt) / 1000;

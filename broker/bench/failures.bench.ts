@@ -43,7 +43,7 @@ async function failPayments(
 async function measure(scale: Scale, workload: Workload) {
   const { what } = workload;
   await using node = await startBroker(scale);
-  scale.note(`making ${what}`);
+  scale.logProgress(`making ${what}`);
   await createQueues(node.client, ['payments']);
   await failPayments(node, 'payments', workload);
   await pause(2_000 * scale.seconds); // The node is still busy with checkpoints.

@@ -58,14 +58,14 @@ async function measure(
   admin: Chasqui,
   scale: Scale,
 ): Promise<BenchResult> {
-  const { backlogMegabytes, sendsPerSecond, seconds, note } = scale;
+  const { backlogMegabytes, sendsPerSecond, seconds, logProgress } = scale;
   const { storage } = await inSync(admin);
   const backlog = new CheckedTraffic(client, 'backlog', backlogPayloadBytes);
   const steady = new CheckedTraffic(client, 'steady', steadyPayloadBytes);
   await backlog.create();
   await steady.create();
 
-  note(`sending a backlog of ${backlogMegabytes} MB`);
+  logProgress(`sending a backlog of ${backlogMegabytes} MB`);
   await backlog.fill(backlogMegabytes * 1e6);
 
   const stop = new AbortController();
@@ -76,7 +76,7 @@ async function measure(
   const { moves, deletions, disk } = grown;
   const sends = await sending;
 
-  note('receiving all messages');
+  logProgress('receiving all messages');
   const lost = (await consuming) + (await backlog.consume());
   const failures = [...backlog.failures, ...steady.failures];
   return {

@@ -62,7 +62,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   const findings: Finding[] = [];
   const rows: Row[] = [];
   for (const what of Object.keys(works)) {
-    scale.note(what);
+    scale.logProgress(what);
     const measured = await runAlternately(node, kinds, what, slices);
     rows.push(...measured.map((each) => median(each, cpuOf)));
     findings.push(...compared(kinds, measured, what));

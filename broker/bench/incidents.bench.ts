@@ -56,7 +56,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   await using node = await startBroker(scale);
   const names = Array.from({ length: scale.queues }, (_, n) => `q-${n}`);
   const late = names.slice(0, scale.queues / 10);
-  scale.note(`creating ${names.length} queues, and flooding ${late.length} of them`);
+  scale.logProgress(`creating ${names.length} queues, and flooding ${late.length} of them`);
   await createQueues(node.client, names);
   await forEach(late, (queue) => node.client.queues.update(queue, { lateAfterMs: 0 }));
   await flood(node, late);
@@ -70,7 +70,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   const shares: number[] = [];
   for (let minute = 1; minute <= minutes; minute++) {
     shares.push(await shareOfCore(node, minuteMs));
-    scale.note(`minute ${minute}: ${shares.at(-1)!.toFixed(1)} % of a core`);
+    scale.logProgress(`minute ${minute}: ${shares.at(-1)!.toFixed(1)} % of a core`);
   }
 
   const records: Incident[] = [];

@@ -73,7 +73,7 @@ async function memoryOfDelayed(scale: Scale): Promise<number> {
 }
 
 async function run(scale: Scale): Promise<BenchResult> {
-  scale.note(`sending ${scale.backlog} messages, twice`);
+  scale.logProgress(`sending ${scale.backlog} messages, twice`);
   const delayed = await memoryOfDelayed(scale);
   await using node = await startBroker(scale);
   await sendBuilds(node, scale.backlog);

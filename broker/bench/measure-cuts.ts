@@ -81,7 +81,7 @@ async function measureRow(row: CutRow, scale: Scale) {
     partitions,
     databases: false,
   };
-  const cluster = new FaultCluster(shape, scale.note);
+  const cluster = new FaultCluster(shape, scale.logProgress);
   let keepsLogs = true;
   try {
     await cluster.start();
@@ -90,7 +90,7 @@ async function measureRow(row: CutRow, scale: Scale) {
       row,
       await measureCut(await prepare(cluster), row, scale),
     );
-    scale.note(cells.join('  '));
+    scale.logProgress(cells.join('  '));
     keepsLogs = !isMet;
     if (keepsLogs) {
       remarks.push(`${row.title}: The logs are in ${cluster.directory}.`);
@@ -164,7 +164,7 @@ async function targetOf(
   // cut.
   await cluster.client.moveLeader(0, all[0]!.leader);
   const time = new Date().toISOString();
-  scale.note(
+  scale.logProgress(
     `${time}: cutting ${node.name}; ${all[0]!.leader} leads the catalog, and ${controller} is the controller`,
   );
   const queues = {

@@ -143,12 +143,12 @@ const mqttPortOf = (broker: BenchBroker): number => Number(new URL(mqttUrlOf(bro
  */
 async function reconnectDevices(
   broker: BenchBroker,
-  { queues: devices, note }: Scale,
+  { queues: devices, logProgress }: Scale,
   rows: Row[],
 ): Promise<Finding[]> {
   const node = broker.processes[0]!;
   const users = Math.ceil(devices / devicesPerUser);
-  note(`registering ${users} users`);
+  logProgress(`registering ${users} users`);
   for (let user = 0; user < users; user++) {
     await broker.client.users.register({ username: `user${user}`, password });
   }
@@ -201,7 +201,7 @@ async function reconnectDevices(
   ]);
   rows.push(row);
   if (resets > 0) {
-    note(`${resets} connections were reset and opened again`);
+    logProgress(`${resets} connections were reset and opened again`);
   }
   const after = JSON.parse(await node.ask('memory'));
   const each = (kind: string) => (after[kind] - before[kind]) / devices / 1000;
@@ -244,7 +244,7 @@ export const mqtt: Question = {
       [`QoS 0 to ${subscribers} subscribers`]: fanOut,
     };
     for (const [name, work] of Object.entries(works)) {
-      scale.note(name);
+      scale.logProgress(name);
       const sides = [
         ['Chasqui', broker, mqttPortOf(broker)],
         ['Mosquitto', mosquitto, mosquittoPort],

@@ -8,16 +8,16 @@ export const send: Question = {
   name: 'send',
   asks: `One SDK client, ${inFlight} sends in flight: to one queue, over many, one at a time`,
   async run(scale) {
-    const { seconds, queues, warmUp, note } = scale;
+    const { seconds, queues, warmUp, logProgress } = scale;
     await using node = await startBroker(scale);
     const sends = (work: string, plan: Partial<SendPlan>) =>
       measure(node, work, () =>
         sendMany(node.client, { queues: [queue], inFlight, seconds, ...plan }),
       );
     const many = Array.from({ length: queues }, (_, index) => `many-${index}`);
-    note(`creating ${queues} queues`);
+    logProgress(`creating ${queues} queues`);
     await createQueues(node.client, many);
-    note('sending');
+    logProgress('sending');
     await sendMany(node.client, { queues: [queue], inFlight, messages: warmUp });
     const toOne = await sends('send to one queue', {});
     await sendMany(node.client, { queues: many, inFlight, messages: queues });
@@ -43,7 +43,7 @@ export const receive: Question = {
   async run(scale) {
     await using node = await startBroker(scale);
     const receives = async (work: string, messages: number, consumers: number) => {
-      scale.note(work);
+      scale.logProgress(work);
       await sendMany(node.client, { queues: [queue], inFlight: 2_000, messages });
       return measure(node, work, () => drain(node.client, queue, messages, consumers));
     };

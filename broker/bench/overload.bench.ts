@@ -63,7 +63,7 @@ export const overload: Question = {
     for (const { title, run, share } of cases) {
       const chosen = entrants.filter(({ name }) => scale.only?.test(`${title}, ${name}`) !== false);
       for (const { name, start } of chosen) {
-        scale.note(`${title}, ${name}`);
+        scale.logProgress(`${title}, ${name}`);
         await using stack = new AsyncDisposableStack();
         const broker = { name, ...(await start(stack)) };
         durability ??= broker.durability;

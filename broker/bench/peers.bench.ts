@@ -82,13 +82,13 @@ async function compare(
       remarks.push(`${rival.name} is not installed. On Debian: apt-get install ${rival.package}`);
       continue;
     }
-    scale.note(`starting ${rival.name}`);
+    scale.logProgress(`starting ${rival.name}`);
     const started = stack.use(await startRival(rival));
     await add(rival.name, started, started);
     remarks.push(`${rival.name} confirms a message that is ${rival.confirms}.`);
   }
   for (let round = 0; round <= scale.peerRounds; round++) {
-    scale.note(round === 0 ? 'warming up' : `round ${round} of ${scale.peerRounds}`);
+    scale.logProgress(round === 0 ? 'warming up' : `round ${round} of ${scale.peerRounds}`);
     // Every other round is reversed, because a broker that still tidies up slows down the next one.
     const order = round % 2 === 0 ? [...sides].reverse() : [...sides];
     for (const work of works) {

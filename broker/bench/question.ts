@@ -39,7 +39,7 @@ export interface Scale {
     | ((result: BenchResult, access: readonly string[]) => Promise<void>)
     | undefined;
   /** Reports progress. */
-  readonly note: (text: string) => void;
+  readonly logProgress: (text: string) => void;
 }
 
 /** One measurement. `clientMicros` and `nodeMicros` are µs of CPU per message. */

@@ -159,7 +159,7 @@ async function failQueues({ client }: BenchBroker, names: readonly string[]): Pr
 async function run(scale: Scale): Promise<BenchResult> {
   await using node = await startBroker(scale);
   const count = Math.min(10 * scale.queues, limits.queuesMax) - 1;
-  scale.note(`creating ${count} queues`);
+  scale.logProgress(`creating ${count} queues`);
   const names = Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`);
   await createQueues(node.client, names);
   await failQueues(node, names.slice(0, Math.max(100, Math.ceil(count / 100))));
@@ -167,7 +167,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   await pause(4_000 * scale.seconds);
   using screen = await openScreen(node, 'queues');
   await screen.press('', firstQueue);
-  scale.note('measuring');
+  scale.logProgress('measuring');
   const keys = await keyFindings(screen, [screen.pid, node.processes[0]!.pid], 7 * scale.rounds);
   const idle = await idleFindings(screen, scale.seconds);
   return {

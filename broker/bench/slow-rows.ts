@@ -29,7 +29,7 @@ export async function measureSlowDisks(
       continue;
     }
     const missing = missingSlowDisks();
-    scale.note(missing === undefined ? title : `without ${title}: ${missing}`);
+    scale.logProgress(missing === undefined ? title : `without ${title}: ${missing}`);
     if (missing !== undefined) {
       continue;
     }

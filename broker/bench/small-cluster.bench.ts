@@ -57,7 +57,7 @@ export const smallCluster: Question = {
     ];
     await withBenchZooKeeper(async (ensemble) => {
       for (const [index, { name, Process, stats }] of sides.entries()) {
-        scale.note(`${name}: the cluster starts`);
+        scale.logProgress(`${name}: the cluster starts`);
         const settings = clusterSettings(ensemble, `small${index}n`);
         await measureCluster(Process, settings, scale, stats).catch((error: Error) =>
           remarks.push(`${name} did not finish: ${error.message}`),
@@ -78,7 +78,7 @@ export const smallCluster: Question = {
 async function measureCluster(
   Process: typeof BenchProcess,
   settings: readonly Partial<NodeSettings>[],
-  { seconds, note }: Scale,
+  { seconds, logProgress }: Scale,
   stats: Stats,
 ): Promise<void> {
   using data = mkdtempDisposableSync(join(tmpdir(), 'chasqui-'));
@@ -98,7 +98,7 @@ async function measureCluster(
   await createQueues(client, [queue]);
   stats.rest = short(await percentAtRest(nodes));
 
-  note(`sending for ${seconds} s`);
+  logProgress(`sending for ${seconds} s`);
   Object.assign(stats, await sendSteadily(client, seconds));
   stats.elections = whole((await countElections(client)) - firstElections);
 }

@@ -94,7 +94,7 @@ async function compare(
         remarks.push(`${title}: ${(error as Error).message}`);
       }
       lines.get(workload)!.push(line);
-      scale.note(line.join('  '));
+      scale.logProgress(line.join('  '));
     }
   }
 

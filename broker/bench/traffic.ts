@@ -111,7 +111,7 @@ export async function compareTraffic(
   queue: string,
   scale: Scale,
 ) {
-  const { seconds, rounds, warmUp, note } = scale;
+  const { seconds, rounds, warmUp, logProgress } = scale;
   /**
    * Measures the contenders alternately and keeps each one's best round, because other load only
    * makes rounds worse.
@@ -121,7 +121,7 @@ export async function compareTraffic(
     for (let round = 0; round < rounds; round++) {
       for (const [index, contender] of contenders.entries()) {
         const title = `${work}, ${contender.title}`;
-        note(title);
+        logProgress(title);
         const row = await measure(contender, title, () => body(contender.client));
         if (row.perSecond > (best[index]?.perSecond ?? 0)) {
           best[index] = row;
@@ -131,7 +131,7 @@ export async function compareTraffic(
     return best;
   };
   for (const { title, client } of contenders) {
-    note(`warming up ${title}`);
+    logProgress(`warming up ${title}`);
     await sendMany(client, { queues: [queue], inFlight, messages: warmUp });
     await drain(client, queue, warmUp);
   }

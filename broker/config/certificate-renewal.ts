@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
-import type { NoteEvent } from '../../proto/event-table.ts';
+import type { ReportEvent } from '../../proto/event-table.ts';
 import { isPemText, readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
 import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
@@ -26,7 +26,7 @@ export class CertificateRenewal {
   onRenewal: (file: string, pem: string) => void = () => {};
 
   readonly #log: Pick<Logger, 'info'>;
-  readonly #note: NoteEvent;
+  readonly #recordEvent: ReportEvent;
   readonly #pollMs: number;
   readonly #renewables: Renewable[] = [];
   readonly #watched: { readonly file: string; readonly renew: () => void }[] = [];
@@ -35,9 +35,9 @@ export class CertificateRenewal {
   /** The settings by the names of their options. */
   readonly #settings = new Map<string, string>();
 
-  constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
+  constructor(log: Pick<Logger, 'info'>, recordEvent: ReportEvent, pollMs = 5_000) {
     this.#log = log;
-    this.#note = note;
+    this.#recordEvent = recordEvent;
     this.#pollMs = pollMs;
   }
 
@@ -103,29 +103,29 @@ export class CertificateRenewal {
       renewable.reload();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#note('certificate_refused', { file: suspect, reason });
+      this.#recordEvent('certificate_refused', { file: suspect, reason });
       return 'refused';
     }
 
-    const outcomes = filesOf(renewable).map((file) => this.#noteChange(file));
+    const outcomes = filesOf(renewable).map((file) => this.#recordChange(file));
     return outcomes.find((outcome) => outcome !== 'unchanged') ?? 'unchanged';
   }
 
   /** Reports a file whose certificates differ from the loaded ones. */
-  #noteChange(file: string): Outcome {
+  #recordChange(file: string): Outcome {
     const before = this.#loaded.get(file)!.map(fingerprintOf);
     const now = certificatesIn(file);
     if (now.map(fingerprintOf).join() === before.join()) {
       return 'unchanged';
     }
     if (now.length === 0) {
-      this.#note('certificate_refused', { file, reason: 'the file has no certificate' });
+      this.#recordEvent('certificate_refused', { file, reason: 'the file has no certificate' });
       return 'refused';
     }
 
     this.#loaded.set(file, now);
     const added = now.find((certificate) => !before.includes(fingerprintOf(certificate)));
-    this.#note('certificate_renewed', { file, validTo: (added ?? now[0]!).validTo });
+    this.#recordEvent('certificate_renewed', { file, validTo: (added ?? now[0]!).validTo });
     this.onRenewal(file, now.join(''));
     return 'renewed';
   }

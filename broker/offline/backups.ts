@@ -4,7 +4,7 @@ import { backUpServer } from '../../storage-adapters/backups/back-up-server.ts';
 import { backUpSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
-import { firstNotePartition, markAsBackup } from '../runtime/store/store-notes.ts';
+import { firstMetadataPartition, markAsBackup } from '../runtime/store/store-notes.ts';
 import { withExistingStore } from './stopped-store.ts';
 import { requireSqliteFile } from './store-files.ts';
 
@@ -13,7 +13,7 @@ import { requireSqliteFile } from './store-files.ts';
  * alone.
  */
 const backupEdit = (now: number | undefined) => ({
-  from: firstNotePartition,
+  from: firstMetadataPartition,
   run: (draft: string) =>
     withExistingStore(`sqlite:${draft}`, (storage, identity) =>
       markAsBackup(storage, identity, now),

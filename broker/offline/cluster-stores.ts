@@ -4,7 +4,7 @@ import { countTables, createDatabase } from '../../storage-adapters/dialects/cre
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
-import { readStoreNote } from '../runtime/store/store-file.ts';
+import { readStoreFile } from '../runtime/store/store-file.ts';
 import { lastStoreUnless, StoreRefusal } from '../runtime/store/store-guard.ts';
 import { readStoppedStore } from './stopped-store.ts';
 
@@ -21,7 +21,7 @@ interface ClusterStores {
   readonly nodes: readonly NodeStore[];
   /** The code of `--accept-storage`. */
   readonly accepted: string | undefined;
-  readonly note: (sentence: string) => void;
+  readonly report: (sentence: string) => void;
 }
 
 interface InspectedStore extends NodeStore {
@@ -41,7 +41,7 @@ interface InspectedStore extends NodeStore {
  * databases. Resolves to the SQL that an administrator must run first, which is usually none.
  */
 export async function prepareClusterStores(options: ClusterStores): Promise<string[]> {
-  const { store, nodes, accepted, note } = options;
+  const { store, nodes, accepted, report } = options;
   // This checks the URL as it was typed: a node's suffix would hide that it names no database.
   const base = store === undefined ? undefined : serverOf(store);
 
@@ -54,7 +54,7 @@ export async function prepareClusterStores(options: ClusterStores): Promise<stri
   refuseLostData(stores);
 
   for (const { node, place } of stores.filter(hasLostData)) {
-    note(`${place} has lost its data: ${node} fetches its replicas from the other nodes`);
+    report(`${place} has lost its data: ${node} fetches its replicas from the other nodes`);
   }
   if (base === undefined) {
     return [];
@@ -65,7 +65,7 @@ export async function prepareClusterStores(options: ClusterStores): Promise<stri
   for (const missing of stores.filter(({ lacksDatabase }) => lacksDatabase)) {
     const left = await createDatabase(serverOf(missing.store), others);
     if (left.length === 0) {
-      note(`created the database ${missing.place}`);
+      report(`created the database ${missing.place}`);
     }
     sql.push(...left);
   }
@@ -74,7 +74,7 @@ export async function prepareClusterStores(options: ClusterStores): Promise<stri
 
 async function inspect(node: NodeStore): Promise<InspectedStore> {
   const { store, data } = node;
-  const lastCluster = (await readStoreNote(data))?.cluster;
+  const lastCluster = (await readStoreFile(data))?.cluster;
   const lastStore = await lastStoreUnless(store, data);
 
   const server = isDatabaseUrl(store) ? serverOf(store) : undefined;

@@ -12,7 +12,7 @@ import { GroupFold } from '../core/groups/group-fold.ts';
 import type { Fold } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
-import { noteOf } from '../runtime/store/store-guard.ts';
+import { storeRecordOf } from '../runtime/store/store-guard.ts';
 import { heldReplicasOf } from '../runtime/store/store-notes.ts';
 import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { readStoppedStore } from './stopped-store.ts';
@@ -54,7 +54,7 @@ export async function failureOf(store: string, data: string) {
   if (loss !== undefined) {
     return { reason: loss.reason, code: loss.code, isLoss: true };
   }
-  const { failure: reason, code } = (await noteOf(store, data)) ?? {};
+  const { failure: reason, code } = (await storeRecordOf(store, data)) ?? {};
   return reason === undefined || code === undefined ? undefined : { reason, code, isLoss: false };
 }
 

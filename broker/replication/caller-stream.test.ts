@@ -105,7 +105,7 @@ test('a call that is cancelled before it is sent still gets its response', () =>
 test('a call that times out is aborted at the callee, and the stream goes on', () => {
   const callMs = 123_456;
   let timeOut = () => {};
-  const noteTimeout: typeof after = (delayMs, callback) => {
+  const recordTimeout: typeof after = (delayMs, callback) => {
     timeOut = delayMs === callMs ? callback : timeOut;
     return after(delayMs, callback);
   };
@@ -121,7 +121,7 @@ test('a call that times out is aborted at the callee, and the stream goes on', (
       await until('b knows', () => signals[0]!.aborted);
       assert.equal(await streamsOpenedBy(() => outcomeOf(a, question, AbortSignal.abort())), []);
     },
-    () => ({ after: noteTimeout, settings: { callMs } }),
+    () => ({ after: recordTimeout, settings: { callMs } }),
   );
 });
 

@@ -73,12 +73,12 @@ test('work is repeated only if the name belongs to a newer queue', async () => {
 
 test('a change or a deletion applies to the queue that has the name now', async () => {
   const ids: number[] = [];
-  const noteAndStop = ({ id }: { readonly id: number }) => {
+  const recordAndStop = ({ id }: { readonly id: number }) => {
     ids.push(id);
     throw new BrokerError('shutting_down');
   };
-  await catalogWith(3, 7).alter(ann, 'alter', 'queue', 'orders', noteAndStop).catch(codeOf);
-  await catalogWith(3, 7).remove(ann, 'queue', 'orders', noteAndStop).catch(codeOf);
+  await catalogWith(3, 7).alter(ann, 'alter', 'queue', 'orders', recordAndStop).catch(codeOf);
+  await catalogWith(3, 7).remove(ann, 'queue', 'orders', recordAndStop).catch(codeOf);
   assert.equal(ids, [7, 7]);
 });
 

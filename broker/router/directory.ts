@@ -304,8 +304,8 @@ export class CatalogService {
   }
 
   /** Reports who deleted, purged or postponed something, as an event of the cluster. */
-  noteLoss(code: UserDeed, actor: Actor, thing: Named): void {
-    this.runtime.events.note(code, this.factsOfDeed(actor, thing));
+  recordLoss(code: UserDeed, actor: Actor, thing: Named): void {
+    this.runtime.events.record(code, this.factsOfDeed(actor, thing));
   }
 
   /** The facts of an event that say who acted, and on what. */
@@ -418,7 +418,7 @@ export class CatalogService {
     const ports = this.ports.ofRecord(record);
     const offset = await appendRemoval(record);
     if (!isInternalUser(actor.user)) {
-      this.noteLoss('deleted', actor, record);
+      this.recordLoss('deleted', actor, record);
     }
     await this.propagate(record, offset, ports).catch((error: unknown) => {
       if (!(error instanceof BrokerError)) {

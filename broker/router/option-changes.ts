@@ -40,15 +40,15 @@ export async function changeOptions<K extends Kind>(
   // `alter` refuses it.
   const preview = deleting && (await previewChange(catalog, actor, change).catch(ignoreRefusal));
 
-  const noteLoss = () => {
+  const recordLoss = () => {
     if (preview?.warning === undefined) {
       return;
     }
     const facts = { ...catalog.factsOfDeed(actor, change), loss: lossText(preview) };
     const options = Object.keys(deleting!).join(', ');
-    catalog.runtime.events.note('options_delete', { ...facts, options });
+    catalog.runtime.events.record('options_delete', { ...facts, options });
   };
-  return catalog.alter(actor, 'alter', kind, name, entryFor, noteLoss);
+  return catalog.alter(actor, 'alter', kind, name, entryFor, recordLoss);
 }
 
 /** Counts the messages that a change would delete. Changes nothing. */

@@ -280,7 +280,7 @@ test('events say who deleted or purged, and many of them push out no other event
       'root deleted the topic t.',
     ]);
     for (let count = 0; count < 1_000; count++) {
-      rig.runtime.events.note('purged', { by: 'ben', kind: 'queue', name: 'x' });
+      rig.runtime.events.record('purged', { by: 'ben', kind: 'queue', name: 'x' });
     }
     assert.ok((await texts()).includes('root deleted the topic t.'));
   }));

@@ -10,7 +10,7 @@ import type { CallLines } from '../runtime/call-line.ts';
 import type { Contact } from '../runtime/membership/reach.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import type { RefusalNotes } from './diagnosis/program-watch.ts';
+import type { RefusalRecorder } from './diagnosis/program-watch.ts';
 import type { Kind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
@@ -55,7 +55,7 @@ export interface Router {
   readonly topics: TopicCalls;
   readonly schedules: ScheduleCalls;
   readonly clients: ClientCalls;
-  readonly programs: RefusalNotes;
+  readonly programs: RefusalRecorder;
   readonly overview: OverviewCalls;
   readonly memory: NodeMemory;
   /** The lines in which sends and receives wait while the node is overloaded. */

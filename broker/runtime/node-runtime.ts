@@ -149,7 +149,7 @@ export class NodeRuntime {
         this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits,
       neededFrom: (partition) => this.#hosted.neededFrom(partition),
       hasLowMember: (partition) => this.#hosted.hasLowMember(partition),
-      trimmedEarly: (trim) => this.#earlyTrims.note(trim, this.steadyNow),
+      trimmedEarly: (trim) => this.#earlyTrims.record(trim, this.steadyNow),
     });
     const onFailure = (error: Error) => this.#fail(error);
     const syncs = new SyncTimer(clock, options.busyMs);
@@ -173,7 +173,7 @@ export class NodeRuntime {
       onInput: (type) => type === 'room' || this.#ticker.wake(),
       onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
       onDiverged: (partition, { leader, from, entries }) =>
-        this.events.note('replica_diverged', { partition, leader, entries, offset: from }),
+        this.events.record('replica_diverged', { partition, leader, entries, offset: from }),
       onFull: () => this.#startup.diskIsFull(),
       onFailure,
     });
@@ -468,9 +468,9 @@ export class NodeRuntime {
       this.#changed();
       this.#endWaits();
       // Leave the cluster first, so that other nodes lead while the last checkpoint is written.
-      const noted = this.membership.admission?.flush();
+      const flushed = this.membership.admission?.flush();
       const left = this.membership.close();
-      await noted?.catch(ignoreUnavailable);
+      await flushed?.catch(ignoreUnavailable);
       await this.#maintenance.finish().catch(ignoreFullDisk).catch(ignoreUnavailable);
       await left;
     } else {

@@ -3,7 +3,7 @@ import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import type { CoordinatorView } from '../core/recovery/judge-store.ts';
 import { isMember } from '../core/replica/partition-record.ts';
-import { noteOf } from '../runtime/store/store-guard.ts';
+import { storeRecordOf } from '../runtime/store/store-guard.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 
 interface DamagedNode {
@@ -42,7 +42,7 @@ export async function setDamagedStoreAside(
   const { openOperatorSession } = await import('../offline/operator-session.ts');
   const { setStoreAside } = await import('../offline/store-files.ts');
   using session = openOperatorSession(cluster!.coordinator, cluster!.secret, signal);
-  const known = await noteOf(store, data);
+  const known = await storeRecordOf(store, data);
   for (let said = false; ; said = true) {
     const view = await session.inspect();
     const isSameCluster =

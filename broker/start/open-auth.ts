@@ -46,7 +46,7 @@ export async function openAuth(
     }
     await auth.ensureSigningKey();
   });
-  auth.onKeyReplaced((key) => runtime.events.note('signing_key_replaced', { key }, key));
+  auth.onKeyReplaced((key) => runtime.events.record('signing_key_replaced', { key }, key));
   if (adminPassword !== undefined) {
     await retryUntilCommitted(runtime, () => auth.ensureAdmin(adminPassword));
   }

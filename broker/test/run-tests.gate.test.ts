@@ -160,12 +160,12 @@ test('a fragment that matches nothing is an error, and so is an unknown option',
 
 test('neighbours share a process, but no settings, and those after a failure get a new one', () =>
   withRepository(({ add, directory, run }) => {
-    const noting = (rest: string) => `import fs from 'node:fs';
+    const recording = (rest: string) => `import fs from 'node:fs';
       test('notes', () => fs.appendFileSync('notes', JSON.stringify({ pid: process.pid, ...process.env }) + '\\n'));
       process.env.LEAK = (process.env.LEAK ?? '') + 'x'; ${rest}`;
-    add('a.test.ts', noting(passing));
-    add('b.test.ts', noting(`setInterval(() => {}, 1000); ${failing}`));
-    add('c.test.ts', noting(''));
+    add('a.test.ts', recording(passing));
+    add('b.test.ts', recording(`setInterval(() => {}, 1000); ${failing}`));
+    add('c.test.ts', recording(''));
     const { lines, status } = run();
     assert.equal([lines.at(-1), status], ['4 passed, 1 failed, 0 skipped', 1]);
     assert.match(

@@ -145,7 +145,7 @@ export class Webhooks {
       return;
     }
     this.#quietUntil[code] = runtime.steadyNow + reportEveryMs;
-    runtime.events.note(code, { max: this.#pool.max });
+    runtime.events.record(code, { max: this.#pool.max });
   }
 
   #readCatalog(): void {

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { Refusal } from './errors.ts';
 import { inspect, type Server, sshTest, type UnreachableServer } from './inspect.ts';
-import { noteStopped } from './interruption.ts';
+import { recordStopped } from './interruption.ts';
 import { readServerList } from './server-list.ts';
 import { namesOf } from './terminal.ts';
 
@@ -35,7 +35,7 @@ export async function openCluster(listFile: string, inspectServer = inspect): Pr
   }
 
   for (const server of servers.filter(({ data, isRunning }) => data !== 'none' && !isRunning)) {
-    noteStopped(server, 'chasqui');
+    recordStopped(server, 'chasqui');
   }
   return {
     directory: dirname(listFile),

@@ -8,11 +8,11 @@ type Named = { readonly name: string };
 /** Service → the names of the servers on which it is stopped, or may be. */
 const stopped = new Map<string, Set<string>>();
 
-export function noteStopped({ name }: Named, service: string): void {
+export function recordStopped({ name }: Named, service: string): void {
   stopped.set(service, (stopped.get(service) ?? new Set<string>()).add(name));
 }
 
-export function noteStarted({ name }: Named, service: string): void {
+export function recordStarted({ name }: Named, service: string): void {
   stopped.get(service)?.delete(name);
 }
 

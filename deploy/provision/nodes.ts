@@ -1,7 +1,7 @@
 // Stops and restarts services, and waits until the nodes are healthy.
 import { Failure } from './errors.ts';
 import type { Server } from './inspect.ts';
-import { noteStarted, noteStopped } from './interruption.ts';
+import { recordStarted, recordStopped } from './interruption.ts';
 import { RemoteFailure } from './remote.ts';
 import { say } from './terminal.ts';
 
@@ -21,7 +21,7 @@ export async function restart(server: Server, service = 'chasqui'): Promise<void
   const verb = (await isTrue(server, 'is_running', service)) ? 'restarting' : 'starting';
   say(server, `${verb} ${service}`);
   await server.remote.step('restart', service);
-  noteStarted(server, service);
+  recordStarted(server, service);
 }
 
 /** Starts the node, unless it runs. */
@@ -32,7 +32,7 @@ export async function start(server: Server): Promise<void> {
 }
 
 export async function stop(server: Server, service = 'chasqui'): Promise<void> {
-  noteStopped(server, service);
+  recordStopped(server, service);
   await server.remote.step('stop', service);
 }
 

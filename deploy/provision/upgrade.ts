@@ -11,7 +11,7 @@ import { type Cluster, requireInstalled } from './cluster.ts';
 import { Failure, Refusal } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
-import { noteStarted } from './interruption.ts';
+import { recordStarted } from './interruption.ts';
 import {
   awaitListening,
   awaitReady,
@@ -250,7 +250,7 @@ async function replaceReleases(
     await stop(server);
     await replace(server);
     await server.remote.step('restart', 'chasqui');
-    noteStarted(server, 'chasqui');
+    recordStarted(server, 'chasqui');
     await awaitListening(server);
   };
 

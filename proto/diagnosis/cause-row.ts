@@ -129,7 +129,7 @@ export interface Advice {
   readonly hidesHang?: boolean;
   readonly key?: AdvisedKey | undefined;
   /** The sentence after the key's effect. Default: the step for which the repair must wait. */
-  readonly keyNote?: string | undefined;
+  readonly keyHint?: string | undefined;
 }
 
 /** The next step of an advice with its further sentences. */

@@ -16,15 +16,18 @@ import {
 } from './affected-groups.ts';
 import { clientIncidentFields, clientRowOf } from './client-causes.ts';
 import { byHarm, type Effect, effectNames, effects, type Harm } from './effects.ts';
-import { type Finding, type FindingNotes, groupFindings } from './incident-grouping.ts';
+import { type Finding, type FindingMetadata, groupFindings } from './incident-grouping.ts';
 import { idOf, nodeRowOf } from './node-causes.ts';
 import { effectOf, summaryOf } from './verdict.ts';
 import { capitalized, instantOf } from './words.ts';
 
-export type NotesOf = (group: AffectedGroup, cause: BrokerCause) => FindingNotes;
+export type FindingAnnotationsOf = (group: AffectedGroup, cause: BrokerCause) => FindingMetadata;
 
-/** The notes that follow from the list of causes alone, for a node before release 0.8.0. */
-function guessNotes({ problem }: AffectedGroup, { kind, title, facts }: BrokerCause): FindingNotes {
+/** The metadata that follows from the list of causes alone, for a node before release 0.8.0. */
+function guessMetadata(
+  { problem }: AffectedGroup,
+  { kind, title, facts }: BrokerCause,
+): FindingMetadata {
   const reason = { cause: problem, facts };
   const effect = facts.state === 'late' ? 'late' : effectOf(reason);
   return { effect, summary: kind === 'error' ? title : summaryOf(reason) };
@@ -33,12 +36,12 @@ function guessNotes({ problem }: AffectedGroup, { kind, title, facts }: BrokerCa
 /** Lists the incidents, the worst first. Each finding of the causes is in exactly one. */
 export function* incidentSteps(
   causes: readonly BrokerCause[],
-  notesOf: NotesOf = guessNotes,
+  metadataOf: FindingAnnotationsOf = guessMetadata,
 ): Steps<CurrentIncident[]> {
   const findings: Finding[] = [];
   for (const cause of causes) {
     for (const group of cause.affected) {
-      findings.push({ cause, group, ...notesOf(group, cause) });
+      findings.push({ cause, group, ...metadataOf(group, cause) });
       yield;
     }
   }
@@ -57,8 +60,10 @@ export function* incidentSteps(
 }
 
 /** Lists the incidents of a few causes, without a pause. */
-export const incidentsOf = (causes: readonly BrokerCause[], notesOf?: NotesOf): CurrentIncident[] =>
-  finishAtOnce(incidentSteps(causes, notesOf));
+export const incidentsOf = (
+  causes: readonly BrokerCause[],
+  metadataOf?: FindingAnnotationsOf,
+): CurrentIncident[] => finishAtOnce(incidentSteps(causes, metadataOf));
 
 /** The listed queues and subscriptions of an incident, the worst first. */
 export const groupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedGroup[] =>
@@ -129,6 +134,6 @@ function wordsOf(leads: readonly Finding[], present: readonly Effect[]) {
   // The culprit of an error in one queue says nothing about the other queues.
   const isAgreed = leads.every(({ summary }) => summary === lead.summary);
   const summary =
-    isAgreed || lead.culprit ? lead.summary : guessNotes(lead.group, lead.cause).summary;
+    isAgreed || lead.culprit ? lead.summary : guessMetadata(lead.group, lead.cause).summary;
   return { title: capitalized(listWords(states)), ...(summary && { summary }) };
 }

@@ -22,7 +22,7 @@ export const throttlingAdvice: Advice = {
   text: 'Set --rate below the limit of the service that refuses the calls.',
   more: 'Workers can also wait as the service asks: set --max-hold, and nack with a hold.',
   key: ['options', 'sets a rate', 'rate'],
-  keyNote: 'Choose one below the limit of the service that refuses the calls.',
+  keyHint: 'Choose one below the limit of the service that refuses the calls.',
 };
 
 /** The key that repairs `count` messages, such as "redrives the 15 dead letters". */
@@ -65,7 +65,7 @@ export function adviseOnFailures(state: State, asked: Asked): Advice {
     return { ...mend, look, repair: { command, isSafe: false }, key };
   }
   const text = 'Messages like these now succeed.';
-  return { look, text, repair: { command, isSafe: true, isForScripts: true }, key, keyNote: text };
+  return { look, text, repair: { command, isSafe: true, isForScripts: true }, key, keyHint: text };
 }
 
 const unhealthyWorkers = (failure: FailureCause | undefined): string[] =>

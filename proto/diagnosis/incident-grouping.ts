@@ -16,7 +16,7 @@ import { causes, rowOf } from './verdict.ts';
 import { errorWords } from './words.ts';
 
 /** The facts about a finding that its entry in the list of causes lacks. */
-export interface FindingNotes {
+export interface FindingMetadata {
   readonly effect: Effect;
   readonly since?: number | undefined;
   /** The cause in a few words that fit after a colon. */
@@ -28,7 +28,7 @@ export interface FindingNotes {
 }
 
 /** One cause in one queue or subscription. */
-export interface Finding extends FindingNotes {
+export interface Finding extends FindingMetadata {
   readonly cause: BrokerCause;
   readonly group: AffectedGroup;
 }

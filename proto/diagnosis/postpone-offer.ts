@@ -58,7 +58,7 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
     // The culprits wait longer, so a person must decide.
     repair: { command: own('postpone', ...options), isSafe: false },
     key: ['postpone', 'postpones these messages, to let the others through'],
-    keyNote: 'First check that they may wait.',
+    keyHint: 'First check that they may wait.',
   };
 }
 

@@ -139,6 +139,6 @@ export const postponedRow = queueRow({
     text: 'Check that the workers can take all postponed messages.',
     repair: { command: own('retry', '--postponed'), isSafe: false },
     key: ['undoPostpone', 'makes them ready again'],
-    keyNote: 'First check that the workers can take all of them.',
+    keyHint: 'First check that the workers can take all of them.',
   }),
 });

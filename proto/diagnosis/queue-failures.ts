@@ -96,7 +96,7 @@ function adviseOnOutage({ facts, own }: Asked): Advice {
       look,
       text: 'Set the new URL with --webhook, because webhooks follow no redirects.',
       key: ['options', 'sets the new URL', 'webhook'],
-      keyNote: 'Webhooks follow no redirects.',
+      keyHint: 'Webhooks follow no redirects.',
     };
   }
   if (isThrottling(error)) {
@@ -240,7 +240,7 @@ export const failureRows = [
       look: own('info'),
       text: 'Restore the permission that the webhook needs, or set its URL again.',
       key: ['options', 'sets the URL again', 'webhook'],
-      keyNote: 'First check that you trust it.',
+      keyHint: 'First check that you trust it.',
     }),
   }),
   queueRow({
@@ -294,8 +294,8 @@ export const failureRows = [
       'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs. A minute after the last late ack and the last retry, this is no failure and is listed last.',
     find(health) {
       const facts = lateAcksOf(health);
-      const notes = { queueLeaseMs: health.options.leaseMs, ageMs: lateAcksEndedMs(health) };
-      return facts && { facts: { ...facts, ...notes } };
+      const extraFacts = { queueLeaseMs: health.options.leaseMs, ageMs: lateAcksEndedMs(health) };
+      return facts && { facts: { ...facts, ...extraFacts } };
     },
     facts: {
       lateAcks: 'public',
@@ -324,7 +324,7 @@ export const failureRows = [
         more: 'Until then, such jobs may run twice.',
         repair: { command: own('update', '--lease', `${seconds}s`), isSafe: true },
         key: ['options', 'raises the lease', 'lease'],
-        keyNote: 'Workers that set their own lease or visibility timeout must raise it too.',
+        keyHint: 'Workers that set their own lease or visibility timeout must raise it too.',
       };
     },
     mayFollowFrom: () => true,
@@ -380,11 +380,11 @@ export const failureRows = [
       const ageMs = now - (since ?? now);
       const { error, errorPercent, lastError } = deadErrorOf(symptoms, dead);
       const left = { moved: moved || undefined, deadTo: symptoms.moved?.[0]?.target };
-      const notes = {
+      const extraFacts = {
         ageMs: ageMs >= recentDeadMs ? ageMs : undefined,
         lateAcks: lateAcksOf(health)?.lateAcks,
       };
-      return { since, facts: { dead, error, errorPercent, lastError, ...left, ...notes } };
+      return { since, facts: { dead, error, errorPercent, lastError, ...left, ...extraFacts } };
     },
     facts: {
       dead: 'public',

@@ -32,8 +32,10 @@ function limitFacts(health: Health) {
 
 /** The rate of the acks, with `maxLeased` if that limits it. */
 function outWords(outPerSecond: number, maxLeased: number | undefined): string {
-  const note = maxLeased ? `, limited to ${countWords(maxLeased)} at once by --max-leased` : '';
-  return `out ${rateWords(outPerSecond)}${note}`;
+  const limitHint = maxLeased
+    ? `, limited to ${countWords(maxLeased)} at once by --max-leased`
+    : '';
+  return `out ${rateWords(outPerSecond)}${limitHint}`;
 }
 
 type RateFacts = Health['rates'] &

@@ -68,7 +68,7 @@ function scanOneStep(json: Uint8Array, scan: Scan, marksMax: number): void {
   }
 }
 
-/** Notes a byte that is outside of all strings. */
+/** Records a byte that is outside of all strings. */
 function passByte(byte: number, scan: Scan): void {
   const isClosing = byte === closeList || byte === closeObject;
   if (scan.depth === 0 && (isClosing || byte === comma || byte === colon)) {

@@ -118,7 +118,9 @@ interface ReportedFiles {
   readonly clientPort: number | null;
 }
 
-/** The server creates its lock file, and notes its start time when it has allocated its memory. */
+/**
+ * The server creates its lock file, and records its start time when it has allocated its memory.
+ */
 const allocationMs = 10_000;
 /** The space for rows in a page. A larger row is split, and stored in the TOAST table. */
 const pageBytes = 8_160;

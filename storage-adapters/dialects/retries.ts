@@ -71,7 +71,7 @@ export class Retries {
           }
           this.#endIfOverdue(error, wait.totalMs);
           if (wait.totalMs >= outageMs && !isRead) {
-            this.#noteOutage(attempt, error);
+            this.#recordOutage(attempt, error);
           }
         }
         await pause(pauseMs);
@@ -97,7 +97,7 @@ export class Retries {
     }
   }
 
-  #noteOutage(attempt: () => unknown, { message }: ServerError): void {
+  #recordOutage(attempt: () => unknown, { message }: ServerError): void {
     if (this.outage === undefined) {
       this.#options.onOutage?.(message);
     }

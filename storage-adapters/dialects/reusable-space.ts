@@ -68,7 +68,7 @@ export class ReusableSpace {
     return Math.max(logFreeBytes, Math.floor(logBytes - takenBytes));
   }
 
-  /** Takes note of a committed write. */
+  /** Records a committed write. */
   written(changes: readonly SegmentChange[]): void {
     const { partition, offset } = this.#next;
     const isCounted = (row: StoredHeads) =>

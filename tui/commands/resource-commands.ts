@@ -14,7 +14,7 @@ import { type CommandContext, defineCommand, type Need } from './command.ts';
 import { usageError } from './command-error.ts';
 import { namesOptions, wordsOption } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
-import { noteRemains } from './groups/remains.ts';
+import { warnRetainedPayloads } from './groups/remains.ts';
 import {
   type Argument,
   choice,
@@ -274,7 +274,7 @@ export const rm = (kind: ResourceKind) =>
         const plan = await planOnce<RemovalPlan | undefined>(args, async () => undefined);
         const remove = () => calls.remove(name, { ...context.call, ...more, ...plan?.conditions });
         await (ifExists ? repeatIfLost(remove) : remove());
-        await noteRemains(kind.word, context);
+        await warnRetainedPayloads(kind.word, context);
         return { name, deleted: true };
       } catch (error) {
         if (ifExists && hasCode(error, `${kind.word}_not_found`)) {

@@ -12,7 +12,7 @@ import { describeRefusal } from './print/describe-error.ts';
 import { endOutput } from './print/hidden-rows.ts';
 import { isRefused, type Refused, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
-import { noteUnusedDecoding } from './print/unused-decoding.ts';
+import { warnUnusedDecoding } from './print/unused-decoding.ts';
 import { aimedView } from './print/view.ts';
 import { ClosedPipe, type Shell } from './shell/shell.ts';
 
@@ -166,7 +166,7 @@ async function printRows(run: ParsedCommand, context: CommandContext): Promise<T
   // A command that runs until it is stopped would otherwise never end in a pipe.
   const stopsWithReader = command.stopsWithReader || command.stopsCleanly?.(options);
   const view = command.view(options, { ...common, ...target });
-  noteUnusedDecoding(run, view, context);
+  warnUnusedDecoding(run, view, context);
   const printer = rowPrinter(aimedView(view, target), {
     ...terminal,
     ...common,

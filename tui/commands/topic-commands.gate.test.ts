@@ -448,18 +448,18 @@ test('retained messages and the reserved topic wait for the feature level', () =
 
 test('a command says once on stderr that its messages went to @mqtt', () =>
   withCommands(async ({ run }) => {
-    const notesOf = ({ err }: Ran) => err.split('went to the shared topic @mqtt').length - 1;
+    const warningCountOf = ({ err }: Ran) => err.split('went to the shared topic @mqtt').length - 1;
     await run('topic create news');
 
     const lines = await run('topic publish /news/co --lines -', { stdin: '1\n2\n' });
-    assert.equal([notesOf(lines), lines.rows.length], [1, 2]);
-    assert.is(notesOf(await run('topic publish /news/co 1', { terminal })), 1);
-    assert.is(notesOf(await run('topic clear /news/co --yes')), 1);
-    assert.is(notesOf(succeeded(await run('topic publish news/co 1'))), 0);
+    assert.equal([warningCountOf(lines), lines.rows.length], [1, 2]);
+    assert.is(warningCountOf(await run('topic publish /news/co 1', { terminal })), 1);
+    assert.is(warningCountOf(await run('topic clear /news/co --yes')), 1);
+    assert.is(warningCountOf(succeeded(await run('topic publish news/co 1'))), 0);
 
     for (const address of ['nwes/co', 'ñews/co', '/news/#', '@mqtt/news/co']) {
       const refused = await run(`topic publish ${address} 1`);
-      assert.equal([refused.exitCode > 0, notesOf(refused)], [true, 0], address);
+      assert.equal([refused.exitCode > 0, warningCountOf(refused)], [true, 0], address);
     }
   }));
 

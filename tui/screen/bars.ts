@@ -194,9 +194,9 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
     return story;
   }
   if (report === undefined) {
-    return [[span(` ${screen.startNote ?? ''}`, 'muted')]];
+    return [[span(` ${screen.startNotice ?? ''}`, 'muted')]];
   }
-  screen.startNote = undefined;
+  screen.startNotice = undefined;
   const [sign, token] = toneSigns[report.tone];
   const lines = wrapWords(report.text.slice(0, 3 * width), width - 4)
     .slice(0, 3)

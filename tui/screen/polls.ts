@@ -92,7 +92,7 @@ export class Polls {
     return Date.now() - this.#busyAt > restAfterMs;
   }
 
-  /** Notes a key, a message or an error. */
+  /** Records a key, a message or an error. */
   wake(): void {
     const sleepers = this.isResting
       ? [...this.#polls.values()].filter(({ timer }) => timer !== undefined)

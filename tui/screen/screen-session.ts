@@ -95,7 +95,7 @@ export class ScreenSession {
     };
     const view = views.find(({ name }) => name === options.view);
     this.screen = new Screen(host, options, view);
-    this.screen.startNote = options.nodeNote;
+    this.screen.startNotice = options.nodeNote;
     this.#onFrame = onFrame;
     if (options.view === 'flow') {
       openFlow(this.screen);

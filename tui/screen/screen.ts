@@ -100,7 +100,7 @@ export class Screen {
   /** The page whose focused pane fills the screen. */
   zoomed: Page | undefined;
   /** The text of the status line until its first message. */
-  startNote: string | undefined;
+  startNotice: string | undefined;
   #opened: Page[] = [];
   readonly #kept = new Map<unknown, unknown>();
   readonly #focus = new WeakMap<Page, Pane>();

@@ -7,7 +7,7 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
-import { isReady, readNote } from '../commands/up/local-node.ts';
+import { isReady, readNodeFile } from '../commands/up/local-node.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import {
   assertGivenBack,
@@ -73,7 +73,7 @@ test('a node that dies is started again, and the screen reconnects', () =>
     process.kill(serve, 'SIGKILL');
     // It may be back before the screen misses it.
     await waitUntil('another node serves', async () => {
-      const node = await readNote(`${directory}/data`);
+      const node = await readNodeFile(`${directory}/data`);
       return node !== undefined && node.pid !== serve && (await isReady(node.address));
     });
     // The screen refuses keys while it is disconnected. A new queue shows that it has reached the

@@ -6,7 +6,7 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { connect } from '../client/client.ts';
-import type { ClusterNote } from '../commands/up/cluster/cluster-note.ts';
+import type { ClusterFile } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { orders } from '../screen/messages/test/given.ts';
 import { main, narrow, processesOf, quit, wide, withUp } from './with-up.ts';
@@ -57,7 +57,7 @@ test('keys stop a node of a local cluster, start it again and kill it, and messa
     const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${directory}/data"; echo "exit code $?"; cat`;
     const env = { CHASQUI_CONFIG_DIR: directory, LANG: 'C.UTF-8' };
     const processOfN2 = (): number =>
-      (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterNote).serving!
+      (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterFile).serving!
         .nodes[1]!.pid;
     const isSound = /n2 +● live.*✔ all have a leader and their replicas/s;
     await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {

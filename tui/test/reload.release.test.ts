@@ -127,12 +127,12 @@ test('a node ends cleanly with the terminal that it was started in', () =>
 
 test('a node under nohup outlives its terminal', () =>
   withTemporaryDirectory(async (directory) => {
-    const note = `${directory}/data/node.json`;
+    const nodeFile = `${directory}/data/node.json`;
     const up = `"${process.execPath}" "${main}" up --data "${directory}/data" --listen http://127.0.0.1:0`;
     await withTmuxTerminal({ size: narrow, command: `cd "${directory}"; nohup ${up} & wait` }, () =>
-      waitUntil('it serves', () => existsSync(note), slowly),
+      waitUntil('it serves', () => existsSync(nodeFile), slowly),
     );
-    const { pid, address } = JSON.parse(readFileSync(note, 'utf8'));
+    const { pid, address } = JSON.parse(readFileSync(nodeFile, 'utf8'));
 
     // The terminal's own signal may still be on its way.
     process.kill(pid, 'SIGHUP');

@@ -4,7 +4,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.t
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
-import type { ClusterNote } from '../commands/up/cluster/cluster-note.ts';
+import type { ClusterFile } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { assertGivenBack, main, processesOf, quit, type Rig, wide } from './with-up.ts';
 
@@ -31,8 +31,8 @@ function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
   });
 }
 
-const processesIn = ({ directory }: Rig): ClusterNote['processes'] =>
-  (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterNote).processes;
+const processesIn = ({ directory }: Rig): ClusterFile['processes'] =>
+  (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterFile).processes;
 
 test('the screen survives a killed node and starts it again, and quitting stops the cluster', () =>
   withScreenOnCluster(async (rig) => {

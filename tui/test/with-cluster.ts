@@ -88,14 +88,14 @@ function spawnNode(name: Name, directory: string, coordinator: string): Spawned 
 
 /** Reads a node's URL from its data directory. */
 function addressOf(data: string, pid: number): string {
-  const note = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as {
+  const nodeInfo = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as {
     address: string;
     pid: number;
   };
-  if (note.pid !== pid) {
+  if (nodeInfo.pid !== pid) {
     throw new Error(`${data} belongs to a process that has ended`);
   }
-  return note.address;
+  return nodeInfo.address;
 }
 
 async function isSound(client: Chasqui): Promise<boolean> {

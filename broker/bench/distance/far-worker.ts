@@ -25,7 +25,7 @@ export async function measureFarWorker(
   for (const checkout of checkouts) {
     const cell: Cell = { title, program: checkout.name, store: sqlite };
     if (results.wants(cell)) {
-      scale.note(`${title}, ${cell.program}`);
+      scale.logProgress(`${title}, ${cell.program}`);
       const work = await startFarWorker(checkout, scale, stack);
       sides.push({ cell, work, plain: [] as number[], prefetching: [] as number[] });
     }

@@ -24,7 +24,7 @@ export async function measureOpenTransaction(
   for (const checkout of checkouts) {
     const cell: Cell = { title: 'an open transaction', program: checkout.name, store: postgres };
     if (results.wants(cell)) {
-      scale.note(`${cell.title}, ${cell.program}`);
+      scale.logProgress(`${cell.title}, ${cell.program}`);
       const side = await startBesideTransaction(checkout, scale, stack);
       sides.push({ ...side, cell, firstMs: await side.sample() });
     }

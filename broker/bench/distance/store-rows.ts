@@ -56,7 +56,7 @@ export async function measureStores(
       await work.prepare?.(side, scale);
     }
     for (const group of Map.groupBy(planned, ({ delayMs }) => delayMs).values()) {
-      scale.note(group[0]!.cell.title);
+      scale.logProgress(group[0]!.cell.title);
       await runAlternately(group, work.rounds(scale), results);
     }
   }
@@ -84,7 +84,7 @@ async function plan(
       const canBeThatFar = delayMs === 0 || store.server !== undefined;
       if (canBeThatFar && work.kinds.includes(program.kind) && results.wants(cell)) {
         if (planned.length === 0) {
-          scale.note(`preparing ${work.title}`);
+          scale.logProgress(`preparing ${work.title}`);
         }
         const side = await sides.get(entrant);
         planned.push({ cell, delayMs, side, run: await work.plan(side, scale, delayMs) });

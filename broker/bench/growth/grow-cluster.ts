@@ -37,12 +37,12 @@ export interface Growth {
 export async function growCluster(
   operator: Operator,
   admin: Chasqui,
-  { note }: Scale,
+  { logProgress }: Scale,
 ): Promise<Growth> {
   const diskUse = () => oldNodes.map((name) => directoryBytes(operator.data(name)));
   const before = diskUse();
 
-  note('adding three nodes, and waiting until the moves end');
+  logProgress('adding three nodes, and waiting until the moves end');
   const startedAt = Date.now();
   const readCpuPercent = measureCpu();
   await operator.start(newNodes);
@@ -51,10 +51,10 @@ export async function growCluster(
   const moved = diskUse();
 
   const retired = retiredReplicas(await admin.cluster());
-  note(`waiting until the old nodes delete ${retired.length} replicas`);
+  logProgress(`waiting until the old nodes delete ${retired.length} replicas`);
   const firstDeletedAt = await waitForDeletions(admin, retired);
 
-  note('waiting until the files stop shrinking');
+  logProgress('waiting until the files stop shrinking');
   await pause(sparePagesMs);
   const shrunkAt = await waitForShrinking(() => sumOf(diskUse()));
   // A deletion begins before its event.

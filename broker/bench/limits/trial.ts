@@ -81,7 +81,7 @@ export class Trial extends DisposableStack {
 
   /** Starts to measure a node. The result waits until the node is quiet, and returns the cost. */
   async startMeter(what: string, node: BenchProcess): Promise<() => Promise<Cost>> {
-    this.#scale.note(what);
+    this.#scale.logProgress(what);
     // Linux then forgets the earlier peak of memory.
     writeFileSync(`/proc/${node.pid}/clear_refs`, '5');
     await node.ask('timeTurns');

@@ -40,7 +40,7 @@ export async function crowd(broker: Contender, share: number): Promise<CrowdStat
   stack.use(throttleAll(broker.processes, share));
   for (const [index, name] of names.entries()) {
     const subscription = clients[index % clientCount]!.subscription<number>(name);
-    const working = subscription.work((message) => reach.note(message.json(), name), {
+    const working = subscription.work((message) => reach.record(message.json(), name), {
       onError: () => {},
     });
     working.catch(() => endedWorkers++);
@@ -72,7 +72,7 @@ class Reach {
     this.#publisher = publisher;
   }
 
-  note(message: number, worker: string): void {
+  record(message: number, worker: string): void {
     if (this.#workers.get(message)?.add(worker).size === workerCount) {
       this.#reachedAllAt ??= performance.now();
     }

@@ -120,8 +120,8 @@ export async function timeRecovery(senders: readonly Send[]): Promise<number | u
 
   while (seconds() < recoverySecondsMax) {
     for (const send of senders) {
-      const note = () => confirmedAfter.set(send, confirmedAfter.get(send) ?? seconds());
-      send(textPayload).then(note, () => {});
+      const record = () => confirmedAfter.set(send, confirmedAfter.get(send) ?? seconds());
+      send(textPayload).then(record, () => {});
     }
     await pause(1_000);
     if (confirmedAfter.size === senders.length) {

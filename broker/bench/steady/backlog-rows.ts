@@ -66,7 +66,7 @@ export class BacklogRows {
 
   #set(title: string, text: string): void {
     this.#results.set(`backlog: ${title}`, this.#broker, text);
-    this.#scale.note(`${this.#broker.name}, ${title}: ${text}`);
+    this.#scale.logProgress(`${this.#broker.name}, ${title}: ${text}`);
   }
 
   /** Measures the neighbour's sends during `work`. */

@@ -61,7 +61,7 @@ export async function measureRates(
  * full.
  */
 async function warmUp({ name, address, calls }: Side, scale: Scale): Promise<void> {
-  scale.note(`warming up ${name}`);
+  scale.logProgress(`warming up ${name}`);
   const messages = scale.warmUp * (address.client === 'chasqui' ? 1.4 : 0.2);
   const seconds = messages / usualRate;
   await withWorker(calls, (send) =>
@@ -103,7 +103,7 @@ async function runAlternately(
 ): Promise<void> {
   const sides = run.sides.filter((side) => run.results.wants(title, side));
   if (sides.length > 0) {
-    run.scale.note(title);
+    run.scale.logProgress(title);
   }
   for (let round = 0; round < rounds; round++) {
     // Every other round is reversed, because a broker that still tidies up slows down the next one.

@@ -94,8 +94,8 @@ export class CatalogFold extends CatalogContents implements Fold {
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds
   apply(offset: number, entry: IEntry): void {
-    this.#recent.noteOffset(offset);
-    this.clientChanges.noteOffset(offset);
+    this.#recent.recordOffset(offset);
+    this.clientChanges.recordOffset(offset);
     if (mayRevokePermissions(entry)) {
       this.permissionsVersion = {};
     }

@@ -113,7 +113,7 @@ export class QuotaIndex {
     return { maxQueues: 0, maxSchedules: 0, maxWebhookRequests: 0, ...this.#owned.get(user) };
   }
 
-  /** Notes that a record of the catalog was created, changed or removed. */
+  /** Records that a record of the catalog was created, changed or removed. */
   replace(before: CatalogRecord | undefined, after: CatalogRecord | undefined): void {
     if (before && 'catalogOffset' in before) {
       this.#count(before, -1);

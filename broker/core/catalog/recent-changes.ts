@@ -38,7 +38,7 @@ export class RecentChanges {
    * Sets where the cache of catalog changes begins, at the first call after a restore. Call it for
    * every entry.
    */
-  noteOffset(offset: number): void {
+  recordOffset(offset: number): void {
     this.#after ??= offset - 1;
   }
 

@@ -53,7 +53,7 @@ export class PrefixFilter {
     this.#rows.set([offset, ...fingerprintOf(id)]);
   }
 
-  /** Notes an id that was read from the log, unless it is known or its job has ended. */
+  /** Records an id that was read from the log, unless it is known or its job has ended. */
   learn(offset: number, id: string): void {
     if (this.#rows.get([offset])?.[1] === 0) {
       this.add(offset, id);

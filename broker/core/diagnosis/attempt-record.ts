@@ -76,8 +76,8 @@ export class AttemptRecord {
     this.#close(own, now);
   }
 
-  /** Notes the acks of a request whose leases have run out, whether or not they are accepted. */
-  noteLateAcks(group: number, items: readonly SettleItem[], now: number): void {
+  /** Records the acks of a request whose leases have run out, whether or not they are accepted. */
+  recordLateAcks(group: number, items: readonly SettleItem[], now: number): void {
     const failed = this.#groups.get(group)?.failed;
     if (!failed?.awaitsLateAcks) {
       return;
@@ -85,14 +85,14 @@ export class AttemptRecord {
     const own = this.#open(group);
     for (const { action, claim } of items) {
       if (action.kind === 'ack' && claim) {
-        failed.noteLateAck(claim, this.#stalledAt, now);
+        failed.recordLateAck(claim, this.#stalledAt, now);
       }
     }
     this.#close(own, now);
   }
 
-  /** Notes the end of a stall, which may have delayed the acks since the date `from`. */
-  noteStall(from: number, until: number): void {
+  /** Records the end of a stall, which may have delayed the acks since the date `from`. */
+  recordStall(from: number, until: number): void {
     this.#stalledAt = until;
 
     // The delayed acks may arrive before the stall is noticed.

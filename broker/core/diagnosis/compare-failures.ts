@@ -9,7 +9,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { failuresMin } from './chance.ts';
 import { countHaving, unpack } from './compared-message.ts';
 import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
-import { causeText, commonText, noteText, sharedText } from './finding-text.ts';
+import { causeText, commonText, remarkText, sharedText } from './finding-text.ts';
 import { type ComparedMessage, type FailedState, periodOf, sharedTraits } from './shared-traits.ts';
 import { commonTraits } from './suspect-traits.ts';
 
@@ -116,12 +116,13 @@ function describe(
       ),
     };
   });
-  const needsNote = comparison !== undefined && terms.length === 0 && count >= failuresMin;
+  const needsRemark = comparison !== undefined && terms.length === 0 && count >= failuresMin;
   const [first, ...twins] = failed.length > 0 ? common : [];
   const shares =
     first &&
     commonText(first, twins, { ...failedCount, having: countHaving(failed, first) }, 'failed');
-  const note = needsNote && [shares, noteText(failedCount, ackedCount)].filter(Boolean).join(' ');
+  const note =
+    needsRemark && [shares, remarkText(failedCount, ackedCount)].filter(Boolean).join(' ');
   return {
     id,
     error,

@@ -82,7 +82,7 @@ export class FailedMessages {
   }
 
   /** Counts an ack, if its lease has run out, and the node has not stalled during its job. */
-  noteLateAck({ nonce }: LeaseClaim, stalledAt: number, now: number): void {
+  recordLateAck({ nonce }: LeaseClaim, stalledAt: number, now: number): void {
     const expired = this.#expired.get(nonce);
     if (expired === undefined || expired.isAcked || expired.startedAt < stalledAt) {
       return;
@@ -95,7 +95,7 @@ export class FailedMessages {
   }
 
   /** Forgets the late acks if a job was acked in time, although it ran longer than their lease. */
-  noteAckInTime({ nonce, grantedAt }: Lease, now: number): void {
+  recordAckInTime({ nonce, grantedAt }: Lease, now: number): void {
     if (this.lateAcks === undefined || this.#expired.has(nonce)) {
       return;
     }

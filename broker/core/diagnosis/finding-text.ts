@@ -163,7 +163,7 @@ export const nobodyText = {
 } as const;
 
 /** The remark on a comparison that found nothing. Undefined after a full count. */
-export function noteText(failed: Compared, acked: Compared): string | undefined {
+export function remarkText(failed: Compared, acked: Compared): string | undefined {
   if (acked.of === 0) {
     return 'No message from that time is known to have succeeded, so nothing could be compared.';
   }

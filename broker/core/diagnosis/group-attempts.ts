@@ -100,9 +100,9 @@ export class GroupAttempts {
 
   addAck(lease: Lease, now: number): void {
     if (lease.isReturned) {
-      this.#noteSuccess(lease.offset, now);
+      this.#recordSuccess(lease.offset, now);
     }
-    this.failed?.noteAckInTime(lease, now);
+    this.failed?.recordAckInTime(lease, now);
     this.#add(lease, undefined, now);
   }
 
@@ -159,7 +159,7 @@ export class GroupAttempts {
     return { rounds: rounds.filter((round) => kept.has(round)), droppedUntil };
   }
 
-  #noteSuccess(offset: number, now: number): void {
+  #recordSuccess(offset: number, now: number): void {
     const failure = this.failed?.takeFailure(offset);
     const cause = failure && this.causes.get(failure.cause);
     if (!cause) {

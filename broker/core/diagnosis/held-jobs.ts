@@ -29,8 +29,8 @@ export interface HeldJob {
 export class HeldJobs {
   readonly #byGroup = new WeakMap<DeliveryGroup, Map<number, HeldJob>>();
 
-  /** Notes a failed delivery. `hold` is the one that its nack has asked for, if any. */
-  noteFailure(
+  /** Records a failed delivery. `hold` is the one that its nack has asked for, if any. */
+  recordFailure(
     group: DeliveryGroup,
     { lease, dueAt = 0 }: { readonly lease: Lease; readonly dueAt?: number },
     hold: Hold | undefined,

@@ -20,7 +20,7 @@ test('at a full budget, the incident that ended first is evicted', () => {
   ]);
 });
 
-test('if all incidents still last, a new one is left out, but an end is still noted', () => {
+test('if all incidents still last, a new one is left out, but an end is still recorded', () => {
   const end = { group: 1, kind: 'late', since: 1, until: 60 } as const;
   assert.equal(withinBudget(new Set([groupWith(1, 0)]), [begin, end], 900), [end]);
 });

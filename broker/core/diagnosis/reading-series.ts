@@ -1,4 +1,4 @@
-// The work of one queue or subscription over time. The leader only counts, and notes its totals
+// The work of one queue or subscription over time. The leader only counts, and records its totals
 // every few seconds. The work of any period is then the difference of two readings, so old readings
 // can be thinned out without merging them.
 

@@ -161,7 +161,7 @@ export class Timings {
     return this.#groups.get(group);
   }
 
-  /** Notes that a worker got leases, after which `ready` messages are left. */
+  /** Records that a worker got leases, after which `ready` messages are left. */
   leased(group: number, worker: WorkerIdentity, ready: number, now: number): GroupTimings {
     const timings = this.open(group);
     if (timings.log === undefined && this.#logged.size < timingLimits.series) {

@@ -108,7 +108,7 @@ export class Audiences {
     }
   }
 
-  /** Notes the postponed messages among some that an audience may not read. */
+  /** Records the postponed messages among some that an audience may not read. */
   hideMatches({ hiddenMatches }: Audience, offsets: readonly number[]): void {
     if (hiddenMatches.size > 2 * this.#group.returned.postponed) {
       hiddenMatches.clear();

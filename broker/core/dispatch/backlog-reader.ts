@@ -99,8 +99,8 @@ export class BacklogReader {
   }
 
   /**
-   * Notes that a read of the stored index of message offsets begins, and returns the offset to read
-   * from.
+   * Records that a read of the stored index of message offsets begins, and returns the offset to
+   * read from.
    */
   beginScan(): number {
     this.#scanEnd = this.#knownOffsets.storedUntil(this.#group.id);

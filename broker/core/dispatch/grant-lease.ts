@@ -20,7 +20,7 @@ export interface LeaseContext {
   readonly now: number;
   readonly leaseCounter: LeaseCounter;
   readonly lastEnds: {
-    /** Notes a redelivery, and returns how often in a row the message's lease ran out. */
+    /** Records a redelivery, and returns how often in a row the message's lease ran out. */
     redelivered(lease: Lease): number;
     wasTemporaryNack(message: Pick<Lease, 'group' | 'offset'>): boolean;
   };

@@ -74,7 +74,9 @@ export class HeadCheck {
     }
   }
 
-  /** Notes the first message of a read that has not expired. Returns whether the check is over. */
+  /**
+   * Records the first message of a read that has not expired. Returns whether the check is over.
+   */
   endsAt(offset: number, publishedAt: number): boolean {
     this.deadline = Math.min(this.deadline, this.#group.deadlineOf(offset, publishedAt));
 

@@ -43,7 +43,7 @@ export class LimitWatch {
   readonly #met = new WeakMap<DeliveryGroup, Met>();
   readonly #pollEndedAt = new WeakMap<DeliveryGroup, number>();
 
-  /** Notes after each step of delivery whether consumers are left waiting. */
+  /** Records after each step of delivery whether consumers are left waiting. */
   stepped(limited: Limited, context: LimitContext, areWaiting: boolean): void {
     const { group } = limited;
     const obstacle = areWaiting ? obstacleAfterPick(limited, context) : undefined;
@@ -56,7 +56,7 @@ export class LimitWatch {
     met.waiting = obstacle && { obstacle, since: context.now };
   }
 
-  /** Notes a receive whose time is up, and that has got fewer messages than it asked for. */
+  /** Records a receive whose time is up, and that has got fewer messages than it asked for. */
   turnedAway(limited: Limited, context: LimitContext): void {
     this.#pollEndedAt.set(limited.group, context.now);
 

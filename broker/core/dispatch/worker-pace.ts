@@ -31,7 +31,7 @@ export class WorkerThroughput {
     return this.#pauseMs.value / Math.max(1, this.#asked.value);
   }
 
-  /** Notes a receive of up to `max` messages, while `waiting` other receives are open. */
+  /** Records a receive of up to `max` messages, while `waiting` other receives are open. */
   asked(max: number, waiting: number, now: number): void {
     if (this.#respondedAt !== undefined) {
       this.#pauseMs.add(waiting > 0 ? 0 : Math.max(0, now - this.#respondedAt));

@@ -67,11 +67,10 @@ export class Garbage implements EndObserver {
    * The most topic messages below the floor that may have become garbage since the last sweep.
    *
    * A topic and its subscriptions share one stored copy of a message. When one of them releases it,
-   * another may still need it. So releases are only noted, and a sweep checks the released messages
-   * once
-   *   sharedEnded ≥ max(sweepOffsets, sharedRows)
-   * or its timer is due. The count is not stored. It starts infinite, which forces a sweep after a
-   * restart, unless the checkpoint shows that the partition has only queues.
+   * another may still need it. So releases are only recorded, and a sweep checks the released
+   * messages once sharedEnded ≥ max(sweepOffsets, sharedRows) or its timer is due. The count is not
+   * stored. It starts infinite, which forces a sweep after a restart, unless the checkpoint shows
+   * that the partition has only queues.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
   /**
@@ -140,7 +139,7 @@ export class Garbage implements EndObserver {
     this.#removedGroups.push(removed);
   }
 
-  /** Notes that findings were removed. A store keeps its last two checkpoints. */
+  /** Records that findings were removed. A store keeps its last two checkpoints. */
   findingsErased(): void {
     this.checkpointsOwed = 2;
   }

@@ -1,8 +1,8 @@
 export type OffsetRange = readonly [from: number, to: number];
 
 /**
- * Offsets are noted in blocks of this size, so that scattered releases take little memory and few
- * reads.
+ * Offsets are recorded in blocks of this size, so that scattered releases take little memory and
+ * few reads.
  */
 const blockOffsets = 64;
 /**

@@ -65,7 +65,7 @@ export interface Refused {
 export class Budget extends Tally {
   readonly name: string;
   readonly bytesMax: number;
-  /** The last refusal, until the node has taken note of it. */
+  /** The last refusal, until the node has recorded it. */
   refused: Refused | undefined;
   readonly #stored: (() => Tally) | undefined;
 
@@ -94,7 +94,7 @@ export class Budget extends Tally {
     return (this.bytesMax - others) * userShare - own;
   }
 
-  /** Notes that a user has no room for these bytes, and returns the error. */
+  /** Records that a user has no capacity for these bytes, and returns the error. */
   refuse(user: string, bytes: number, code: ErrorCode): BrokerError {
     this.refused = { user, bytes };
     const budget = `the node's memory budget "${this.name}" (${Math.round(this.bytesMax / 2 ** 20)} MiB)`;

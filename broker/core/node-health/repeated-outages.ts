@@ -35,7 +35,7 @@ export class RepeatedOutages {
   #series: Series | undefined;
   #endsAt = Number.NEGATIVE_INFINITY;
 
-  /** Notes an outage that has just ended. */
+  /** Records an outage that has just ended. */
   add(from: number, to: number): void {
     if (to - from < outageMsMin) {
       return;

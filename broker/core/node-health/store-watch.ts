@@ -48,7 +48,7 @@ export class StoreWatch {
   ): NodeProblem | undefined {
     const passedMs = Math.min(now - (this.#lookedAt ?? now), runningMs);
     this.#lookedAt = now;
-    this.#noteStall(lastStall, now - runningMs);
+    this.#recordStall(lastStall, now - runningMs);
     if (Math.min(waitedMs, runningMs) >= hungMs) {
       return { kind: 'store_hung', waitedMs: Math.round(waitedMs) };
     }
@@ -72,7 +72,7 @@ export class StoreWatch {
   }
 
   /** Counts a stall once, also if several writes have waited for its end. */
-  #noteStall(stall: FinishedSync | undefined, runningSince: number): void {
+  #recordStall(stall: FinishedSync | undefined, runningSince: number): void {
     if (stall === undefined) {
       return;
     }

@@ -286,7 +286,8 @@ function locate(check: Check, { from, offsets }: OffsetRun): void {
 }
 
 /**
- * Notes the messages among the rows. A read may end early, and skips the entries that were deleted.
+ * Records the messages among the rows. A read may end early, and skips the entries that were
+ * deleted.
  */
 function remember(check: Check, rows: readonly ReadRow[]): void {
   for (const { offset, bytes } of rows) {

@@ -92,7 +92,7 @@ export class GroupLocks {
   }
 
   /**
-   * Notes the removal of a group or topic until the entry at `offset` commits or rolls back. The
+   * Records the removal of a group or topic until the entry at `offset` commits or rolls back. The
    * `dispatcher` of a group is locked for that time.
    */
   removeAt(offset: number, id: number, dispatcher?: GroupDispatcher): void {

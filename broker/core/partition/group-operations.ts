@@ -327,7 +327,7 @@ export class GroupOperations extends PartitionPart {
   }
 
   /**
-   * Notes that a dead letter is about to be copied to another queue. Returns false if it is being
+   * Records that a dead letter is about to be copied to another queue. Returns false if it is being
    * deleted or acked.
    */
   beginCopy(group: DeliveryGroup, { offset, at }: Exception): boolean {
@@ -340,7 +340,7 @@ export class GroupOperations extends PartitionPart {
     return true;
   }
 
-  /** Notes that each copy from a group has failed, or that its dead letter is deleted. */
+  /** Records that each copy from a group has failed, or that its dead letter is deleted. */
   endCopies(group: DeliveryGroup): void {
     this.#copying.delete(group);
   }

@@ -72,7 +72,7 @@ export class Holding extends PartitionPart {
     }
   }
 
-  /** Notes the half life of a new message that is ready. */
+  /** Records the half life of a new message that is ready. */
   override onArrived(
     group: DeliveryGroup,
     offset: number,

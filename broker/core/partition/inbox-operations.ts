@@ -58,7 +58,7 @@ export class InboxOperations extends PartitionPart {
     const offset = this.leader.append({ inboxesChanged: { changes } });
     this.leader.allowWait(offset, waitMs);
     for (const { session, epoch } of changes) {
-      this.#note(session ?? 0, epoch ?? 0, offset);
+      this.#recordUncommitted(session ?? 0, epoch ?? 0, offset);
     }
     this.leader.afterCommit(id, offset, () => {
       this.leader.reply(id, {
@@ -100,7 +100,11 @@ export class InboxOperations extends PartitionPart {
    * meanwhile.
    */
   appended(offset: number, message: IMessage): void {
-    const { incoming } = this.#note(message.session ?? 0, message.sessionEpoch ?? 0, offset);
+    const { incoming } = this.#recordUncommitted(
+      message.session ?? 0,
+      message.sessionEpoch ?? 0,
+      offset,
+    );
     const one = incomingOf(offset, message);
     incoming.set(one.packetId, one);
     this.leader.pending.add(offset, () => {
@@ -110,7 +114,7 @@ export class InboxOperations extends PartitionPart {
     });
   }
 
-  #note(session: number, epoch: number, offset: number): Uncommitted {
+  #recordUncommitted(session: number, epoch: number, offset: number): Uncommitted {
     const state = this.#uncommitted.get(session) ?? { epoch, entries: 0, incoming: new Map() };
     state.epoch = Math.max(state.epoch, epoch);
     state.entries += 1;

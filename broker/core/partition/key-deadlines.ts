@@ -36,10 +36,10 @@ export class KeyDeadlines {
   }
 
   /**
-   * Notes when a message expires. Returns the postponed messages that block it, except those that
+   * Records when a message expires. Returns the postponed messages that block it, except those that
    * also block one that expires sooner.
    */
-  note(offset: number, deadline: number, now: number): Exception[] {
+  record(offset: number, deadline: number, now: number): Exception[] {
     const message = this.#inLine(offset);
     if (message === undefined || deadline <= now) {
       return [];

@@ -52,8 +52,8 @@ export class LastEnds {
   }
 
   /**
-   * Notes a message's redelivery, which rules out a late ack. Returns how often in a row its lease
-   * ran out.
+   * Records a message's redelivery, which rules out a late ack. Returns how often in a row its
+   * lease ran out.
    */
   redelivered(message: Message): number {
     const last = this.#ends.size === 0 ? undefined : this.#ends.get(keyOf(message));

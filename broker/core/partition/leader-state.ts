@@ -333,14 +333,14 @@ export class LeaderState implements DispatchContext {
     this.endUnleased(dispatcher, messages, entry);
   }
 
-  /** Notes a replaced job for the next call of `runDeferredDrops`. */
+  /** Records a replaced job for the next call of `runDeferredDrops`. */
   deferDrop(group: number, offset: number): void {
     const offsets = this.#deferredDrops.get(group) ?? new Set<number>();
     offsets.add(offset);
     this.#deferredDrops.set(group, offsets);
   }
 
-  /** Drops the noted jobs of all groups that are no longer blocked. */
+  /** Drops the recorded jobs of all groups that are no longer blocked. */
   runDeferredDrops(): void {
     for (const [id, offsets] of this.#deferredDrops) {
       if (this.locks.isFrozen(id)) {

@@ -271,12 +271,12 @@ export class LimitedGroups {
   /**
    * Rechecks a group for overflow, because a requeued or scheduled message may be droppable again.
    */
-  noteReturn(id: number): void {
+  recordReturn(id: number): void {
     const limited = this.#groups.get(id);
     if (limited === undefined) {
       return;
     }
-    limited.oldest.noteReturn();
+    limited.oldest.recordReturn();
     this.#markIfOver(limited);
   }
 

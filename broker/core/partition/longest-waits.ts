@@ -18,7 +18,7 @@ export class LongestWaits {
   }
 
   /**
-   * Notes the date of a new message. Forgets the oldest dates if their messages have ended, or if
+   * Records the date of a new message. Forgets the oldest dates if their messages have ended, or if
    * there are too many.
    */
   add(

@@ -134,7 +134,7 @@ export class OldestFirst {
       return;
     }
     if (message.isReturned) {
-      this.noteReturn();
+      this.recordReturn();
     } else if (this.unreadFrom === undefined || offset < this.unreadFrom) {
       const before = this.#known.findLastIndex((other) => other.offset <= offset);
       if (this.#known[before]?.offset !== offset) {
@@ -147,7 +147,7 @@ export class OldestFirst {
    * Restarts the search for requeued or scheduled messages to drop on overflow, because one is
    * available again.
    */
-  noteReturn(): void {
+  recordReturn(): void {
     this.#returnedFrom = 0;
     this.#scheduledFrom = 0;
     this.#postponedFrom = 0;

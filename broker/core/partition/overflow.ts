@@ -44,7 +44,7 @@ export class Overflow extends PartitionPart {
   }
 
   override onOffered({ id }: DeliveryGroup): void {
-    this.leader.limited.noteReturn(id);
+    this.leader.limited.recordReturn(id);
   }
 
   override onGroupDefined(group: DeliveryGroup): void {

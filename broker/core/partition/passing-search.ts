@@ -100,7 +100,7 @@ export class PassingSearch {
     const fromOf = new Map(found.map(({ offset, from }) => [offset, from]));
     const offsets = [...fromOf.keys()].filter((offset) => this.#isHeld(offset));
     const times = this.#times.narrowDown(offsets, this.#leader.now);
-    this.#noteHalfLives(times);
+    this.#recordHalfLives(times);
 
     const messages = times.map((one) => this.#describe(one, fromOf.get(one.offset)!));
     const passing = messages.filter(({ passesAt }) => passesAt <= this.#until);
@@ -181,7 +181,7 @@ export class PassingSearch {
   }
 
   /** Lowers the hold's first half life, and estimates the time for the backlog if that is near. */
-  #noteHalfLives(times: readonly PublishedBetween[]): void {
+  #recordHalfLives(times: readonly PublishedBetween[]): void {
     const group = this.#group;
     const hold = this.#hold;
     const dispatcher = this.#leader.dispatchers.get(group.id);

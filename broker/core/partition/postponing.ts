@@ -193,7 +193,7 @@ export class Postponing extends PartitionPart {
     }
   }
 
-  /** Notes a message that has become ready. */
+  /** Records a message that has become ready. */
   #ready(group: DeliveryGroup, offset: number): void {
     if (group.postponeRule === undefined && group.scheduled.postponed === 0) {
       return;
@@ -228,7 +228,7 @@ export class Postponing extends PartitionPart {
 
     const { leader } = this;
     const free = () => {
-      for (const blocker of this.#keysOf(group).note(offset, deadline, leader.now)) {
+      for (const blocker of this.#keysOf(group).record(offset, deadline, leader.now)) {
         this.#staging.hurry(group, blocker, deadline);
       }
     };
@@ -331,7 +331,7 @@ export class Postponing extends PartitionPart {
     const messages = (tested?.messages ?? []).filter(
       ({ dueAt }) => dueAt === undefined || sweep.isAtPostponed,
     );
-    this.#noteLeased(running, messages);
+    this.#recordLeased(running, messages);
     const entryOffset = this.#postpone(running, messages, running.left);
 
     sweep.tested(rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY);
@@ -344,7 +344,7 @@ export class Postponing extends PartitionPart {
   }
 
   /** Lets the matches that were leased before the rule count towards its limit. */
-  #noteLeased({ group, rule }: RunningRule, messages: readonly Tested[]): void {
+  #recordLeased({ group, rule }: RunningRule, messages: readonly Tested[]): void {
     const leases = this.leader.dispatchers.get(group.id)?.leases;
     for (const { offset, isMatch } of messages) {
       if (isMatch && leases?.has(offset)) {

@@ -54,7 +54,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   }
 
   const dispatcher = leader.dispatcherOf(group);
-  leader.attempts.noteLateAcks(groupId, items, leader.now);
+  leader.attempts.recordLateAcks(groupId, items, leader.now);
   if (input.late && resumeLeases(leader, dispatcher, input)) {
     return;
   }
@@ -466,7 +466,7 @@ function appendEndings(
     const { lease, error, reason } = item;
     leader.rateLimits.holds.forgetEarlierNacks(group, lease);
     const hold = leader.rateLimits.holds.askedBy(group, lease.offset);
-    leader.heldJobs.noteFailure(group, item, hold, leader.now);
+    leader.heldJobs.recordFailure(group, item, hold, leader.now);
     if (hold === undefined && isFailedTry({ reason, error, attempts: lease.attempt })) {
       leader.attempts.addFailure(lease, error || reason, leader.now, isDead(item, group));
     }

@@ -101,7 +101,7 @@ export class Staging extends PartitionPart {
     this.tickAt = Math.min(this.tickAt, now + reviewMs);
   }
 
-  /** Notes that messages of a group were postponed. A rule that has few staged ones gets more. */
+  /** Records that messages of a group were postponed. A rule that has few staged ones gets more. */
   postponed({ id, returned }: DeliveryGroup): void {
     for (const conditions of this.leader.gates.get(id)?.rules ?? []) {
       if (returned.countOfRule(conditions.rule.id) < stagedAhead / 2) {

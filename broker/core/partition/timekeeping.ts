@@ -29,7 +29,7 @@ export class Timekeeping extends PartitionPart {
   }
 
   /**
-   * Notes the totals of each group. The runtime calls this every few seconds, so that an idle
+   * Records the totals of each group. The runtime calls this every few seconds, so that an idle
    * partition needs no timer.
    */
   record(now: number): void {

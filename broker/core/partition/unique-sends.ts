@@ -10,7 +10,7 @@ import { firstKept } from '../log/first-kept.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { PublishMessage, Refused } from './partition-input.ts';
 
-/** A holder of an id. It has `dueAt` if this leader noted it before its commit. */
+/** A holder of an id. It has `dueAt` if this leader recorded it before its commit. */
 export type Known = Omit<UniqueIdHolder, 'from'> & { readonly dueAt?: number };
 
 const notUnique: Refused = {
@@ -69,8 +69,8 @@ const tooManyIds: Refused = {
 export class UniqueSends {
   readonly #leader: LeaderState;
   /**
-   * The holders of each id whose newest message was uncommitted when it was noted. In the order of
-   * these messages.
+   * The holders of each id whose newest message was uncommitted when it was recorded. In the order
+   * of these messages.
    */
   readonly #recent = new Map<string, readonly Known[]>();
   /** The ids that an uncommitted redrive gives back. */
@@ -144,7 +144,7 @@ export class UniqueSends {
     return free.slice(0, freePlaces(queue));
   }
 
-  /** Notes the ids of a redrive until its entry is decided. */
+  /** Records the ids of a redrive until its entry is decided. */
   reserve(queue: DeliveryGroup, jobs: readonly IRevivedJob[], entryOffset: number): void {
     const keys = jobs.map(({ dedupId }) => keyOf({ stream: queue.id, dedupId: dedupId! }));
     for (const key of keys) {
@@ -318,7 +318,8 @@ export class UniqueSends {
   }
 
   /**
-   * Notes an appended message, and forgets the notes that the committed state has caught up with.
+   * Records an appended message, and forgets the records that the committed state has caught up
+   * with.
    */
   remember(queue: DeliveryGroup, message: IMessage, offset: number, dueBy?: number): void {
     const others = this.#holders(queue, message).filter(

@@ -6,11 +6,11 @@ import {
   judgeStore,
   staleReplicasOf,
 } from './judge-store.ts';
-import { blankNote, type MemberNote } from './member-note.ts';
+import { emptyMetadata, type MemberMetadata } from './member-note.ts';
 import {
   cluster,
   everywhere,
-  noteOf,
+  metadataOf,
   recordMap,
   recordOn,
   replicaOf,
@@ -21,13 +21,13 @@ import {
 const nodes = ['a', 'b', 'c'];
 const emptyStore: JudgedStore = {
   storageId: 'new',
-  note: blankNote,
+  note: emptyMetadata,
   clusterId: undefined,
   logs: [],
 };
 
-function storeOf(note: Partial<MemberNote> = {}, logs = [replicaOf(1, 10)]): JudgedStore {
-  return { storageId: 'a-store', note: noteOf('a', note), clusterId: cluster.id, logs };
+function storeOf(metadata: Partial<MemberMetadata> = {}, logs = [replicaOf(1, 10)]): JudgedStore {
+  return { storageId: 'a-store', note: metadataOf('a', metadata), clusterId: cluster.id, logs };
 }
 
 function liveView(changes: Partial<CoordinatorView> = {}): CoordinatorView {
@@ -55,7 +55,7 @@ test('a member waits when there is no cluster, even if it has no entries', () =>
 
 test('an empty store and the store of a single node may found a cluster, unless members wait for theirs', () => {
   const waiting = viewOf({ announcements: [{ node: 'b', reason: 'missing' }] });
-  for (const store of [emptyStore, storeOf(blankNote)]) {
+  for (const store of [emptyStore, storeOf(emptyMetadata)]) {
     assert.is(judgeStore(store, viewOf()), 'join');
     assert.is(judgeStore(store, waiting), 'othersWait');
     assert.is(

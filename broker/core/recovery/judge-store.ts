@@ -2,7 +2,7 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';
-import { isRestored, type MemberNote } from './member-note.ts';
+import { isRestored, type MemberMetadata } from './member-note.ts';
 import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
 
 /**
@@ -61,7 +61,7 @@ export interface StoredLogEnd extends LogReport {
 /** The facts about a store that decide whether it may join. */
 export interface JudgedStore {
   readonly storageId: string;
-  readonly note: MemberNote;
+  readonly note: MemberMetadata;
   /** Undefined if the store is empty, or its catalog cannot be read. */
   readonly clusterId: string | undefined;
   readonly logs: readonly StoredLogEnd[];

@@ -6,7 +6,7 @@ import { type ClusterRecord, firstTimeline, type Timeline } from './timeline.ts'
  * has lost data, and a recovery rebuilds the records from it. It is stored as JSON
  * (docs/internals/format.md).
  */
-export interface MemberNote {
+export interface MemberMetadata {
   /**
    * The URL of the coordinator at which the store last joined. Undefined if the store is no member
    * of a cluster.
@@ -48,8 +48,8 @@ export interface MemberNote {
   readonly token: string | undefined;
 }
 
-/** The note of a store that has none. */
-export const blankNote: MemberNote = {
+/** The metadata of a store that has none. */
+export const emptyMetadata: MemberMetadata = {
   place: undefined,
   cluster: undefined,
   history: firstTimeline,
@@ -70,11 +70,11 @@ export const blankNote: MemberNote = {
  */
 export function isRestored(store: {
   readonly storageId: string;
-  readonly note: MemberNote;
+  readonly note: MemberMetadata;
   readonly copies: readonly { readonly partition: number; readonly end: number }[];
 }): boolean {
   const { storageId, doubtful } = store.note;
-  // A store of an older release has no note to compare with.
+  // A store of an older release has no metadata to compare with.
   if (storageId === '') {
     return false;
   }

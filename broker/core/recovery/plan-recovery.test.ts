@@ -97,7 +97,7 @@ test('a wiped, restored or replaced store counts as missing', () => {
 });
 
 test('the plan after a restore is the same before and after the nodes have registered with their new stores', () => {
-  const note = { doubtful: [0, 1, 2], backupAt: 7 };
+  const metadata = { doubtful: [0, 1, 2], backupAt: 7 };
   const replicas = [
     replicaOf(0, 10, { 1: 0 }, { committed: 9 }),
     holding(1, { definitions: [queue(9)], catalogSeen: 9 }),
@@ -105,7 +105,7 @@ test('the plan after a restore is the same before and after the nodes have regis
   const planWith = (storageIdOf: (node: string) => string) =>
     plan(
       ...nodes.map((node) => ({
-        ...reportOf(node, replicas, { ...note, storageId: storageIdOf(node) }),
+        ...reportOf(node, replicas, { ...metadata, storageId: storageIdOf(node) }),
         storageId: `${node}-new`,
       })),
     );
@@ -175,11 +175,13 @@ test('a partition is not safe when only a damaged replica has its committed entr
   assert.is(risksOf(made)[1], 'no intact replica has all messages that the others have confirmed');
 });
 
-test('the new epochs are above those of every log, every note and the coordinator', () => {
+test('the new epochs are above those of every log, all metadata and the coordinator', () => {
   const accepted = reportOf('a', [replicaOf(2, 10, { 1: 0 }, { currentEpoch: 1_000_000 })]);
   assert.equal(epochsOf(plan(accepted)), new Array(3).fill(2_000_000));
-  const noted = reportOf('a', [], { records: { 1: recordOn(nodes, { leaderEpoch: 2_000_003 }) } });
-  assert.equal(epochsOf(plan(noted)), new Array(3).fill(3_000_000));
+  const recorded = reportOf('a', [], {
+    records: { 1: recordOn(nodes, { leaderEpoch: 2_000_003 }) },
+  });
+  assert.equal(epochsOf(plan(recorded)), new Array(3).fill(3_000_000));
   const view = viewOf({
     cluster,
     records: recordMap({ 1: recordOn(nodes, { leaderEpoch: 3_999_999 }, 7) }),

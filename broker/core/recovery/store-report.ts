@@ -1,12 +1,12 @@
 import type { LeaderEpochStart } from '../log/epoch-starts.ts';
 import type { StoredLogEnd } from './judge-store.ts';
-import type { MemberNote } from './member-note.ts';
+import type { MemberMetadata } from './member-note.ts';
 
 /** A node's description of its store, for a recovery. */
 export interface StoreReport {
   readonly node: string;
   readonly storageId: string;
-  readonly note: MemberNote;
+  readonly note: MemberMetadata;
   /** The cluster that the store belongs to. Undefined for an empty store. */
   readonly cluster: { readonly id: string; readonly partitions: number } | undefined;
   readonly copies: readonly ReplicaReport[];

@@ -19,7 +19,7 @@ import { aloneTimeline } from './timeline.ts';
 const survey = (...reports: StoreReport[]) => surveyStores(viewOf(), reports, noFacts);
 const namesOf = (stores: readonly StoreReport[]) => stores.map(({ node }) => node);
 
-test('the notes of the stores give the settings and the nodes of the cluster', () => {
+test('the metadata of the stores gives the settings and the nodes of the cluster', () => {
   const found = surveyStores(viewOf(), [reportOf('c'), reportOf('a')], {
     nodes: [],
     copies: 1,

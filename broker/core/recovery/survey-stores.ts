@@ -83,8 +83,11 @@ export function surveyStores(
     const old = oldIn(store, unfinished);
     return { ...store, copies: store.copies.filter(({ partition }) => !old.includes(partition)) };
   });
-  const ofNotes = stores.filter(isOfTimeline).map(({ note }) => Object.entries(note.records));
-  const records = newestRecords([...ofNotes, view.history.id === timeline.id ? view.records : []]);
+  const fromMetadata = stores.filter(isOfTimeline).map(({ note }) => Object.entries(note.records));
+  const records = newestRecords([
+    ...fromMetadata,
+    view.history.id === timeline.id ? view.records : [],
+  ]);
   if (records.size === 0 && given.nodes.length === 0) {
     throw new RecoveryRefusal(
       'These stores do not list the nodes of their cluster. Name them all: --nodes n1,n2,n3.',

@@ -70,7 +70,7 @@ export class CatchUp {
     return this.#context.now >= this.#nextSnapshotAt;
   }
 
-  /** Notes the progress of the snapshot that this node sends to the follower. */
+  /** Records the progress of the snapshot that this node sends to the follower. */
   fetched(snapshot: SnapshotProgress): void {
     const before = this.#snapshot;
     if (before !== undefined && snapshot.beganAt < before.beganAt) {
@@ -97,12 +97,12 @@ export class CatchUp {
     }
   }
 
-  /** Notes the position of a follower that has all but the newest entries. */
+  /** Records the position of a follower that has all but the newest entries. */
   keepsUp(position: number): void {
     this.#moveTo(position);
   }
 
-  /** Notes the position of a follower that copies older entries of the log. */
+  /** Records the position of a follower that copies older entries of the log. */
   streams(position: number): void {
     this.#moveTo(position);
 
@@ -114,7 +114,7 @@ export class CatchUp {
     this.#hasStreamed = true;
   }
 
-  /** Notes that the follower does not copy the log: it is down, or busy with a snapshot. */
+  /** Records that the follower does not copy the log: it is down, or busy with a snapshot. */
   waits(): void {
     const { now, log, settings } = this.#context;
     if (this.isFetching) {

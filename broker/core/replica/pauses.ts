@@ -117,7 +117,7 @@ export class Pauses {
     return mayReplace ? 'replace' : 'wait';
   }
 
-  /** Notes that a follower was told to fetch a snapshot. */
+  /** Records that a follower was told to fetch a snapshot. */
   snapshotBegins(node: string): void {
     if (this.#lacksMembers) {
       this.#triedUrgently.add(node);

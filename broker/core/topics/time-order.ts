@@ -23,8 +23,8 @@ const unknown = Number.MAX_SAFE_INTEGER;
 export class TimeOrder {
   #ranges: Range[] = [];
 
-  /** Notes that the message at this offset is later than the next one. */
-  notePeak(offset: number, at: number): void {
+  /** Records that the message at this offset is later than the next one. */
+  recordPeak(offset: number, at: number): void {
     if (offset >= (this.#ranges.at(-1)?.until ?? 0)) {
       this.#ranges.push({ from: offset, until: offset + 1, latestAt: at });
       this.#limit();

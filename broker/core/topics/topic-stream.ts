@@ -88,7 +88,7 @@ export class TopicStream {
 
   accept(offset: number, size: number, at: number): void {
     if (at < this.#newestAt) {
-      this.timeOrder.notePeak(this.nextMatchFrom - 1, this.#newestAt);
+      this.timeOrder.recordPeak(this.nextMatchFrom - 1, this.#newestAt);
     }
 
     this.accepted += 1;

@@ -20,7 +20,7 @@ import { spreadFirstUses } from './first-uses.ts';
 import { acceptPackedBatches } from './packed-body.ts';
 import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
 import { referencePages } from './reference-pages.ts';
-import { failedCallOf, noteFailure } from './refused-calls.ts';
+import { failedCallOf, recordFailure } from './refused-calls.ts';
 import {
   buildExactValidator,
   keepOnePayloadText,
@@ -208,7 +208,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   allowOrigins(app, options.allowedOrigins);
   showIdentity(app, options);
   handleErrors(app, log, metrics, (request, code) =>
-    noteFailure(edge, failedCallOf(request), code),
+    recordFailure(edge, failedCallOf(request), code),
   );
   measureRequests(app, metrics);
   recordChanges(app, log);

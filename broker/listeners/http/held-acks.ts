@@ -24,7 +24,7 @@ export class HeldAcks {
     this.#isChecking = true;
   }
 
-  /** Notes that a receive was answered with messages. */
+  /** Records that a receive has returned messages. */
   delivered(): void {
     this.#hasDelivered = true;
   }

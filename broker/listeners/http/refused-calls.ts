@@ -41,8 +41,10 @@ export function failedCallOf(request: FastifyRequest): FailedCall {
   };
 }
 
-/** Notes a failed call if its login or a worker's permission was refused. Sends note their own. */
-export function noteFailure({ router, auth }: Services, call: FailedCall, code: ErrorCode): void {
+/**
+ * Records a failed call if its login or a worker's permission was refused. Sends record their own.
+ */
+export function recordFailure({ router, auth }: Services, call: FailedCall, code: ErrorCode): void {
   const { route, name, token, username, identity } = call;
   const [, , list = '', , last = ''] = route.split('/');
   const kind = kinds[list as keyof typeof kinds];

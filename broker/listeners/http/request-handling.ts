@@ -179,7 +179,7 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute)
       throw new BrokerError('unauthenticated');
     }
     if (token === 'required') {
-      edge.programs.note(request, reply);
+      edge.programs.record(request, reply);
     }
   };
   const handler = async (request: FastifyRequest, reply: FastifyReply) => {
@@ -218,7 +218,7 @@ interface Calls {
 export class RecentPrograms {
   readonly #calls = new Map<string, Calls>();
 
-  note(request: FastifyRequest, reply: FastifyReply): void {
+  record(request: FastifyRequest, reply: FastifyReply): void {
     const calls = this.#callsOf(request);
     calls.open += 1;
     reply.raw.once('close', () => {

@@ -42,7 +42,7 @@ const queue: QueueView = {
 const queueJson = { ...queue, createdAt: '1970-01-01T00:00:01.000Z' };
 
 /** A router whose method records its arguments and returns `value`. */
-function noting<K extends keyof RouterScript>(
+function recording<K extends keyof RouterScript>(
   method: K,
   value: unknown,
 ): { router: RouterScript; asked: unknown[][] } {
@@ -55,7 +55,7 @@ function noting<K extends keyof RouterScript>(
 }
 
 test('a queue is created with the options that were given', () => {
-  const { router, asked } = noting('createQueue', queue);
+  const { router, asked } = recording('createQueue', queue);
   return withHttpEdge({ router }, async ({ call }) => {
     const { status, body } = await call('POST', '/v1/queues', {
       json: { name: 'orders', maxAttempts: 2 },
@@ -67,7 +67,7 @@ test('a queue is created with the options that were given', () => {
 });
 
 test('a list of queues is asked for with its defaults, and by its owner', () => {
-  const { router, asked } = noting('listQueues', { items: [queue], cursor: 'next' });
+  const { router, asked } = recording('listQueues', { items: [queue], cursor: 'next' });
   return withHttpEdge({ router }, async ({ call }) => {
     assert.equal((await call('GET', '/v1/queues')).body, { queues: [queueJson], cursor: 'next' });
     await call('GET', '/v1/queues?owner=me&sort=depth&prefix=or&limit=2&cursor=c');
@@ -84,14 +84,14 @@ test('a list of queues is asked for with its defaults, and by its owner', () => 
 });
 
 test('a queue is shown with the age of its oldest message', () => {
-  const { router } = noting('getQueue', { ...queue, oldestAt: 2000 });
+  const { router } = recording('getQueue', { ...queue, oldestAt: 2000 });
   return withHttpEdge({ router }, async ({ call }) => {
     assert.is((await call('GET', '/v1/queues/orders')).body.oldestAt, '1970-01-01T00:00:02.000Z');
   });
 });
 
 test('options are changed', () => {
-  const { router, asked } = noting('updateQueue', queue);
+  const { router, asked } = recording('updateQueue', queue);
   return withHttpEdge({ router }, async ({ call }) => {
     assert.equal(
       (await call('PATCH', '/v1/queues/orders', { json: { leaseMs: 2000 } })).body,
@@ -102,7 +102,7 @@ test('options are changed', () => {
 });
 
 test('a queue is deleted, if it is empty when the caller says so', () => {
-  const { router, asked } = noting('deleteQueue', undefined);
+  const { router, asked } = recording('deleteQueue', undefined);
   return withHttpEdge({ router }, async ({ call }) => {
     assert.is((await call('DELETE', '/v1/queues/orders')).status, 204);
     assert.is((await call('DELETE', '/v1/queues/orders?ifEmpty=true')).status, 204);
@@ -114,7 +114,7 @@ test('a queue is deleted, if it is empty when the caller says so', () => {
 });
 
 test('purge and redrive return the number of messages', async () => {
-  const purge = noting('purge', { dropped: 3 });
+  const purge = recording('purge', { dropped: 3 });
   await withHttpEdge(purge, async ({ call }) => {
     assert.equal((await call('POST', '/v1/queues/orders/purge')).body, { dropped: 3 });
     await call('POST', '/v1/queues/orders/purge', { json: { scope: 'dead' } });
@@ -123,7 +123,7 @@ test('purge and redrive return the number of messages', async () => {
       ['waiting', 'dead'],
     );
   });
-  const redrive = noting('redrive', { redriven: 2 });
+  const redrive = recording('redrive', { redriven: 2 });
   await withHttpEdge(redrive, async ({ call }) => {
     assert.equal((await call('POST', '/v1/queues/orders/redrive')).body, { redriven: 2 });
     await call('POST', '/v1/queues/orders/redrive', { json: { ids: ['3-1'] } });
@@ -136,7 +136,7 @@ test('purge and redrive return the number of messages', async () => {
 
 test('consumers are listed with the end of their first lease', () => {
   const consumer = { consumer: 'worker', user: 'bob', waiting: 1, leased: 0 };
-  const { router } = noting('consumers', [
+  const { router } = recording('consumers', [
     { ...consumer, leaseUntil: undefined },
     { ...consumer, leased: 1, leaseUntil: 0 },
   ]);
@@ -215,7 +215,7 @@ test('messages are browsed by state, a page at a time', () => {
     reason: 'attempts',
     error: 'x',
   };
-  const { router, asked } = noting('browse', { items: [browsed], cursor: undefined });
+  const { router, asked } = recording('browse', { items: [browsed], cursor: undefined });
   return withHttpEdge({ router }, async ({ call }) => {
     const { body } = await call('GET', '/v1/queues/orders/messages?state=dead&limit=500&cursor=c');
     assert.equal(body.messages, [
@@ -244,7 +244,7 @@ test('messages are browsed by state, a page at a time', () => {
 });
 
 test('one message is dropped, another is looked up', async () => {
-  const drop = noting('deleteMessage', undefined);
+  const drop = recording('deleteMessage', undefined);
   await withHttpEdge(drop, async ({ call }) => {
     assert.is((await call('DELETE', '/v1/queues/orders/messages/3-7')).status, 204);
     assert.equal(drop.asked, [[alice, 'orders', '3-7']]);
@@ -261,7 +261,7 @@ test('one message is dropped, another is looked up', async () => {
     key: '',
   };
   await withHttpEdge(
-    noting('messageStatus', { ...message, payload: Buffer.from('[1]'), groups }),
+    recording('messageStatus', { ...message, payload: Buffer.from('[1]'), groups }),
     async ({ call }) => {
       const { body } = await call('GET', '/v1/messages/3-7');
       assert.equal(body.payload, [1]);
@@ -319,7 +319,7 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
       durability: { synchronous: 'FULL' },
     },
   };
-  return withHttpEdge(noting('cluster', view), async ({ call }) => {
+  return withHttpEdge(recording('cluster', view), async ({ call }) => {
     const { body } = await call('GET', '/v1/cluster');
     assert.equal(
       [body.partitionCount, body.underReplicated, body.refusingSends, body.controller],
@@ -357,7 +357,7 @@ test('a ready node still reports warnings', () =>
   }));
 
 test('draining a node can be started and cancelled', () => {
-  const { router, asked } = noting('setDraining', undefined);
+  const { router, asked } = recording('setDraining', undefined);
   return withHttpEdge({ router }, async ({ call }) => {
     assert.is((await call('POST', '/v1/cluster/nodes/n2/drain')).status, 204);
     assert.is((await call('DELETE', '/v1/cluster/nodes/n2/drain')).status, 204);
@@ -369,7 +369,7 @@ test('draining a node can be started and cancelled', () => {
 });
 
 test('moving a leader needs a partition number and a node name', () => {
-  const { router, asked } = noting('moveLeader', undefined);
+  const { router, asked } = recording('moveLeader', undefined);
   return withHttpEdge({ router }, async ({ call }) => {
     const path = '/v1/cluster/partitions/5/leader';
     assert.is((await call('PUT', path, { json: { node: 'n2' } })).status, 204);

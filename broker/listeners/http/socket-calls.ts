@@ -21,7 +21,7 @@ import { countFailed } from './heartbeats.ts';
 import { HeldAcks } from './held-acks.ts';
 import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
-import { noteFailure } from './refused-calls.ts';
+import { recordFailure } from './refused-calls.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
@@ -287,7 +287,7 @@ export class SocketCalls {
 
     const { route, name, identity } = call;
     const failed = { origin: this.#origin, route, name, token: this.#token, identity };
-    noteFailure(this.#edge, failed, failure.code);
+    recordFailure(this.#edge, failed, failure.code);
   }
 
   /** Writes a response, in parts if it is large. */

@@ -23,13 +23,13 @@ export class ClientCounts {
     this.#log = log;
   }
 
-  noteDrop(cause: DropCause, problem: string, messages = 1): void {
+  recordDrop(cause: DropCause, problem: string, messages = 1): void {
     this.dropped += messages;
     this.#context.counts.dropped[cause] += messages;
-    this.noteProblem(problem);
+    this.recordProblem(problem);
   }
 
-  noteProblem(problem: string): void {
+  recordProblem(problem: string): void {
     const text = problem.slice(0, problemLengthMax).toWellFormed();
     const earlier = this.problems.find((known) => known.text === text);
     const others = this.problems.filter((known) => known !== earlier);

@@ -364,7 +364,7 @@ export class Client implements ClientState, ConnectionHandler {
     if (!disconnectCodes.includes(reasonCode)) {
       // The packet counts as a broken connection. It gets no response, because its sender has
       // stopped reading (§3.14.4).
-      this.counts.noteProblem(`DISCONNECT has the invalid reason code ${reasonCode}.`);
+      this.counts.recordProblem(`DISCONNECT has the invalid reason code ${reasonCode}.`);
       this.connection.close();
       return;
     }

@@ -16,10 +16,10 @@ const dropReasons: Partial<Record<ReasonName, RefusalReason>> = {
  */
 const shownLengthMax = 100;
 
-export function noteDrop(client: ClientState, topic: string, error: MqttError): void {
+export function recordDrop(client: ClientState, topic: string, error: MqttError): void {
   const { id, actor, context, counts } = client;
   const { sessions, mqttTopics } = context.router;
-  counts.noteDrop('refused', `A message to ${topic} was refused: ${error.message}`);
+  counts.recordDrop('refused', `A message to ${topic} was refused: ${error.message}`);
 
   const shown = topic.length > shownLengthMax ? `${topic.slice(0, shownLengthMax)}…` : topic;
   const mayPublish = () => mqttTopics.mayPublish(actor, topic);
@@ -27,7 +27,7 @@ export function noteDrop(client: ClientState, topic: string, error: MqttError): 
     error.reason === 'notAuthorized' && topic.length <= limits.addressBytesMax && !mayPublish();
   if (!lacksPermission) {
     const [reason, problem] = describeDrop(shown, error, mqttTopics.payloadBytesMax);
-    sessions.devices.noteDrop(actor.user, id, problem, { address: topic, reason });
+    sessions.devices.recordDrop(actor.user, id, problem, { address: topic, reason });
     return;
   }
 
@@ -35,7 +35,7 @@ export function noteDrop(client: ClientState, topic: string, error: MqttError): 
   const holder = isGranted ? `Its token ${actor.token!.name}` : 'It';
   const problem = `${holder} lacks the publish permission on ${shown}.`;
   const facts = { address: topic, reason: 'permission', isGranted } as const;
-  sessions.devices.noteDrop(actor.user, id, problem, facts, mayPublish);
+  sessions.devices.recordDrop(actor.user, id, problem, facts, mayPublish);
 }
 
 /** The reason and the sentence for a drop that no permission would prevent. */

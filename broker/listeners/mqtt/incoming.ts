@@ -3,7 +3,7 @@ import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage, MqttResult } from '../../router/mqtt/mqtt-topics.ts';
 import { type BridgeStates, bridgeStateName } from './bridge-states.ts';
 import type { ClientState } from './client-state.ts';
-import { noteDrop } from './drop-symptoms.ts';
+import { recordDrop } from './drop-symptoms.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck, encodeRefusal } from './packets/encode.ts';
@@ -71,7 +71,7 @@ export class Incoming {
     );
     counts.received += 1;
     if (received.packet.topic.startsWith('$delayed/')) {
-      counts.noteProblem('$delayed is an ordinary name here. Use: chasqui topic publish --delay');
+      counts.recordProblem('$delayed is an ordinary name here. Use: chasqui topic publish --delay');
     }
     context.counts.messages.in += 1;
     if (this.#batch.push(received) === 1) {
@@ -256,7 +256,7 @@ export class Incoming {
     const { connection, counts } = this.#client;
     const bytes = packet.size + messageOverheadBytes;
     if ('error' in first) {
-      counts.noteProblem(`A message to ${packet.topic} waits: ${first.error.detail}`);
+      counts.recordProblem(`A message to ${packet.topic} waits: ${first.error.detail}`);
     }
     this.waitingForQuota += 1;
     const respond = (result: SendResult) => {
@@ -271,7 +271,9 @@ export class Incoming {
     this.#waitFor(responded, bytes);
   }
 
-  /** Notes where a QoS 2 message was stored. Returns the refusal if the message was not stored. */
+  /**
+   * Records where a QoS 2 message was stored. Returns the refusal if the message was not stored.
+   */
   #takeResult({ qos, packetId }: Publish, result: SendResult): MqttError | undefined {
     if (!('error' in result)) {
       if (qos === 2) {
@@ -289,7 +291,7 @@ export class Incoming {
       if (!finalReasons.has(refusal.reason)) {
         throw refusal;
       }
-      noteDrop(this.#client, topic, refusal);
+      recordDrop(this.#client, topic, refusal);
     }
     if (qos === 0) {
       return;

@@ -25,12 +25,12 @@ export interface LoginAttempt {
   readonly connect: Connect;
 }
 
-export function noteLogin(attempt: LoginAttempt, user: string): void {
-  attempt.context.router.sessions.devices.noteLogin({ ...claimedDevice(attempt), user });
+export function recordLogin(attempt: LoginAttempt, user: string): void {
+  attempt.context.router.sessions.devices.recordLogin({ ...claimedDevice(attempt), user });
 }
 
 /** Counts a refusal, unless the client is a stranger. `loggedIn` is its user, if that is proven. */
-export function noteRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: string): void {
+export function recordRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: string): void {
   const { router, log } = attempt.context;
   const isExpected = error instanceof MqttError || error instanceof BrokerError;
   const reason = isExpected && refusalReasons[toMqttError(error, log).reason];
@@ -42,7 +42,7 @@ export function noteRefusal(attempt: LoginAttempt, error: unknown, loggedIn?: st
   const user = stored.catalog.users.find(loggedIn ?? recognizedUser(attempt) ?? '');
   if (user !== undefined && !user.deleted) {
     const problem = oneSentence(error.message);
-    devices.logins.note(user.name, attempt.connect.clientId, problem, undefined, { reason });
+    devices.logins.record(user.name, attempt.connect.clientId, problem, undefined, { reason });
   }
 }
 

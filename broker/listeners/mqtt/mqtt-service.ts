@@ -9,7 +9,7 @@ import { Client, type ClientHost } from './client.ts';
 import { MqttConnection, type RemoteEnd } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import { logIn } from './log-in.ts';
-import { noteLogin, noteRefusal } from './login-symptoms.ts';
+import { recordLogin, recordRefusal } from './login-symptoms.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { decodeConnect } from './packets/decode.ts';
@@ -120,7 +120,7 @@ export class MqttService implements ClientHost, LocalConnections {
       this.context.counts.takeovers += 1;
       connection.onceClientCloses(() => {
         const problem = `The devices at ${connection.from} and ${by} use the same client id, and replace each other.`;
-        this.context.router.sessions.devices.takeovers.note(actor.user, id, problem);
+        this.context.router.sessions.devices.takeovers.record(actor.user, id, problem);
       });
       connection.close(
         new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`),
@@ -134,7 +134,7 @@ export class MqttService implements ClientHost, LocalConnections {
     this.#forget(client.connection, error);
     if (error?.reason === 'keepAliveTimeout') {
       const { keepAlives } = this.context.router.sessions.devices;
-      keepAlives.note(client.actor.user, client.id, error.message);
+      keepAlives.record(client.actor.user, client.id, error.message);
     }
     void client.ended.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
@@ -205,7 +205,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
     const attempt = { context: this.context, connection, connect };
     const login = await logIn(this.context, connection, connect).catch((error) => {
-      noteRefusal(attempt, error);
+      recordRefusal(attempt, error);
       throw error;
     });
 
@@ -245,9 +245,9 @@ export class MqttService implements ClientHost, LocalConnections {
       const isNamed = connection.peer.certifiedUser || (connect.password?.length && !mayBeStranger);
       this.context.log[isNamed ? 'info' : 'debug'](audit, 'audit');
       await client.open(connect);
-      noteLogin(attempt, login.user);
+      recordLogin(attempt, login.user);
     } catch (error) {
-      noteRefusal(attempt, error, login.user);
+      recordRefusal(attempt, error, login.user);
       connection.close(error);
     } finally {
       if (!connection.isAccepted) {
@@ -296,7 +296,7 @@ export class MqttService implements ClientHost, LocalConnections {
       return;
     }
 
-    counts.noteProblem(takeovers.problem);
+    counts.recordProblem(takeovers.problem);
     const delayMs = (takeovers.count - takeoversMin + 1) * damping.stepMs;
     await pause(Math.min(delayMs, damping.delayMsMax), undefined, { ref: false });
   }

@@ -163,7 +163,7 @@ export class Outbox {
     const secondsLeft = expiresAt ? this.#secondsUntil(expiresAt) : undefined;
     // A delivery that has begun must be completed, even after the expiry (§4.3.3).
     if (secondsLeft === 0 && !how.dup) {
-      this.#counts.noteDrop(
+      this.#counts.recordDrop(
         'expired',
         `A message on ${publication.topic} expired before it could be sent.`,
       );
@@ -173,7 +173,7 @@ export class Outbox {
     const payload = publication.separatePayload(how);
     if (packet.length + (payload?.length ?? 0) > connection.packetBytesMax) {
       const limit = `the client's maximum packet size of ${connection.packetBytesMax} bytes`;
-      this.#counts.noteDrop(
+      this.#counts.recordDrop(
         'too_large',
         `A message on ${publication.topic} was larger than ${limit}.`,
       );

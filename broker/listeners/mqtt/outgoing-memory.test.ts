@@ -6,7 +6,7 @@ import { OutgoingMemory } from './outgoing-memory.ts';
 
 test('a client is stalled only if memory is short and it takes nothing, and a large packet gets more time', () => {
   const memory = new OutgoingMemory(new WaitingBudget('outgoing', 1_000_000, systemAfter), 'ana', {
-    noteProblem() {},
+    recordProblem() {},
   });
   memory.add(500_000);
   assert.equal([memory.isOverdue(0, 0), memory.isOverdue(60_000, 0)], [false, false]);

@@ -64,13 +64,13 @@ export class OutgoingMemory implements Disposable {
   readonly #user: string;
   readonly #holding: Holding;
   readonly #line: Set<Waiter>;
-  readonly #counts: Pick<ClientCounts, 'noteProblem'>;
+  readonly #counts: Pick<ClientCounts, 'recordProblem'>;
   #bytes = 0;
   /** Since when the client has taken none of its messages. */
   #stalledSince: number | undefined;
   #isDisposed = false;
 
-  constructor(budget: WaitingBudget, user: string, counts: Pick<ClientCounts, 'noteProblem'>) {
+  constructor(budget: WaitingBudget, user: string, counts: Pick<ClientCounts, 'recordProblem'>) {
     this.#budget = budget;
     this.#user = user;
     this.#holding = budget.hold(user, 0);
@@ -118,7 +118,7 @@ export class OutgoingMemory implements Disposable {
     if (bytes <= smallBytes || this.#isDisposed) {
       return undefined;
     }
-    this.#counts.noteProblem(waitText);
+    this.#counts.recordProblem(waitText);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#line.add({
       bytes,

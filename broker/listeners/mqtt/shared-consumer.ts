@@ -158,7 +158,7 @@ export class SharedConsumer implements MessageSupplier {
         consumer: id.slice(0, limits.consumerLengthMax),
       };
       using capacity = context.router.memory.outgoing.open(this.#client.actor.user);
-      capacity.onWait = () => counts.noteProblem(waitText);
+      capacity.onWait = () => counts.recordProblem(waitText);
       await this.#source!.receive(request, signal, capacity).then((deliveries) =>
         this.#takeAll(deliveries, max),
       );
@@ -167,7 +167,7 @@ export class SharedConsumer implements MessageSupplier {
         return;
       }
       this.#mustFind = true;
-      counts.noteProblem(
+      counts.recordProblem(
         `${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`,
       );
       await pause(systemAfter, retryMs, signal);
@@ -184,7 +184,7 @@ export class SharedConsumer implements MessageSupplier {
     });
     const { consumer, name, notice } = this.#subscription;
     if (notice !== undefined) {
-      this.#client.counts.noteProblem(`${this.#filter}: ${notice}`);
+      this.#client.counts.recordProblem(`${this.#filter}: ${notice}`);
     }
     this.#source = new GroupConsumer(consumer, name, {
       calls: router.subscriptions,
@@ -275,7 +275,7 @@ export class SharedConsumer implements MessageSupplier {
     const subscription = this.#subscription!;
     const asked = this.#hiddenRoutes;
     if (await subscription.dropIfAbandoned!(lease, topic, privateTopic).catch(() => false)) {
-      this.#client.counts.noteProblem(
+      this.#client.counts.recordProblem(
         `${this.#filter}: A message was dropped, because no member may read it any more.`,
       );
       return;

@@ -211,7 +211,7 @@ export class Subscriber implements MessageSupplier {
     // A filter may be wider than the permissions. Reporting the messages outside them would reveal
     // those messages.
     if (!byWildcard && context.router.mqttTopics.partsOf(actor, filter).length === 0) {
-      counts.noteDrop(
+      counts.recordDrop(
         'forbidden',
         `Messages for ${filter} are withheld: ${actor.user} may no longer read that topic.`,
       );
@@ -297,7 +297,7 @@ export class Subscriber implements MessageSupplier {
       return;
     }
     const { counts, connection } = this.#client;
-    counts.noteDrop(
+    counts.recordDrop(
       'too_slow',
       'The topic dropped messages before the client had read them.',
       atMost,
@@ -391,7 +391,7 @@ export class Subscriber implements MessageSupplier {
   #fallBehind({ partition, offset }: LiveMessage): void {
     if (this.#behind === undefined) {
       this.#behind = new Map([[partition, offset]]);
-      this.#client.counts.noteProblem('The client reads more slowly than its messages arrive.');
+      this.#client.counts.recordProblem('The client reads more slowly than its messages arrive.');
       this.#catchUp(this.#behind).catch((error) => this.#client.connection.close(error));
     } else {
       this.#behind.set(partition, offset);

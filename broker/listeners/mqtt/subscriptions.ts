@@ -296,9 +296,9 @@ export class Subscriptions {
     }
 
     const { context, actor, id, counts } = this.#client;
-    counts.noteProblem(`The filter ${filter} was refused: ${error.message}`);
+    counts.recordProblem(`The filter ${filter} was refused: ${error.message}`);
     if (error.reason === 'notAuthorized') {
-      context.router.programs.noteFilterRefused(actor.user, id, filter);
+      context.router.programs.recordFilterRefused(actor.user, id, filter);
     }
     return new MqttError(reason, error.message);
   }

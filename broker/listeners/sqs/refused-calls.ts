@@ -14,8 +14,8 @@ const refusedBodyBytesMax = 4_096;
 export const hasSmallBody = ({ headers }: FastifyRequest): boolean =>
   Number(headers['content-length']) <= refusedBodyBytesMax;
 
-/** Notes a request that has failed before its key and signature were accepted. */
-export function noteKeyRefused(
+/** Records a request that has failed before its key and signature were accepted. */
+export function recordKeyRefused(
   { router, auth }: ListenerContext,
   request: FastifyRequest,
   accessKeyId: string,
@@ -45,8 +45,8 @@ function targetOf(request: FastifyRequest): CallTarget | undefined {
   }
 }
 
-/** Notes a failed call of a worker. To a key without any permission, a queue does not exist. */
-export function noteForbidden(
+/** Records a failed call of a worker. To a key without any permission, a queue does not exist. */
+export function recordForbidden(
   { router, identity, fields, kind, queueName }: SqsCall,
   operation: string,
   { type }: SqsError,

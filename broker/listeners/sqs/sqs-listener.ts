@@ -22,7 +22,7 @@ import { encodeError, encodeResult, type Result } from './encode-answer.ts';
 import { attributeNames } from './queue-attributes.ts';
 import { changingOperations, readingOperations } from './queue-operations.ts';
 import { receiveOperations } from './receive-operations.ts';
-import { hasSmallBody, noteForbidden, noteKeyRefused } from './refused-calls.ts';
+import { hasSmallBody, recordForbidden, recordKeyRefused } from './refused-calls.ts';
 import { sendOperations } from './send-operations.ts';
 import { checkSignature, readSignature } from './signature.ts';
 import { kindIn, nameIn, type SqsCall } from './sqs-call.ts';
@@ -205,9 +205,9 @@ class Exchange {
     this.#reply.send(encodeError(this.#target !== undefined, error, requestId));
 
     if (this.#call !== undefined) {
-      noteForbidden(this.#call, this.#operation, error, this.#request.ip);
+      recordForbidden(this.#call, this.#operation, error, this.#request.ip);
     } else {
-      noteKeyRefused(this.#context, this.#request, this.#accessKeyId, error);
+      recordKeyRefused(this.#context, this.#request, this.#accessKeyId, error);
     }
   }
 

@@ -5,16 +5,16 @@ import type { TestPeer } from './with-peers.ts';
 /** Returns the gRPC method of each HTTP/2 stream for calls that this process opens during `work`. */
 export async function streamsOpenedBy(work: () => Promise<unknown>): Promise<string[]> {
   const methods: string[] = [];
-  const note = (event: unknown) => {
+  const record = (event: unknown) => {
     const { headers } = event as { headers: { ':path': string } };
     methods.push(headers[':path'].split('/').at(-1)!);
   };
 
-  subscribe('http2.client.stream.created', note);
+  subscribe('http2.client.stream.created', record);
   try {
     await work();
   } finally {
-    unsubscribe('http2.client.stream.created', note);
+    unsubscribe('http2.client.stream.created', record);
   }
   return methods.filter((method) => method !== 'Exchange');
 }

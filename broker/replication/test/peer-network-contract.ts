@@ -79,7 +79,7 @@ async function taken(
 }
 
 /**
- * Makes the node serve a snapshot of `count` chunks, endless by default, and notes when it ends.
+ * Makes the node serve a snapshot of `count` chunks, endless by default, and records when it ends.
  */
 function countingSnapshot(
   node: ContractNode,

@@ -69,7 +69,7 @@ export async function changeSettings(
   const changes = Object.entries(settingsDefined).map(([name, value]) => `${name} to ${value}`);
   if (changes.length > 0) {
     await catalog.append({ settingsDefined });
-    catalog.runtime.events.note('settings_changed', {
+    catalog.runtime.events.record('settings_changed', {
       user: actor.user,
       changes: changes.join(' and '),
     });
@@ -103,7 +103,7 @@ async function raiseReplicationFactor(
   await membership.replication.raise(replicationFactor, membership.coordinator);
   const { minInSync } = membership.replication.settings;
   const alsoRaised = minInSync > before.minInSync ? ` and minInSync to ${minInSync}` : '';
-  events.note('settings_changed', {
+  events.record('settings_changed', {
     user: actor.user,
     changes: `the replication factor to ${replicationFactor}${alsoRaised}`,
   });

@@ -25,7 +25,7 @@ function describedCluster(
   return {
     coordinator: 'zookeeper',
     isReachable,
-    peerNotes: { addresses: new Map(), stopped: new Set() },
+    peerInfo: { addresses: new Map(), stopped: new Set() },
     controller: 'n1',
     copies: 3,
     absent: new Map(),

@@ -254,7 +254,7 @@ function nodesOf(
   );
   return all.map(({ name, isDraining, zone, description }) => {
     const { address = '', advertised } =
-      description ?? described.peerNotes.addresses.get(name) ?? {};
+      description ?? described.peerInfo.addresses.get(name) ?? {};
     const { version = '', startedAt, movedReplicas } = description ?? {};
     const expiries = description?.expiries?.filter(maySee);
     return {
@@ -266,7 +266,7 @@ function nodesOf(
       startedAt,
       ...(description && { featureLevel: description.featureLevel ?? firstFeatureLevel }),
       live: description !== undefined,
-      ...(description === undefined && described.peerNotes.stopped.has(name) && { stopped: true }),
+      ...(description === undefined && described.peerInfo.stopped.has(name) && { stopped: true }),
       cutOff: description?.isCutOff,
       unreachable: description?.unreachable,
       draining: isDraining,

@@ -18,7 +18,7 @@ export class ExaminerFailures {
   log: Pick<Logger, 'error'> | undefined;
   readonly #loggedAt = new Map<string, number>();
 
-  note(task: string, error: unknown, steadyNow: number): void {
+  record(task: string, error: unknown, steadyNow: number): void {
     if (error instanceof BrokerError && expectedCodes.includes(error.code)) {
       return;
     }

@@ -170,7 +170,7 @@ export class Examiner {
 
   #failed(task: Task, { signal }: LeaderSurvey, error: unknown): void {
     const { steadyNow } = this.#catalog.runtime;
-    this.failures.note(task, signal?.aborted ? new TaskTimeoutError() : error, steadyNow);
+    this.failures.record(task, signal?.aborted ? new TaskTimeoutError() : error, steadyNow);
   }
 
   async #survey(survey: LeaderSurvey): Promise<void> {

@@ -2,7 +2,7 @@
 // incident records, so a list of incidents reads no more than a list of causes.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { type Effect, effects } from '../../../proto/diagnosis/effects.ts';
-import type { FindingNotes } from '../../../proto/diagnosis/incident-grouping.ts';
+import type { FindingMetadata } from '../../../proto/diagnosis/incident-grouping.ts';
 import {
   effectOf,
   type Reason,
@@ -30,11 +30,11 @@ import { coversFailure, type Judged } from './explain-group.ts';
 import { keptOf } from './list-incidents.ts';
 
 /** Describes the findings of one queue or subscription. */
-export class GroupNotes {
+export class GroupAnnotations {
   readonly #survey: LeaderSurvey;
   readonly #judged: Judged;
   readonly #records: readonly StoredIncident[];
-  /** Whether the caller may browse the messages. Only then do the notes name culprits. */
+  /** Whether the caller may browse the messages. Only then do the annotations name culprits. */
   readonly #mayRead: boolean;
   readonly #failures: NonNullable<Findings['causes']>;
   readonly #datedErrors: readonly ErrorCount[];
@@ -56,7 +56,7 @@ export class GroupNotes {
     this.#datedErrors = counts.filter(({ firstAt }) => firstAt !== undefined);
   }
 
-  of({ problem }: AffectedGroup, cause: BrokerCause): FindingNotes {
+  of({ problem }: AffectedGroup, cause: BrokerCause): FindingMetadata {
     const { record, parts, reasons } = this.#judged;
     const reason = reasons.find((one) => one.cause === problem);
     if (cause.kind === 'error' || reason === undefined) {
@@ -89,7 +89,7 @@ export class GroupNotes {
     return (record ?? starts.find((start) => start.effect === effect))?.since;
   }
 
-  #ofError({ id, kind, title }: BrokerCause): FindingNotes {
+  #ofError({ id, kind, title }: BrokerCause): FindingMetadata {
     const failure = this.#failures.find((one) => one.id === id);
     const summary = failure ? failureWords({ ...failure, error: title }) : title;
 
@@ -103,7 +103,7 @@ export class GroupNotes {
     return { effect: 'failing', since, summary: kind === 'error' ? summary : undefined };
   }
 
-  #ofBacklog(reason: Reason): Pick<FindingNotes, 'summary' | 'culprit'> {
+  #ofBacklog(reason: Reason): Pick<FindingMetadata, 'summary' | 'culprit'> {
     if (rowOf(reason.cause)?.role === 'overflow') {
       // The wait that fills the queue may be too short to be trouble by itself.
       const wait = this.#judged.reasons.find((one) => effectOf(one) === 'late');

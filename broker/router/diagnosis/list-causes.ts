@@ -1,5 +1,8 @@
 import { groupKey } from '../../../proto/diagnosis/affected-groups.ts';
-import { incidentSteps, type NotesOf } from '../../../proto/diagnosis/current-incidents.ts';
+import {
+  type FindingAnnotationsOf,
+  incidentSteps,
+} from '../../../proto/diagnosis/current-incidents.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
 import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
@@ -30,7 +33,7 @@ import { CauseList, type Subject, withWorst } from './cause-list.ts';
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf, type Judged } from './explain-group.ts';
-import { GroupNotes } from './finding-notes.ts';
+import { GroupAnnotations } from './finding-notes.ts';
 import { errorsOfGroup, type GroupEffect } from './group-errors.ts';
 import { keptOf } from './list-incidents.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
@@ -88,7 +91,9 @@ export async function listCauses(
     sorter.list.add(subjectOfClients(state, actor, finding));
   }
 
-  const selected = await survey.timeSlicer.finish(selectCauses(sorter.list, query, sorter.notesOf));
+  const selected = await survey.timeSlicer.finish(
+    selectCauses(sorter.list, query, sorter.annotationsOf),
+  );
   return {
     ...selected,
     sampled: sorter.sampled,
@@ -119,11 +124,11 @@ function listNodeCauses(
 function* selectCauses(
   list: CauseList,
   { cause: wanted, byIncident, limit = limits.causesListed }: BrokerCausesQuery,
-  notesOf?: NotesOf,
+  annotationsOf?: FindingAnnotationsOf,
 ) {
   const all = list.sorted();
   if (byIncident && wanted === undefined) {
-    const incidents = yield* incidentSteps(all, notesOf);
+    const incidents = yield* incidentSteps(all, annotationsOf);
     return { causes: [], incidents: incidents.slice(0, limit), total: incidents.length };
   }
 
@@ -186,7 +191,7 @@ class ProblemSorter {
   readonly #cluster: ClusterView;
   readonly #nodeCauses: readonly NodeCause[];
   readonly #suspects: Suspect[] = [];
-  readonly #judged = new Map<string, Judged & { notes?: GroupNotes }>();
+  readonly #judged = new Map<string, Judged & { annotations?: GroupAnnotations }>();
 
   constructor(survey: LeaderSurvey, actor: Actor, cluster: ClusterView) {
     const { catalog } = survey;
@@ -254,10 +259,10 @@ class ProblemSorter {
   }
 
   /** Describes a listed finding for its incident. */
-  readonly notesOf: NotesOf = (group, cause) => {
+  readonly annotationsOf: FindingAnnotationsOf = (group, cause) => {
     const judged = this.#judged.get(groupKey(group))!;
-    judged.notes ??= new GroupNotes(this.#survey, this.#actor, judged);
-    return judged.notes.of(group, cause);
+    judged.annotations ??= new GroupAnnotations(this.#survey, this.#actor, judged);
+    return judged.annotations.of(group, cause);
   };
 
   #addReasons(record: GroupRecord, parts: readonly GroupPart[], reasons: readonly Reason[]): void {

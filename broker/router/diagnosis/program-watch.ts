@@ -46,7 +46,7 @@ export interface CallTarget {
 type WorkerAction = 'see' | 'receive' | 'settle' | 'send';
 
 /** The calls by which listeners report refusals. */
-export type RefusalNotes = Pick<
+export type RefusalRecorder = Pick<
   ProgramWatch,
   'noteLoginRefused' | 'noteLogin' | 'noteForbidden' | 'noteSend'
 >;
@@ -78,7 +78,7 @@ export class ProgramWatch {
     return [this.#logins, this.#permissions];
   }
 
-  /** Notes a refused password or token. It ignores an unknown user. */
+  /** Records a refused password or token. It ignores an unknown user. */
   noteLoginRefused(claimant: Claimant, origin: CallOrigin, wanted?: CallTarget): void {
     const account = this.#catalog.state.users.find(claimant.user);
     if (account === undefined) {
@@ -100,7 +100,7 @@ export class ProgramWatch {
   }
 
   /**
-   * Notes a login with the right password, which cancels a few mistyped ones. A warning stays,
+   * Records a login with the correct password, which cancels a few mistyped ones. A warning stays,
    * because its user may have logged in to look for it.
    */
   noteLogin(typedUser: string, origin: CallOrigin): void {
@@ -112,8 +112,8 @@ export class ProgramWatch {
   }
 
   /**
-   * Notes a call that has failed with `forbidden`, if the actor lacks the permission for `action`.
-   * `address` is the part of a topic to which it sends.
+   * Records a call that has failed with `forbidden`, if the actor lacks the permission for
+   * `action`. `address` is the part of a topic to which it sends.
    */
   noteForbidden(
     actor: Actor,
@@ -151,14 +151,14 @@ export class ProgramWatch {
     });
   }
 
-  /** Notes each queue and topic to which a send was forbidden. */
+  /** Records each queue and topic to which a send was forbidden. */
   noteSend(
     actor: Actor,
     origin: CallOrigin,
     messages: readonly MessageToSend[],
     results: readonly SendResult[],
   ): void {
-    const noted = new Set<string>();
+    const recorded = new Set<string>();
     for (const [index, result] of results.entries()) {
       if (!('error' in result) || result.error.code !== 'forbidden') {
         continue;
@@ -167,15 +167,15 @@ export class ProgramWatch {
       const { queue, topic } = messages[index]!;
       const kind = topic ? 'topic' : 'queue';
       const name = topic?.name ?? queue!;
-      if (!noted.has(`${kind} ${name}`)) {
-        noted.add(`${kind} ${name}`);
+      if (!recorded.has(`${kind} ${name}`)) {
+        recorded.add(`${kind} ${name}`);
         this.noteForbidden(actor, origin, 'send', { kind, name }, topic && addressOf(topic));
       }
     }
   }
 
-  /** Notes an MQTT filter that a client may not read. */
-  noteFilterRefused(user: string, client: string, filter: string): void {
+  /** Records an MQTT filter that a client may not read. */
+  recordFilterRefused(user: string, client: string, filter: string): void {
     const { state } = this.#catalog;
     const shared = parseShare(filter) && namesakeOf(state, filter);
     const target = shared && { kind: shared.kind, name: shared.name };
@@ -223,13 +223,13 @@ export class ProgramWatch {
     if (earlier !== undefined && earlier.ageMs < attemptMs) {
       return;
     }
-    symptoms.note(user, key, problem, isCured, facts);
+    symptoms.record(user, key, problem, isCured, facts);
 
     const { events, steadyNow } = this.#catalog.runtime;
     const counted = symptoms.get(user, key);
     if (counted !== undefined && counted.count >= refusalsMin && !this.#eventAt.has(user)) {
       this.#eventAt.set(user, steadyNow);
-      events.note('program_refused', { user, problem: counted.problem });
+      events.record('program_refused', { user, problem: counted.problem });
     }
   }
 

@@ -56,7 +56,7 @@ export class RecentSymptoms {
   }
 
   /** Counts an event. `isCured` can end the symptom early. */
-  note(
+  record(
     user: string,
     client: string,
     text: string,

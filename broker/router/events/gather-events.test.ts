@@ -19,10 +19,10 @@ function sources(...names: string[]) {
 test('events of all nodes are sorted by time, without duplicates', async () => {
   const { time, logs, all } = sources('n1', 'n2');
   time.now = 2;
-  logs.get('n1')!.note('node_down', { peer: 'n3' }, 'x:1');
+  logs.get('n1')!.record('node_down', { peer: 'n3' }, 'x:1');
   time.now = 1;
-  logs.get('n2')!.note('node_down', { peer: 'n3' }, 'x:1');
-  logs.get('n2')!.note('coordinator_away', {});
+  logs.get('n2')!.record('node_down', { peer: 'n3' }, 'x:1');
+  logs.get('n2')!.record('coordinator_away', {});
   const { events } = await gatherEvents(all, undefined);
   assert.equal(
     events.map(({ node, code }) => [node, code]),
@@ -35,11 +35,11 @@ test('events of all nodes are sorted by time, without duplicates', async () => {
 
 test('a cursor continues after the events that were read, also for a node that was down meanwhile', async () => {
   const { logs, silent, all } = sources('n1', 'n2');
-  logs.get('n1')!.note('coordinator_away', {});
-  logs.get('n2')!.note('coordinator_away', {});
+  logs.get('n1')!.record('coordinator_away', {});
+  logs.get('n2')!.record('coordinator_away', {});
   const first = await gatherEvents(all, undefined);
   silent.add('n2');
-  logs.get('n2')!.note('coordinator_back', { seconds: 1 });
+  logs.get('n2')!.record('coordinator_back', { seconds: 1 });
   const second = await gatherEvents(all, first.cursor);
   assert.equal(second.events, []);
   silent.clear();

@@ -279,7 +279,7 @@ async function moveAgain(
     const isNews =
       refusal.reason !== movesAgain.reason && refusal.reason !== 'partition_unavailable';
     if (isNews) {
-      events.note('moved_letters_wait', refusal);
+      events.record('moved_letters_wait', refusal);
     }
     return refusal.reason;
   }

@@ -259,7 +259,7 @@ export class RoutedGroups implements GroupCalls {
         throw new BrokerError(reply.refused, { detail });
       }
       expectReply('done', reply);
-      this.#catalog.noteLoss('message_deleted', actor, target.record);
+      this.#catalog.recordLoss('message_deleted', actor, target.record);
     });
   }
 
@@ -321,7 +321,7 @@ export class RoutedGroups implements GroupCalls {
       checkFields(PurgeRequest, { scope });
       const request = { type: 'purge', group: target.record.id, scope, by: actor.user } as const;
       const dropped = await target.sumCounts((port) => port.request(request));
-      this.#catalog.noteLoss('purged', actor, target.record);
+      this.#catalog.recordLoss('purged', actor, target.record);
       return { dropped };
     });
   }

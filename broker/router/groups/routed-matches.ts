@@ -38,7 +38,7 @@ export class RoutedMatches {
   readonly #catalog: CatalogService;
   readonly #kind: GroupKind;
   /** The deletion that made the last event. One deletion takes many calls, and makes one event. */
-  #notedDeletion = '';
+  #recordedDeletion = '';
 
   constructor(catalog: CatalogService, kind: GroupKind) {
     this.#catalog = catalog;
@@ -111,7 +111,7 @@ export class RoutedMatches {
             offsets.splice(0, limits.sliceMax),
           );
           if (deleted > 0) {
-            this.#noteDeletion(actor, target, request);
+            this.#recordDeletion(actor, target, request);
           }
         }
       }
@@ -122,16 +122,16 @@ export class RoutedMatches {
     });
   }
 
-  #noteDeletion(
+  #recordDeletion(
     actor: Actor,
     { record }: Target,
     { state, search, newestAt }: DeleteMatchesRequest,
   ): void {
     const deletion = JSON.stringify([actor.user, record.id, state, search, newestAt]);
-    if (deletion !== this.#notedDeletion) {
-      this.#catalog.noteLoss('matches_deleted', actor, record);
+    if (deletion !== this.#recordedDeletion) {
+      this.#catalog.recordLoss('matches_deleted', actor, record);
     }
-    this.#notedDeletion = deletion;
+    this.#recordedDeletion = deletion;
   }
 
   /**
@@ -146,7 +146,7 @@ export class RoutedMatches {
       await target.sumCounts((port) =>
         port.request({ type: 'postpone', group: target.record.id, ...rule }),
       );
-      this.#catalog.noteLoss('postponed', actor, target.record);
+      this.#catalog.recordLoss('postponed', actor, target.record);
       return gatherPostponement(this.#catalog, target);
     });
   }
@@ -168,7 +168,7 @@ export class RoutedMatches {
         retried += count;
         more = count > 0;
       }
-      this.#catalog.noteLoss('postponed_retried', actor, target.record);
+      this.#catalog.recordLoss('postponed_retried', actor, target.record);
       return { retried, more };
     });
   }

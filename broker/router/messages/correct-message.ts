@@ -72,7 +72,7 @@ export function correctMessage(
     if ('refused' in outcome) {
       throw new BrokerError(outcome.refused, outcome.detail ? { detail: outcome.detail } : {});
     }
-    catalog.noteLoss('message_deleted', actor, queue);
+    catalog.recordLoss('message_deleted', actor, queue);
     const corrected = {
       id: formatMessageId(partition, outcome.offset),
       partition,

@@ -78,7 +78,7 @@ export class JobsByPrefix {
         throw result.cancelled > 0 ? interrupted(error, result) : error;
       } finally {
         if (result.cancelled > 0) {
-          this.#catalog.noteLoss('matches_deleted', actor, reach.record);
+          this.#catalog.recordLoss('matches_deleted', actor, reach.record);
         }
       }
     });

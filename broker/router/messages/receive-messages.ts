@@ -379,7 +379,7 @@ async function receiveIn(
     ? { type: 'receive', group: record.id, room: reserved, ...consumer }
     : { type: 'receive', group: record.id, bytesMax: reserved.offer(), ...consumer };
 
-  const noteBacklog = line?.asking(port.partition);
+  const recordBacklog = line?.asking(port.partition);
   let cancel = () => {};
   const value = await port.request(input, (cancelReceive) => {
     cancel = cancelReceive;
@@ -393,7 +393,7 @@ async function receiveIn(
 
   if (value.type === 'received') {
     reservation.resize(reservation.bytes + bytesOfGrants(value.grants));
-    noteBacklog?.(value.backlog ?? port.backlogOf(record.id));
+    recordBacklog?.(value.backlog ?? port.backlogOf(record.id));
   }
   reserved[Symbol.dispose]();
 

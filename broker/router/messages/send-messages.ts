@@ -122,7 +122,7 @@ function publishAll(
   const { catalog, actor } = send;
   const batches = splitByPartition(send, routes);
   if (actor.token && catalog.runtime.featureLevel.current >= resultsFeatureLevel) {
-    noteToken(batches, actor.token);
+    recordToken(batches, actor.token);
   }
 
   if (batches.length === 1) {
@@ -136,7 +136,7 @@ function publishAll(
  * Records in each message to a queue which service token sent it. That token may read the message's
  * result.
  */
-function noteToken(batches: readonly PartitionBatch[], { id }: { readonly id: string }): void {
+function recordToken(batches: readonly PartitionBatch[], { id }: { readonly id: string }): void {
   const tokenHash = hashText(id);
   for (const { messages } of batches) {
     for (const { message } of messages) {

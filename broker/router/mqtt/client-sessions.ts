@@ -231,7 +231,7 @@ export class ClientSessions implements SessionHost {
       }
 
       const [user, client] = splitName(name);
-      this.devices.noteLogin({ user, client, from, credential: claimant?.token?.id });
+      this.devices.recordLogin({ user, client, from, credential: claimant?.token?.id });
 
       const session = this.#byName.get(name);
       // A late announcement must not close a later connection. The margin allows for clocks that

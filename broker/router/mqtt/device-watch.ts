@@ -42,16 +42,18 @@ export class DeviceWatch {
     return [this.logins, this.drops, this.takeovers, this.keepAlives];
   }
 
-  /** Notes a successful login at any node of the cluster. */
-  noteLogin(device: Device): void {
+  /** Records a successful login at any node of the cluster. */
+  recordLogin(device: Device): void {
     this.known.add(device);
     if (device.client !== '') {
       this.logins.forget(device.user, device.client);
     }
   }
 
-  /** Notes a refused publish. `isCured` tells whether a missing permission was granted since. */
-  noteDrop(
+  /**
+   * Records a refused publish. `isCured` returns whether a missing permission was granted since.
+   */
+  recordDrop(
     user: string,
     client: string,
     text: string,
@@ -59,11 +61,11 @@ export class DeviceWatch {
     isCured?: () => boolean,
   ): void {
     const isFirst = !this.drops.hasUser(user);
-    this.drops.note(user, client, text, isCured, facts);
+    this.drops.record(user, client, text, isCured, facts);
 
     if (isFirst) {
       const { problem } = this.drops.get(user, client)!;
-      this.#catalog.runtime.events.note('publish_dropped', { user, client, problem });
+      this.#catalog.runtime.events.record('publish_dropped', { user, client, problem });
     }
   }
 

@@ -100,7 +100,7 @@ export class FullQuotas {
       }
       this.#quotas.delete(user);
       if (!full.has(user)) {
-        events.note('quota_has_room', { user }, occurrence(user, quota.limit));
+        events.record('quota_has_room', { user }, occurrence(user, quota.limit));
       }
     }
     for (const [user, use] of full) {
@@ -110,7 +110,7 @@ export class FullQuotas {
       const limit = byteLimits.get(user)!;
       this.#quotas.set(user, { since: now, limit, use, fullAt: steadyNow, willBytes: 0 });
       const filler = fillerText(use && fillerOf(use));
-      events.note('quota_full', { user, limit, filler }, occurrence(user, limit));
+      events.record('quota_full', { user, limit, filler }, occurrence(user, limit));
     }
   }
 
@@ -152,7 +152,7 @@ export class FullQuotas {
     }
     quota.willBytes += bytes;
     if (quota.willBytes > willBytesMax) {
-      this.#runtime.events.note('wills_dropped', { user });
+      this.#runtime.events.record('wills_dropped', { user });
     }
     return true;
   }

@@ -134,7 +134,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     await this.#catchUp();
     const record = this.#find(actor, 'delete', name);
     const offset = await this.#catalog.append({ scheduleRemoved: { id: record.id } });
-    this.#catalog.noteLoss('deleted', actor, record);
+    this.#catalog.recordLoss('deleted', actor, record);
     try {
       await this.#portOf(record).applyCatalog(offset);
     } catch (error) {

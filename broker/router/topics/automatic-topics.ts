@@ -117,7 +117,7 @@ export class AutomaticTopics {
       }
       const id = await catalog.append({ topicDefined: this.#definition(actor, name, use) });
       if (catalog.state.topicById(id)) {
-        catalog.runtime.events.note('topic_created', { name, user: actor.user });
+        catalog.runtime.events.record('topic_created', { name, user: actor.user });
       }
     }
     const topic = catalog.state.topics.get(name);

@@ -79,7 +79,7 @@ export class AddressIndex {
     return this.#sorted;
   }
 
-  /** Notes a message. Messages may come in any order. */
+  /** Records a message. Messages may come in any order. */
   add(part: PartitionIndexer, [address, offset, at, clears]: Sighting): IndexedAddress | undefined {
     const key = keyOf(address);
     const known = this.#byKey.get(key);
@@ -128,7 +128,7 @@ export class AddressIndex {
   }
 
   /**
-   * Notes an old retained message. It is the latest one again when the later ones have been
+   * Records an old retained message. It is the latest one again when the later ones have been
    * trimmed.
    */
   addRetained(
@@ -204,7 +204,7 @@ export class PartitionIndexer {
     return this.#gaps.length === 0 && this.#pass === undefined;
   }
 
-  /** Notes what the leader keeps now. The answers of two calls may overtake each other. */
+  /** Records what the leader keeps now. The responses of two calls may overtake each other. */
   update(span: TopicSpan): void {
     const before = this.#span;
     const { trimmed, end, retained } = span;

@@ -99,7 +99,7 @@ export class RoutedTopics implements api.TopicCalls {
     return this.#catalog.use(actor, 'purge', 'topic', name, async (target) => {
       const request = { type: 'purgeTopic', topic: target.record.id, by: actor.user } as const;
       const dropped = await target.sumCounts((port) => port.request(request));
-      this.#catalog.noteLoss('purged', actor, target.record);
+      this.#catalog.recordLoss('purged', actor, target.record);
       return { dropped };
     });
   }

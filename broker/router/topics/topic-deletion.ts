@@ -155,7 +155,7 @@ async function removeReaders(catalog: CatalogService, actor: Actor, topic: Topic
   const reason = state.featureLevel >= deletedWithTopicFeatureLevel && { withTopic: true };
   const remove = async (reader: SubscriptionRecord) => {
     await catalog.append({ groupRemoved: { id: reader.id, by: actor.user, ...reason } });
-    catalog.noteLoss('deleted', actor, reader);
+    catalog.recordLoss('deleted', actor, reader);
   };
 
   while (readers.length > 0) {

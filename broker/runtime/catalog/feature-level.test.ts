@@ -24,7 +24,7 @@ function leaderAmong(offers: Record<string, number | undefined>) {
       featureLevels: async () => new Map(Object.entries(offers)),
       fenceOlderNodes: async (level) => void done.push(`fence ${level}`),
     },
-    events: { note: (code) => void done.push(code) },
+    events: { record: (code) => void done.push(code) },
   };
   return { level: new FeatureLevel(node, 2), node, fold, offers, done };
 }

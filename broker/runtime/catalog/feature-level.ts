@@ -13,7 +13,7 @@ export interface LevelNode {
   readonly catalog: { readonly isServing: boolean; readonly log: { readonly fold: CatalogFold } };
   readonly sharedCatalog: { append(entry: IEntry): Promise<number>; catchUp(): Promise<void> };
   readonly membership: Pick<Membership, 'featureLevels' | 'fenceOlderNodes'>;
-  readonly events: Pick<EventLog, 'note'>;
+  readonly events: Pick<EventLog, 'record'>;
 }
 
 /**
@@ -114,7 +114,7 @@ export class FeatureLevel {
     const isNewCluster = catalog.log.fold.signingKeys().length === 0;
     await sharedCatalog.append({ featureLevelRaised: { level } });
     if (!isNewCluster) {
-      events.note('feature_level_raised', { featureLevel: level }, String(level));
+      events.record('feature_level_raised', { featureLevel: level }, String(level));
     }
     return offers;
   }

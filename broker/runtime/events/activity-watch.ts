@@ -20,7 +20,7 @@ interface Burst {
 }
 
 /**
- * Reports bursts of dead letters in the partitions that this node leads, notes their timings, and
+ * Reports bursts of dead letters in the partitions that this node leads, records their timings, and
  * unlists idle queues.
  */
 export class ActivityWatch {
@@ -58,7 +58,7 @@ export class ActivityWatch {
     for (const { timekeeping, attempts } of leaders) {
       timekeeping.record(date);
       if (calmMs < passedMs) {
-        attempts.noteStall(date - passedMs, date - calmMs);
+        attempts.recordStall(date - passedMs, date - calmMs);
       }
     }
     for (const leader of leaders) {
@@ -76,7 +76,7 @@ export class ActivityWatch {
       }
       this.#bursts.delete(id);
       if (isBurst && this.#reports++ < reportsMax) {
-        this.#events.note('dead_letters', facts);
+        this.#events.record('dead_letters', facts);
       }
     }
   }

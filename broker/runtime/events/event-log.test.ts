@@ -10,7 +10,7 @@ const clock = { now: () => 1_000 };
 
 test('an event is written to the log of the node with its facts in the text', () => {
   const written: NodeEvent[] = [];
-  new EventLog('n1', clock, (event) => written.push(event)).note('coordinator_back', {
+  new EventLog('n1', clock, (event) => written.push(event)).record('coordinator_back', {
     seconds: 7,
   });
   assert.equal(written, [
@@ -28,13 +28,13 @@ test('an event is written to the log of the node with its facts in the text', ()
 
 test('a reader gets each event once, and all of them after a restart of the node', () => {
   const log = new EventLog('n1', clock);
-  log.note('node_joined', { peer: 'n2' }, 'x');
+  log.record('node_joined', { peer: 'n2' }, 'x');
   const first = log.since();
   assert.equal(
     first.events.map(({ id }) => id),
     ['node_joined:x'],
   );
-  log.note('node_left', { peer: 'n2' });
+  log.record('node_left', { peer: 'n2' });
   assert.equal(
     log.since(first).events.map(({ code }) => code),
     ['node_left'],
@@ -46,7 +46,7 @@ test('a reader gets each event once, and all of them after a restart of the node
 test('the newest thousand events are kept', () => {
   const log = new EventLog('n1', clock);
   for (let seconds = 0; seconds < 3_500; seconds++) {
-    log.note('store_back', { seconds });
+    log.record('store_back', { seconds });
   }
   const { events } = log.since();
   assert.is(events.length, 1_000);
@@ -64,9 +64,9 @@ test('the events of the last day survive a restart and a flood of dead letters, 
     const openAt = (hour: number) =>
       openEventLog({ node: 'n1', data }, { now: () => hour * 3_600_000 }, () => {});
     const { events, eventsSaved } = await openAt(1);
-    events.note('node_down', { peer: 'n2' });
+    events.record('node_down', { peer: 'n2' });
     for (let n = 0; n < 1_100; n++) {
-      events.note('dead_letters', { count: 10, kind: 'queue', name: 'q' });
+      events.record('dead_letters', { count: 10, kind: 'queue', name: 'q' });
     }
     await eventsSaved();
     const restarted = (await openAt(2)).events;

@@ -96,7 +96,7 @@ export class EventLog {
    * Records an event. Nodes that see the same thing pass the same `occurrence`, so that it is
    * listed once.
    */
-  note<Code extends EventCode>(code: Code, facts: EventFacts<Code>, occurrence?: string): void {
+  record<Code extends EventCode>(code: Code, facts: EventFacts<Code>, occurrence?: string): void {
     const id =
       occurrence === undefined
         ? `${this.#node}:${this.#run}:${this.#next}`

@@ -81,7 +81,7 @@ export class EventWatch {
     this.#lookedAt = now;
     // A single node may have rested during the gap.
     if (gapMs > pausedMs && (gapMs > pausedMs + restMs || cluster() !== undefined)) {
-      this.#events.note('node_paused', { seconds: Math.round(gapMs / 1_000) });
+      this.#events.record('node_paused', { seconds: Math.round(gapMs / 1_000) });
       this.#graceUntil = now + graceMs;
     }
     if (now < this.#graceUntil) {
@@ -151,7 +151,7 @@ class PeerWatch {
         losses: 0,
       });
       if (!isFirst) {
-        this.#events.note('node_joined', { peer }, process);
+        this.#events.record('node_joined', { peer }, process);
       }
     }
     for (const [peer, known] of this.#peers) {
@@ -183,11 +183,15 @@ class PeerWatch {
     }
     const occurrence = `${known.process}:${known.losses}`;
     if (change === 'ended') {
-      this.#events.note('node_back', { peer }, occurrence);
+      this.#events.record('node_back', { peer }, occurrence);
     } else if (stopped.has(peer)) {
-      this.#events.note('node_left', { peer }, occurrence);
+      this.#events.record('node_left', { peer }, occurrence);
     } else {
-      this.#events.note(nodes.has(peer) ? 'node_down' : 'node_unregistered', { peer }, occurrence);
+      this.#events.record(
+        nodes.has(peer) ? 'node_down' : 'node_unregistered',
+        { peer },
+        occurrence,
+      );
     }
     if (change === 'began' && !nodes.has(peer)) {
       this.#peers!.delete(peer);
@@ -203,7 +207,7 @@ class PeerWatch {
     if (isFirst && seat.node !== this.#own) {
       return;
     }
-    this.#events.note('controller_changed', { peer: seat.node }, String(seat.controllerEpoch));
+    this.#events.record('controller_changed', { peer: seat.node }, String(seat.controllerEpoch));
   }
 }
 
@@ -268,10 +272,10 @@ class PlacementWatch {
     const isMoving = all.some(({ target }) => target !== undefined);
     const moving = this.#moving.look(isMoving, now);
     if (moving === 'began') {
-      this.#events.note('copies_moving', {});
+      this.#events.record('copies_moving', {});
     }
     if (moving === 'ended') {
-      this.#events.note('copies_moved', {});
+      this.#events.record('copies_moved', {});
     }
 
     const partitions = all.filter(
@@ -279,10 +283,10 @@ class PlacementWatch {
     ).length;
     const leaderless = this.#leaderless.look(partitions > 0, now);
     if (leaderless === 'began') {
-      this.#events.note('leaders_missing', { partitions });
+      this.#events.record('leaders_missing', { partitions });
     }
     if (leaderless === 'ended') {
-      this.#events.note('leaders_complete', {});
+      this.#events.record('leaders_complete', {});
     }
   }
 
@@ -308,7 +312,7 @@ class PlacementWatch {
       a < b ? -1 : 1,
     );
     const text = counts.map(([node, { length }]) => `${node} ${length}`).join(', ');
-    this.#events.note('leaders_changed', { partitions, leaders: text });
+    this.#events.record('leaders_changed', { partitions, leaders: text });
   }
 
   /** Reports when a node with lagging replicas is up and catching up, and when it has caught up. */
@@ -334,11 +338,11 @@ class PlacementWatch {
 
     const change = behind.condition.look(partitions > 0, now);
     if (change === 'ended' && held.length > 0) {
-      this.#events.note('node_in_sync', { peer });
+      this.#events.record('node_in_sync', { peer });
     }
     const isCatchingUp = behind.condition.isReported && isUp;
     if (isCatchingUp && !behind.isCatchingUp) {
-      this.#events.note('node_catching_up', { peer, partitions });
+      this.#events.record('node_catching_up', { peer, partitions });
     }
     behind.isCatchingUp = isCatchingUp;
   }
@@ -431,35 +435,35 @@ class OwnWatch {
     const events = this.#events;
     const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
     if (coordinator === 'began') {
-      events.note('coordinator_away', {});
+      events.record('coordinator_away', {});
     }
     if (coordinator === 'ended') {
-      events.note('coordinator_back', { seconds: this.#coordinator.seconds(now) });
+      events.record('coordinator_back', { seconds: this.#coordinator.seconds(now) });
     }
 
     const store = this.#store.look(isStoreUnavailable, now);
     if (store === 'began') {
-      events.note('store_away', {});
+      events.record('store_away', {});
     }
     if (store === 'ended') {
-      events.note('store_back', { seconds: this.#store.seconds(now) });
+      events.record('store_back', { seconds: this.#store.seconds(now) });
     }
 
     this.#lookAtDisk(state, now);
 
     const clock = this.#clock.look(clockAheadMs !== 0, now);
     if (clock === 'began') {
-      events.note('clock_off', { gap: formatClockGap(clockAheadMs) });
+      events.record('clock_off', { gap: formatClockGap(clockAheadMs) });
     }
     if (clock === 'ended') {
-      events.note('clock_right', {});
+      events.record('clock_right', {});
     }
 
     this.#lookAtSends(state, now);
 
     for (const name of state.miscounted) {
       if (!this.#miscounted.has(name)) {
-        events.note('counts_estimated', { name });
+        events.record('counts_estimated', { name });
       }
       this.#miscounted.add(name);
     }
@@ -469,36 +473,36 @@ class OwnWatch {
       return;
     }
     this.#fetchedBefore = fetched;
-    events.note('copies_fetched', { partitions });
+    events.record('copies_fetched', { partitions });
   }
 
   #lookAtSends({ refusing, isLeader, isOverloaded = false }: OwnState, now: number): void {
     const overload = this.#overload.look(isOverloaded, now);
     if (overload !== undefined) {
-      this.#events.note(overload === 'began' ? 'node_overloaded' : 'overload_ended', {});
+      this.#events.record(overload === 'began' ? 'node_overloaded' : 'overload_ended', {});
     }
 
     const sends = this.#refusing.look(refusing > 0, now);
     if (sends === 'began') {
-      this.#events.note('sends_refused', { partitions: refusing });
+      this.#events.record('sends_refused', { partitions: refusing });
     }
     if (sends === 'ended') {
-      this.#events.note(isLeader ? 'sends_accepted' : 'sends_moved', {});
+      this.#events.record(isLeader ? 'sends_accepted' : 'sends_moved', {});
     }
   }
 
   #lookAtDisk({ isDiskFull, freeBytes, findLargestPart }: OwnState, now: number): void {
     const disk = this.#disk.look(isDiskFull, now);
     if (disk === 'ended') {
-      this.#events.note('disk_has_room', { freeMiB: toMiB(freeBytes) });
+      this.#events.record('disk_has_room', { freeMiB: toMiB(freeBytes) });
     }
     if (disk !== 'began') {
       return;
     }
-    this.#events.note('disk_full', { freeMiB: toMiB(freeBytes) });
+    this.#events.record('disk_full', { freeMiB: toMiB(freeBytes) });
     const part = findLargestPart?.();
     if (part) {
-      this.#events.note('disk_largest_part', {
+      this.#events.record('disk_largest_part', {
         filler: fillerText(part),
         usedMiB: toMiB(part.bytes),
       });

@@ -81,7 +81,7 @@ export async function handlePeerCall(
         ...(call.events && { events: runtime.events.since(call.events) }),
       };
     case 'stopping':
-      runtime.membership.peerNotes.stopped.add(from);
+      runtime.membership.peerInfo.stopped.add(from);
       return undefined;
     case 'feed':
       return (

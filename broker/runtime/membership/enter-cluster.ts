@@ -126,7 +126,7 @@ export interface JoiningNode {
   readonly store: MemberStore;
   readonly admission: Admission;
   readonly coordinator: Coordinator;
-  readonly events: Pick<EventLog, 'note'>;
+  readonly events: Pick<EventLog, 'record'>;
   /** How many nodes are registered now. */
   readonly liveNodes: () => number;
   /** Resolves at the next event of the coordinator. */
@@ -152,12 +152,12 @@ export async function enterCluster(
       coordinator.createCluster(cluster, records, resolve, history),
     );
     if (outcome === 'done') {
-      events.note('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
+      events.record('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
     }
   };
-  const noteIgnored = (option: string, wanted: number | undefined, used: number) => {
+  const warnIgnored = (option: string, wanted: number | undefined, used: number) => {
     if (wanted !== undefined && wanted !== used) {
-      events.note('option_ignored', { option, wanted, used });
+      events.record('option_ignored', { option, wanted, used });
     }
   };
   for (;;) {
@@ -165,11 +165,11 @@ export async function enterCluster(
       coordinator.readCluster(resolve),
     );
     if (cluster !== undefined) {
-      noteIgnored('--copies', given?.copies, cluster.copies);
-      noteIgnored('--min-in-sync', given?.minInSync, cluster.minInSync);
+      warnIgnored('--copies', given?.copies, cluster.copies);
+      warnIgnored('--min-in-sync', given?.minInSync, cluster.minInSync);
       return cluster;
     }
-    if (store.note.place !== undefined) {
+    if (store.metadata.place !== undefined) {
       throw new RecordsDistrusted();
     }
     if (store.replicas.length > 0 && store.cluster !== undefined) {

@@ -47,7 +47,7 @@ import { type ClusterDescription, type NodeDescription, nodeReport } from './nod
 import { withinNodeLimit } from './node-limit.ts';
 import { SpeedMonitor } from './pace.ts';
 import { PeerCalls } from './peer-calls.ts';
-import { PeerNotes } from './peer-notes.ts';
+import { PeerInfoCache } from './peer-notes.ts';
 import { Reach } from './reach.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { RetiredReplicas } from './retired-replicas.ts';
@@ -92,7 +92,7 @@ const readMs = 500;
 export class Membership {
   readonly leaders: Leaders;
   readonly calls: PeerCalls;
-  readonly peerNotes: PeerNotes;
+  readonly peerInfo: PeerInfoCache;
   readonly replicas: ReplicaOpener;
   readonly reach: Reach;
   readonly speed: SpeedMonitor;
@@ -155,7 +155,7 @@ export class Membership {
       isServing,
       answer: handleCall,
     });
-    this.peerNotes = new PeerNotes(this.calls);
+    this.peerInfo = new PeerInfoCache(this.calls);
     this.reach = new Reach({ ...options, membership: this });
     this.speed = new SpeedMonitor({
       ...options,
@@ -226,7 +226,7 @@ export class Membership {
     }
     const records = this.isReachable ? this.#controller?.records : undefined;
     const firstRecords = this.#controller?.firstRecords;
-    const { stopped } = this.peerNotes;
+    const { stopped } = this.peerInfo;
     return {
       nodes: this.#nodes,
       connected: this.#connected,
@@ -358,14 +358,14 @@ export class Membership {
   connected(node: string): void {
     this.#connected.add(node);
     this.#wereConnected.add(node);
-    this.peerNotes.connected(node);
+    this.peerInfo.connected(node);
     this.#controller?.connected(node);
     this.#options.hosted.tell({ type: 'connected', node });
   }
 
   disconnected(node: string): void {
     this.#connected.delete(node);
-    this.peerNotes.disconnected(node);
+    this.peerInfo.disconnected(node);
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
     this.reach.look();
@@ -379,14 +379,14 @@ export class Membership {
     const { name } = this.#options;
     const others = [...this.#nodes].filter(([node]) => node !== name);
     const nodes = others.map(async ([node, { isDraining, zone }]) => {
-      return { name: node, isDraining, zone, description: await this.peerNotes.describe(node) };
+      return { name: node, isDraining, zone, description: await this.peerInfo.describe(node) };
     });
     const { isDraining = false, zone } = this.#nodes.get(name) ?? {};
     return {
       coordinator: this.isAlone ? 'standalone' : 'zookeeper',
       isReachable: this.isReachable,
       coordinatorServers: this.coordinatorServers,
-      peerNotes: this.peerNotes,
+      peerInfo: this.peerInfo,
       controller: this.#seat?.node,
       featureLevel: this.#options.hosted.catalog.log.fold.featureLevel,
       copies: this.replicationFactor,
@@ -514,7 +514,7 @@ export class Membership {
   tick(now: number, space: OwnSpace): void {
     this.speed.lookAtCpu(now);
     this.admission?.tick(now);
-    this.peerNotes.tick(now);
+    this.peerInfo.tick(now);
     if (now - this.#decidedAt >= decideMs * this.speed.cpu.timerFactor) {
       this.#decidedAt = now;
       this.speed.look(now);

@@ -94,7 +94,7 @@ export interface ClusterDescription {
   readonly isReachable: boolean;
   readonly coordinatorServers?: Coordinator['servers'];
   /** The last known URLs of each peer, and the peers that announced their stop. */
-  readonly peerNotes: {
+  readonly peerInfo: {
     readonly addresses: ReadonlyMap<string, ClientAddresses>;
     readonly stopped: ReadonlySet<string>;
   };

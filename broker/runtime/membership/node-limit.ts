@@ -17,8 +17,8 @@ export class ClusterFull extends StorageError {
 }
 
 /**
- * Runs `register`, which notes the cluster in the store and then registers the node. A node that is
- * refused keeps its store as it was (docs/internals/replication.md, rule 56).
+ * Runs `register`, which records the cluster in the store and then registers the node. A node that
+ * is refused keeps its store as it was (docs/internals/replication.md, rule 56).
  */
 export async function withinNodeLimit(
   store: MemberStore,
@@ -26,8 +26,8 @@ export async function withinNodeLimit(
   expectNodes: number,
   register: () => Promise<void>,
 ): Promise<void> {
-  const { note } = store;
-  const isEmpty = note.place === undefined && store.replicas.length === 0;
+  const { metadata } = store;
+  const isEmpty = metadata.place === undefined && store.replicas.length === 0;
   if (isEmpty && expectNodes > limits.nodesMax) {
     await refuseFounding(coordinator, expectNodes);
   }
@@ -36,7 +36,7 @@ export async function withinNodeLimit(
     await register();
   } catch (error) {
     if (isEmpty && error instanceof ClusterFull) {
-      await store.save(note).catch(ignoreFullDisk);
+      await store.save(metadata).catch(ignoreFullDisk);
     }
     throw error;
   }

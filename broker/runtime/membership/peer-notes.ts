@@ -4,8 +4,11 @@ import type { PeerCalls } from './peer-calls.ts';
 /** The pause before a peer that has not told its address is asked again. */
 const askAgainMs = 1_000;
 
-/** A node's notes on its peers, so that its status can describe them while they do not answer. */
-export class PeerNotes {
+/**
+ * The last known facts about a node's peers, so that its status can describe them while they do not
+ * respond.
+ */
+export class PeerInfoCache {
   /** Each peer's last known URLs for clients. */
   readonly addresses = new Map<string, ClientAddresses>();
   /** The peers that announced their stop, and have not connected since. */
@@ -38,7 +41,7 @@ export class PeerNotes {
     }
   }
 
-  /** Asks a peer for its status, and notes its address. Undefined after a timeout. */
+  /** Asks a peer for its status, and records its address. Undefined after a timeout. */
   async describe(node: string): ReturnType<PeerCalls['describe']> {
     const description = await this.#calls.describe(node);
     if (description?.address) {

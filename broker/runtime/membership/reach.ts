@@ -247,13 +247,13 @@ export class Reach {
     const { broken } = this.#links;
     for (const peer of broken) {
       if (!this.#reportedLinks.includes(peer)) {
-        events.note('link_broken', { peer });
+        events.record('link_broken', { peer });
       }
     }
     const mended = this.#reportedLinks.filter((peer) => !broken.includes(peer));
     for (const peer of mended) {
       if (this.#peers.get(peer)?.isCallable) {
-        events.note('link_works', { peer });
+        events.record('link_works', { peer });
       }
     }
     this.#reportedLinks = broken;
@@ -265,12 +265,12 @@ export class Reach {
       return;
     }
     if (this.#cutAt !== undefined) {
-      events.note('cut_off_ended', { seconds: Math.round((now - this.#cutAt) / 1_000) });
+      events.record('cut_off_ended', { seconds: Math.round((now - this.#cutAt) / 1_000) });
       this.#cutAt = undefined;
       return;
     }
     this.#cutAt = now;
-    events.note('cut_off', { reason: this.#cause });
+    events.record('cut_off', { reason: this.#cause });
     for (const listener of [...this.#listeners]) {
       listener();
     }

@@ -23,7 +23,7 @@ interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
   /** The peers to which this node is connected. */
   readonly connected: ReadonlySet<string>;
   readonly onFailure: (error: Error) => void;
-  /** The store with its notes about the cluster. Undefined on a single node. */
+  /** The store with its metadata about the cluster. Undefined on a single node. */
   store(): MemberStore | undefined;
   /**
    * The ids under which this node is registered. They can change while a replica is being opened.
@@ -71,7 +71,7 @@ export class ReplicaOpener {
         continue;
       }
       // A doubtful replica may wait long for a leader, and must not hold up the others.
-      if (store()?.note.doubtful.includes(partition)) {
+      if (store()?.metadata.doubtful.includes(partition)) {
         this.#openOnce(partition).catch(onFailure);
       } else if (isOnServer(storage)) {
         opening.push(this.#openOnce(partition));
@@ -111,7 +111,7 @@ export class ReplicaOpener {
     const { hosted, name, storage, leaders, connected, registration, watch, isClosed } =
       this.#tools;
     const store = this.#tools.store();
-    if (store?.note.doubtful.includes(partition)) {
+    if (store?.metadata.doubtful.includes(partition)) {
       await replaceDoubtful(partition, {
         ...this.#tools,
         store,

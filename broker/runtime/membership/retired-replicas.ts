@@ -47,7 +47,7 @@ interface RetiringTools {
     readonly replication: { readonly settings: { readonly copies: number } };
     readonly coordinator: { watch(partition: number): void };
   };
-  readonly events: Pick<EventLog, 'note'>;
+  readonly events: Pick<EventLog, 'record'>;
   readonly clock: Clock;
   readonly after: After;
   readonly onFailure: (error: Error) => void;
@@ -207,9 +207,9 @@ export class RetiredReplicas {
       return;
     }
     this.#since.delete(partition);
-    events.note('replica_deleted', { partition, nodes: record.replicas.join(', ') });
+    events.record('replica_deleted', { partition, nodes: record.replicas.join(', ') });
 
-    const doubtful = store.note.doubtful.filter((other) => other !== partition);
+    const doubtful = store.metadata.doubtful.filter((other) => other !== partition);
     await store.save({ doubtful }).catch(ignoreFullDisk);
   }
 
@@ -227,7 +227,7 @@ export class RetiredReplicas {
     const { store, hosted } = this.#tools;
     const state = store.replicas.find((replica) => replica.partition === partition);
     const isCompared = hosted.catalog.log.fold.featureLevel >= comparedDeletionFeatureLevel;
-    if (state === undefined || !isCompared || store.note.doubtful.includes(partition)) {
+    if (state === undefined || !isCompared || store.metadata.doubtful.includes(partition)) {
       return { starts: [], committed: 0 };
     }
     return { starts: state.epochs, committed: store.committed(state) };

@@ -44,9 +44,9 @@ const waysBack: Record<string, (settings: NodeSettings) => Promise<Partial<NodeS
   },
   '--accept-storage': async ({ data }) => {
     const file = join(data, 'store.json');
-    const note = JSON.parse(readFileSync(file, 'utf8'));
-    writeFileSync(file, JSON.stringify({ ...note, failure: 'a sync failed' }));
-    return { acceptStorage: note.code };
+    const metadata = JSON.parse(readFileSync(file, 'utf8'));
+    writeFileSync(file, JSON.stringify({ ...metadata, failure: 'a sync failed' }));
+    return { acceptStorage: metadata.code };
   },
 };
 

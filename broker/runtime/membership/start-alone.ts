@@ -5,9 +5,9 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { blankNote } from '../../core/recovery/member-note.ts';
+import { emptyMetadata } from '../../core/recovery/member-note.ts';
 import { aloneTimeline, recoveryEpochAbove } from '../../core/recovery/timeline.ts';
-import { replicasOf, StoreNote } from '../store/store-notes.ts';
+import { replicasOf, StoreMetadata } from '../store/store-notes.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 
 /**
@@ -25,7 +25,7 @@ export async function prepareToRunAlone(
   }
 
   const wasMember = await leaveCluster(identity, basics);
-  const goingBack = StoreNote.ofGoingBack(basics.storage);
+  const goingBack = StoreMetadata.ofGoingBack(basics.storage);
   const isMarked = (await goingBack.read(identity)) === true;
   if (!wasMember && !isMarked && loss === undefined && !basics.isStoreAccepted) {
     return identity;
@@ -72,19 +72,22 @@ async function leaveCluster(
   identity: StorageIdentity,
   { storage, acceptAlone }: NodeBasics,
 ): Promise<boolean> {
-  const stored = StoreNote.ofMember(storage);
-  const note =
-    (await stored.read(identity)) ?? (stored.isDamaged ? { ...blankNote, place: '' } : undefined);
-  if (note?.place === undefined) {
+  const stored = StoreMetadata.ofMember(storage);
+  const metadata =
+    (await stored.read(identity)) ??
+    (stored.isDamaged ? { ...emptyMetadata, place: '' } : undefined);
+  if (metadata?.place === undefined) {
     return false;
   }
-  const code = crc32(`${note.storageId} ${note.bootSequence}`).toString(16).padStart(8, '0');
-  const cluster = note.place === '' ? 'a cluster' : `the cluster at ${note.place}`;
+  const code = crc32(`${metadata.storageId} ${metadata.bootSequence}`)
+    .toString(16)
+    .padStart(8, '0');
+  const cluster = metadata.place === '' ? 'a cluster' : `the cluster at ${metadata.place}`;
   const reason = `This store is a member of ${cluster}, and cannot return there once it has run alone`;
-  if (!note.isBackup) {
+  if (!metadata.isBackup) {
     acceptAlone?.(reason, code);
   }
-  await stored.write({ ...blankNote, history: aloneTimeline });
+  await stored.write({ ...emptyMetadata, history: aloneTimeline });
   return true;
 }
 

@@ -356,7 +356,7 @@ async function scanEntries(
   for await (const { offset: entryOffset, entry } of entries) {
     for (const search of searches) {
       if (!search.isOver) {
-        note(search, offset, entryOffset, entry);
+        recordEntry(search, offset, entryOffset, entry);
       }
     }
     if (searches.every(({ isOver }) => isOver)) {
@@ -365,7 +365,12 @@ async function scanEntries(
   }
 }
 
-function note(search: HistorySearch, offset: number, entryOffset: number, entry: IEntry): void {
+function recordEntry(
+  search: HistorySearch,
+  offset: number,
+  entryOffset: number,
+  entry: IEntry,
+): void {
   const { events, group, isIncomplete } = search;
   // A backfill added the message only here, so earlier entries were about other messages.
   if (

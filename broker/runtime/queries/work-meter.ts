@@ -34,7 +34,7 @@ export class WorkMeter {
     return Math.min(this.#cpuMs() - this.#beganAt, unseenFactor * this.#stretchesMs);
   }
 
-  /** Notes that the task runs now. It must be called from the continuation of a promise. */
+  /** Records that the task runs now. It must be called from the continuation of a promise. */
   step(): void {
     if (this.#stretchBeganAt === undefined) {
       this.#stretchBeganAt = this.#cpuMs();

@@ -21,7 +21,7 @@ import {
   type Verdict,
   type WaitReason,
 } from '../../core/recovery/judge-store.ts';
-import { isRestored, type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
+import { isRestored, type MemberMetadata, newestRecords } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { aloneTimeline, firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
 import { newestSettings, type ReplicationSettings } from '../../core/replica/copy-settings.ts';
@@ -90,15 +90,15 @@ export interface AdmissionTools extends ClusterPlace {
   readonly nodes: () => RegisteredNodes;
   readonly missingNodes: () => readonly string[];
   readonly replicaSettings: () => ReplicationSettings;
-  readonly events: Pick<EventLog, 'note'>;
+  readonly events: Pick<EventLog, 'record'>;
   readonly after: After;
   readonly onFailure: (error: Error) => void;
 }
 
 /**
  * Lets a node use the coordinator's records only while they fit its store
- * (docs/internals/replication.md, rules 31 to 39). It keeps the store's notes current, and answers
- * `cluster recover`.
+ * (docs/internals/replication.md, rules 31 to 39). It keeps the store's metadata current, and
+ * responds to `cluster recover`.
  */
 export class Admission {
   /** The reason why the node waits, for the operator. Undefined once it is admitted. */
@@ -129,20 +129,20 @@ export class Admission {
   }
 
   get timeline(): Timeline {
-    return this.#store.note.history;
+    return this.#store.metadata.history;
   }
 
   /** Waits until the store may use the coordinator's records. Rejects with `StorageError`. */
   async enter(): Promise<void> {
     const { name, calls, after } = this.#tools;
     const store = this.#store;
-    const { node, storageId } = store.note;
+    const { node, storageId } = store.metadata;
     if (node !== name && storageId === store.storageId) {
       throw storeOfAnotherNode(node);
     }
     for (;;) {
       const view = await this.#inspect();
-      this.#dropOvertakenNote(view);
+      this.#dropOutdatedRecords(view);
       const verdict = judgeStore(this.#judged(), view);
       if (verdict === 'join') {
         calls.guard(() => {
@@ -158,10 +158,10 @@ export class Admission {
         }
         return;
       }
-      const { note } = store;
+      const { metadata } = store;
       const isDone = await this.#act(verdict, view).then(() => true, ignoreFullDisk);
       if (!isDone) {
-        store.note = note;
+        store.metadata = metadata;
         this.#say(fullText);
       }
       if (verdict !== 'adopt' || !isDone) {
@@ -196,8 +196,8 @@ export class Admission {
   }
 
   /**
-   * Reads the records on which a deletion may rely (rule 58), and saves them in the note. Undefined
-   * during a recovery, and if the records do not fit the store.
+   * Reads the records on which a deletion may rely (rule 58), and saves them in the metadata.
+   * Undefined during a recovery, and if the records do not fit the store.
    */
   async trustedRecords(): Promise<TrustedRecords | undefined> {
     const signs = this.#recoverySigns;
@@ -211,8 +211,8 @@ export class Admission {
     }
 
     // Records from before the move must never fit a store that lacks the replica.
-    const isNoted = await this.#stamping.run();
-    return isNoted ? { records: view.records, areValid } : undefined;
+    const isRecorded = await this.#stamping.run();
+    return isRecorded ? { records: view.records, areValid } : undefined;
   }
 
   hear(event: CoordinatorEvent): void {
@@ -234,7 +234,8 @@ export class Admission {
     if (this.#stage !== 'joined') {
       return;
     }
-    // The note grows with the partitions, so the pause between two writes does too: 1 ms for each.
+    // The metadata grows with the partitions, so the interval between two writes does too: 1 ms for
+    // each.
     if (now >= this.#stampAt && now >= this.#stampedAt + this.#tools.records.size) {
       this.#stampedAt = now;
       this.#stampAt = Number.POSITIVE_INFINITY;
@@ -295,24 +296,24 @@ export class Admission {
   #records(): Record<number, VersionedRecord> {
     // A waiting node also hears of records, but does not trust them.
     const heard = this.#stage === 'waiting' ? [] : this.#tools.records;
-    return Object.fromEntries(newestRecords([Object.entries(this.#store.note.records), heard]));
+    return Object.fromEntries(newestRecords([Object.entries(this.#store.metadata.records), heard]));
   }
 
   /**
    * The newest settings and records, the last boot of each store that is registered or in sync, and
    * the missing nodes.
    */
-  #knowledge(): Pick<MemberNote, 'cluster' | 'records' | 'boots' | 'missingNodes'> {
-    const noted = this.#store.note.cluster;
-    const cluster = noted && {
-      ...noted,
-      ...newestSettings([noted, this.#tools.replicaSettings()]),
+  #knowledge(): Pick<MemberMetadata, 'cluster' | 'records' | 'boots' | 'missingNodes'> {
+    const recorded = this.#store.metadata.cluster;
+    const cluster = recorded && {
+      ...recorded,
+      ...newestSettings([recorded, this.#tools.replicaSettings()]),
     };
     const records = this.#records();
     const members = Object.values(records).flatMap(({ record }) =>
       record.inSync.map(({ storageId }) => storageId),
     );
-    const kept = Object.entries(this.#store.note.boots).filter(([storageId]) =>
+    const kept = Object.entries(this.#store.metadata.boots).filter(([storageId]) =>
       members.includes(storageId),
     );
     const live = [...this.#tools.nodes().values()].map((node) => [
@@ -324,7 +325,7 @@ export class Admission {
   }
 
   #judged(): JudgedStore {
-    const { storageId, note, cluster } = this.#store;
+    const { storageId, metadata, cluster } = this.#store;
     const logs = new Map(this.#store.logs.map((log) => [log.partition, log]));
     for (const { partition, log, isRecovered } of this.#tools.hosted.all) {
       if (isRecovered) {
@@ -334,33 +335,33 @@ export class Admission {
     return {
       storageId,
       clusterId: cluster?.id,
-      note: { ...note, records: this.#records() },
+      note: { ...metadata, records: this.#records() },
       logs: [...logs.values()],
     };
   }
 
   /**
-   * Forgets the note's records if an older release, which keeps no note, has since joined these
-   * with this store.
+   * Forgets the metadata's records if an older release, which keeps no metadata, has since joined
+   * these with this store.
    */
-  #dropOvertakenNote({ stores, history }: CoordinatorView): void {
+  #dropOutdatedRecords({ stores, history }: CoordinatorView): void {
     const { name, identity } = this.#tools;
-    const { note } = this.#store;
+    const { metadata } = this.#store;
     const { boot = '', bootSequence = 0 } = stores.get(name) ?? {};
-    // This release notes its boot sequence before it registers.
+    // This release records its boot sequence before it registers.
     const isOvertaken =
       identity.boots.includes(boot) &&
-      bootSequence > note.bootSequence &&
-      note.history.id !== aloneTimeline.id;
+      bootSequence > metadata.bootSequence &&
+      metadata.history.id !== aloneTimeline.id;
     if (isOvertaken) {
-      this.#store.note = { ...note, history, stamp: 0, records: {} };
+      this.#store.metadata = { ...metadata, history, stamp: 0, records: {} };
     }
   }
 
   /** Whether the node cannot start until another node leads the catalog, which may never happen. */
   #awaitsCatalog(view: CoordinatorView): boolean {
-    const { note, replicas } = this.#store;
-    if (note.doubtful.includes(catalogPartition)) {
+    const { metadata, replicas } = this.#store;
+    if (metadata.doubtful.includes(catalogPartition)) {
       return true;
     }
     return replicas.length === 0 && isLost(catalogPartition, view);
@@ -391,8 +392,8 @@ export class Admission {
   }
 
   /**
-   * Notes in the store that it is a member of the cluster in `view`. On a full disk, the next stamp
-   * tries again.
+   * Records in the store that it is a member of the cluster in `view`. On a full disk, the next
+   * stamp tries again.
    */
   async #mark(
     { cluster, history, records, stamps, stores }: CoordinatorView,
@@ -404,8 +405,8 @@ export class Admission {
       return store.save({ bootSequence: identity.bootSequence }).catch(ignoreFullDisk);
     }
     const registered = stores.get(node);
-    // An older copy must not get a note that looks current. At the second mark, this process is the
-    // registered one.
+    // An older copy must not get metadata that looks current. At the second call, this process is
+    // the registered one.
     const isEarlierProcess =
       registered?.storageId === store.storageId && registered.boot !== identity.boots.at(-1);
     if (
@@ -448,17 +449,21 @@ export class Admission {
     const { events } = this.#tools;
     const store = this.#store;
     const doubtful = await store.adopt(
-      history.stores.find(({ token }) => token === store.note.token)!,
+      history.stores.find(({ token }) => token === store.metadata.token)!,
       (partition) =>
         records
           .get(partition)
           ?.record.inSync.some(({ storageId }) => storageId === store.storageId) === true,
       (partition, entries) =>
-        events.note('log_cut', { partition, entries, reason: 'a recovery chose another replica' }),
+        events.record('log_cut', {
+          partition,
+          entries,
+          reason: 'a recovery chose another replica',
+        }),
     );
     await this.#mark(view, doubtful);
     this.#report = undefined;
-    events.note('cluster_recovered', { stores: history.stores.length }, history.id);
+    events.record('cluster_recovered', { stores: history.stores.length }, history.id);
   }
 
   /**
@@ -469,8 +474,8 @@ export class Admission {
     const { keepAside, events, after } = this.#tools;
     const store = this.#store;
     const partitions = staleReplicasOf(store, history.revivals);
-    // The note comes first: records from before the revival must never fit a store that lacks these
-    // copies.
+    // The metadata comes first: records from before the revival must never fit a store that lacks
+    // these replicas.
     await store.save({ history, records: Object.fromEntries(records), token: undefined });
     this.#report = undefined;
     const file = await keepAside(store.storage, partitions).catch((error: Error) =>
@@ -479,24 +484,24 @@ export class Admission {
     if (file === undefined) {
       return pause(after, keepAgainMs);
     }
-    events.note('copies_set_aside', { partitions: partitions.join(', '), file });
+    events.record('copies_set_aside', { partitions: partitions.join(', '), file });
     await store.remove(partitions);
   }
 
   async #wait(reason: WaitReason, view: CoordinatorView): Promise<void> {
     const { place } = this.#tools;
-    const { storageId, note, cluster, logs: copies } = this.#store;
-    if (reason === 'foreign' && note.place === undefined) {
+    const { storageId, metadata, cluster, logs: copies } = this.#store;
+    if (reason === 'foreign' && metadata.place === undefined) {
       throw new StorageError(
         'in_use',
         `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`,
       );
     }
     const isStillFull = this.waiting === fullText && view.request !== undefined;
-    const ofRestored = isRestored({ storageId, note, copies })
-      ? restoredText(reason, place, note.place)
+    const ofRestored = isRestored({ storageId, note: metadata, copies })
+      ? restoredText(reason, place, metadata.place)
       : undefined;
-    const sentence = ofRestored ?? waitText(reason, place, note.place);
+    const sentence = ofRestored ?? waitText(reason, place, metadata.place);
     await this.#announce(view, reason, () => isStillFull || this.#say(sentence));
   }
 
@@ -505,7 +510,7 @@ export class Admission {
       return;
     }
     this.waiting = sentence;
-    this.#tools.events.note('node_waits', { reason: sentence });
+    this.#tools.events.record('node_waits', { reason: sentence });
     this.#tools.onWaiting?.(sentence);
   }
 
@@ -523,13 +528,13 @@ export class Admission {
       return;
     }
     for (const { id, logs } of view.history.revivals.slice(this.timeline.revivals.length)) {
-      this.#tools.events.note(
+      this.#tools.events.record(
         'partitions_revived',
         { partitions: logs.map((log) => log.partition).join(', ') },
         id,
       );
     }
-    this.#store.note = { ...this.#store.note, history: view.history };
+    this.#store.metadata = { ...this.#store.metadata, history: view.history };
     await this.#announce(view, undefined);
   }
 
@@ -567,7 +572,7 @@ export class Admission {
 
   async #reportAll(): Promise<StoreReport> {
     const store = this.#store;
-    if (store.note.token === undefined) {
+    if (store.metadata.token === undefined) {
       await store.save({ token: this.#tools.identity.boots.at(-1)! });
     }
     this.#report ??= await this.#reportOf(store.replicas.map(({ partition }) => partition));
@@ -601,12 +606,12 @@ export class Admission {
         copies.push(await reportReplica(store, state));
       }
     }
-    const { storageId, cluster, note } = store;
+    const { storageId, cluster, metadata } = store;
     return {
       node: this.#tools.name,
       storageId,
       cluster,
-      note: { ...note, records: this.#records() },
+      note: { ...metadata, records: this.#records() },
       copies,
     };
   }
@@ -625,7 +630,7 @@ export class Admission {
     }
     const saved = this.#store.save({
       ...this.#knowledge(),
-      stamp: stamp ?? this.#store.note.stamp,
+      stamp: stamp ?? this.#store.metadata.stamp,
     });
     const isStamped = (await saved.then(() => stamp !== undefined, ignoreFullDisk)) ?? false;
     this.isStamped ||= isStamped;

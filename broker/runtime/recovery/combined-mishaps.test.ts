@@ -7,8 +7,8 @@ import {
   cluster,
   contentOf,
   everywhere,
+  metadataOf,
   noFacts,
-  noteOf,
   recordMap,
   recordOn,
   replicaOf,
@@ -17,14 +17,14 @@ import {
   viewOf,
 } from '../../core/recovery/test/reports.ts';
 import { refuseUnfinishedCopy } from '../membership/start-alone.ts';
-import { StoreNote } from '../store/store-notes.ts';
+import { StoreMetadata } from '../store/store-notes.ts';
 import { Admission, type AdmissionTools } from './admission.ts';
 import { MemberStore } from './member-store.ts';
 
 const nodes = ['a', 'b', 'c'];
 
 test('a partition is not safe when a node of an older release has founded the cluster anew and served alone', () => {
-  const note = { records: everywhere(recordOn(nodes, { leaderEpoch: 3 }, 6)) };
+  const metadata = { records: everywhere(recordOn(nodes, { leaderEpoch: 3 }, 6)) };
   const view = viewOf({
     cluster,
     records: recordMap(everywhere(recordOn(['a'], { leaderEpoch: 2, minInSync: 1 }, 2))),
@@ -32,21 +32,21 @@ test('a partition is not safe when a node of an older release has founded the cl
   const plan = planRecovery(
     { id: 'r' },
     view,
-    [reportOf('b', [], note), reportOf('c', [], note)],
+    [reportOf('b', [], metadata), reportOf('c', [], metadata)],
     noFacts,
   );
   assert.is(plan.partitions[1]!.risk, 'confirmed messages may be only on a');
 });
 
 test('a partition is not safe when left-out nodes have served it from outdated records', () => {
-  const note = {
+  const metadata = {
     history: timelineOf('h1'),
     records: everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 })),
   };
   const served = everywhere(recordOn(['d', 'e'], { leaderEpoch: 2 }, 3));
   const theirs = [replicaOf(1, 50, { 1: 0, 2: 10 }, { committed: 50 })];
   const reports = [
-    ...nodes.map((node) => reportOf(node, [], note)),
+    ...nodes.map((node) => reportOf(node, [], metadata)),
     ...['d', 'e'].map((node) => reportOf(node, theirs, { records: served })),
   ];
   const plan = planRecovery(
@@ -82,7 +82,7 @@ test('a node on a full disk keeps waiting when a recovery asks for its report', 
   const storage = new MemoryStorageAdapter();
   const identity = await storage.open();
   const store = await MemberStore.open(storage, identity, false);
-  await store.save(noteOf('a', { storageId: store.storageId, token: undefined }));
+  await store.save(metadataOf('a', { storageId: store.storageId, token: undefined }));
   storage.append = () => Promise.reject(new StorageError('full', 'The disk is full.'));
   const waits = Promise.withResolvers<string>();
   const calls = {
@@ -96,7 +96,7 @@ test('a node on a full disk keeps waiting when a recovery asks for its report', 
     store,
     calls,
     hosted: { all: [] },
-    events: { note() {} },
+    events: { record() {} },
     after: () => waits.resolve('waits'),
   };
   const entered = new Admission(tools as unknown as AdmissionTools).enter();
@@ -118,10 +118,10 @@ test('the plan lists a queue whose id means another queue in the winning catalog
   );
 });
 
-test('a store that has only a note is no unfinished copy', async () => {
+test('a store that has only metadata is no unfinished copy', async () => {
   const storage = new MemoryStorageAdapter();
   await storage.open();
-  await StoreNote.ofMember(storage).write(noteOf('a'));
+  await StoreMetadata.ofMember(storage).write(metadataOf('a'));
   await storage.close();
   const identity = await storage.open();
   assert.not.throws(() => refuseUnfinishedCopy(identity));

@@ -9,7 +9,7 @@ import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { TestLeader } from '../../core/partition/test/test-leader.ts';
-import { noteOf } from '../../core/recovery/test/reports.ts';
+import { metadataOf } from '../../core/recovery/test/reports.ts';
 import type { RecoveredStore } from '../../core/recovery/timeline.ts';
 import { markAsBackup } from '../store/store-notes.ts';
 import { MemberStore } from './member-store.ts';
@@ -53,7 +53,7 @@ async function reopen(
 
 async function memberStore(): Promise<MemberStore> {
   const store = await storeWith(catalog, fillers(10));
-  await store.save(noteOf('a', { storageId: store.storageId }));
+  await store.save(metadataOf('a', { storageId: store.storageId }));
   return store;
 }
 
@@ -193,10 +193,10 @@ test('a stored commit position counts only while the log still has that entry', 
 
 test('a sound store keeps its id, and a failed one gets a new id and doubts all its replicas', async () => {
   const sound = await reopen(await memberStore());
-  assert.equal([sound.storageId, sound.note.doubtful], [sound.note.storageId, []]);
+  assert.equal([sound.storageId, sound.metadata.doubtful], [sound.metadata.storageId, []]);
   const failed = await reopen(sound, true);
   assert.is.not(failed.storageId, sound.storageId);
-  assert.equal(failed.note.doubtful, [0, 1]);
+  assert.equal(failed.metadata.doubtful, [0, 1]);
 });
 
 test('a backup gets a new id and doubts all its replicas at its first start only', async () => {
@@ -206,13 +206,13 @@ test('a backup gets a new id and doubts all its replicas at its first start only
   const restored = await reopen({ storage });
   assert.is.not(restored.storageId, storageId);
   const later = await reopen(restored);
-  assert.equal([later.storageId, later.note.doubtful], [restored.storageId, [0, 1]]);
+  assert.equal([later.storageId, later.metadata.doubtful], [restored.storageId, [0, 1]]);
 });
 
-test('a store without a note is a member only if it lacks partitions', async () => {
-  assert.is((await storeWith(catalog)).note.place, '');
-  assert.is((await storeWith(catalog, fillers(1))).note.place, undefined);
-  assert.is((await storeWith()).note.place, undefined);
+test('a store without metadata is a member only if it lacks partitions', async () => {
+  assert.is((await storeWith(catalog)).metadata.place, '');
+  assert.is((await storeWith(catalog, fillers(1))).metadata.place, undefined);
+  assert.is((await storeWith()).metadata.place, undefined);
 });
 
 test("a replica's report lists its definitions, and the checksum of each epoch's first entry", async () => {

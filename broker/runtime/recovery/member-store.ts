@@ -11,11 +11,11 @@ import {
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { StoredLogEnd } from '../../core/recovery/judge-store.ts';
-import { blankNote, type MemberNote } from '../../core/recovery/member-note.ts';
+import { emptyMetadata, type MemberMetadata } from '../../core/recovery/member-note.ts';
 import type { CatalogExtension, RecoveredStore } from '../../core/recovery/timeline.ts';
 import { storedCluster } from '../membership/stored-cluster.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type CommitNote, replicasOf, StoreNote } from '../store/store-notes.ts';
+import { type CommitMetadata, replicasOf, StoreMetadata } from '../store/store-notes.ts';
 import { type After, pause } from '../time/clock.ts';
 
 const paddingAtOnce = 10_000;
@@ -27,23 +27,23 @@ interface OpenReplica {
 }
 
 /**
- * A node's store with its notes: its place in the cluster, and how far its logs are known to be
- * committed.
+ * A node's store with its metadata: its membership of the cluster, and how far its logs are known
+ * to be committed.
  */
 export class MemberStore {
   readonly storage: StorageAdapter;
   storageId: string;
-  note: MemberNote = blankNote;
-  commits: CommitNote = {};
+  metadata: MemberMetadata = emptyMetadata;
+  commits: CommitMetadata = {};
   /**
-   * The cluster that the store belongs to. Undefined if it is empty, or has no note and an
+   * The cluster that the store belongs to. Undefined if it is empty, or has no metadata and an
    * unreadable catalog.
    */
   cluster: { readonly id: string; readonly partitions: number } | undefined;
   /** The replicas as they were when the node last did not host them. A deleted one has no entries. */
   replicas: readonly PartitionState[];
-  readonly #note: StoreNote<MemberNote>;
-  readonly #commits: StoreNote<CommitNote>;
+  readonly #storedMetadata: StoreMetadata<MemberMetadata>;
+  readonly #commits: StoreMetadata<CommitMetadata>;
   /** Resolves when the newest deletion has ended. */
   #removal: Promise<unknown> = Promise.resolve();
 
@@ -51,12 +51,12 @@ export class MemberStore {
     this.storage = storage;
     this.storageId = identity.storageId;
     this.replicas = replicasOf(identity);
-    this.#note = StoreNote.ofMember(storage);
-    this.#commits = StoreNote.ofCommits(storage);
+    this.#storedMetadata = StoreMetadata.ofMember(storage);
+    this.#commits = StoreMetadata.ofCommits(storage);
   }
 
   /**
-   * Reads the notes of an open store. `hasFailed`: the node's last process stopped because the
+   * Reads the metadata of an open store. `hasFailed`: the node's last process stopped because the
    * store failed.
    */
   static async open(
@@ -81,13 +81,13 @@ export class MemberStore {
       : 0;
   }
 
-  /** Changes the note at once, and resolves when it is stored. */
-  save(changes: Partial<MemberNote>): Promise<void> {
-    this.note = { ...this.note, ...changes };
-    return this.#note.write(this.note);
+  /** Changes the metadata at once, and resolves when it is stored. */
+  save(changes: Partial<MemberMetadata>): Promise<void> {
+    this.metadata = { ...this.metadata, ...changes };
+    return this.#storedMetadata.write(this.metadata);
   }
 
-  saveCommits(commits: CommitNote): Promise<void> {
+  saveCommits(commits: CommitMetadata): Promise<void> {
     this.commits = commits;
     return this.#commits.write(commits);
   }
@@ -202,17 +202,20 @@ export class MemberStore {
   }
 
   async #read(identity: StorageIdentity, hasFailed: boolean): Promise<void> {
-    const note = await this.#note.read(identity);
+    const metadata = await this.#storedMetadata.read(identity);
     this.commits = (await this.#commits.read(identity)) ?? {};
     this.cluster =
-      note?.cluster ?? (await storedCluster(this.storage, identity).catch(ignoreDamage));
-    // An older release leaves no note. But only a member of a large cluster lacks partitions.
+      metadata?.cluster ?? (await storedCluster(this.storage, identity).catch(ignoreDamage));
+    // An older release leaves no metadata. But only a member of a large cluster lacks partitions.
     const isPartial =
       this.replicas.length > 0 && this.replicas.length <= (this.cluster?.partitions ?? Infinity);
-    this.note =
-      note ?? (isPartial || this.#note.isDamaged ? { ...blankNote, place: '' } : blankNote);
-    const { isBackup, storageId, doubtful } = this.note;
-    if (isBackup || hasFailed || this.#note.isDamaged) {
+    this.metadata =
+      metadata ??
+      (isPartial || this.#storedMetadata.isDamaged
+        ? { ...emptyMetadata, place: '' }
+        : emptyMetadata);
+    const { isBackup, storageId, doubtful } = this.metadata;
+    if (isBackup || hasFailed || this.#storedMetadata.isDamaged) {
       await this.renew();
     } else if (storageId !== '' && storageId !== this.storageId && doubtful.length === 0) {
       await this.#doubtAll();

@@ -4,8 +4,8 @@ import type { RecoveryCalls } from '../../cluster/coordinator.ts';
 import type { CoordinatorView } from '../../core/recovery/judge-store.ts';
 import {
   cluster,
+  metadataOf,
   noFacts,
-  noteOf,
   recordMap,
   recordOn,
   reportOf,
@@ -45,7 +45,7 @@ function prepare(meanwhile: Partial<CoordinatorView>, partitions: number[] = [])
   return prepareRecovery({
     ...noFacts,
     id: 'r',
-    place: noteOf('a').place!,
+    place: metadataOf('a').place!,
     calls: calls as RecoveryCalls,
     partitions,
     waitMs: 1_000,

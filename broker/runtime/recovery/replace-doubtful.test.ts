@@ -31,7 +31,7 @@ async function afterOneLook(
   await replaceDoubtful(1, {
     name: 'a',
     store,
-    events: { note() {} },
+    events: { record() {} },
     isClosed: () => looks > 1,
     calls: { describe: async () => led && { led } } as Tools['calls'],
     async read() {
@@ -43,7 +43,7 @@ async function afterOneLook(
       return () => {};
     },
   });
-  return { isStored: (await storage.readState(1))?.end === 1, doubtful: store.note.doubtful };
+  return { isStored: (await storage.readState(1))?.end === 1, doubtful: store.metadata.doubtful };
 }
 
 test('a doubtful replica is deleted once another node leads its partition', async () => {

@@ -9,7 +9,7 @@ interface DoubtTools {
   readonly name: string;
   readonly store: MemberStore;
   readonly calls: Pick<PeerCalls, 'describe'>;
-  readonly events: Pick<EventLog, 'note'>;
+  readonly events: Pick<EventLog, 'record'>;
   readonly after: After;
   /** Reads the partition's current record. */
   read(): Promise<VersionedRecord | undefined>;
@@ -41,13 +41,13 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
     }
     if (isElsewhere && (await store.removeIfPossible(partition, after))) {
       const reason = `its replica was doubtful, and is fetched from ${versioned.record.leader}`;
-      events.note('log_cut', { partition, entries: end - floor, reason });
+      events.record('log_cut', { partition, entries: end - floor, reason });
       break;
     }
     await pause(after, askAgainMs);
   }
-  // If the disk is full, a later write of the note catches up.
-  const doubtful = store.note.doubtful.filter((other) => other !== partition);
+  // If the disk is full, a later write of the metadata catches up.
+  const doubtful = store.metadata.doubtful.filter((other) => other !== partition);
   await store.save({ doubtful, ...(end > 0 && { backupAt: undefined }) }).catch(ignoreFullDisk);
 }
 

@@ -1,4 +1,4 @@
-import type { NoteEvent } from '../../../proto/event-table.ts';
+import type { ReportEvent } from '../../../proto/event-table.ts';
 import { isSkipReason, skipReasons, skipText } from '../../../proto/schedule-options.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { planRun, type RunPlan } from '../../core/schedules/plan-run.ts';
@@ -24,7 +24,7 @@ interface SchedulingNode {
   readonly queueRunners: readonly QueueRunner[];
   readonly sharedCatalog: { catchUp(): Promise<void> };
   readonly definitions: { applyCatalog(runner: QueueRunner, upTo: number): Promise<void> };
-  readonly events: { readonly note: NoteEvent };
+  readonly events: { readonly record: ReportEvent };
   /**
    * The latest date that has certainly passed. Schedules go by it, because a run cannot be undone.
    */
@@ -133,7 +133,7 @@ export class Scheduler {
       this.#reports = { minute, count: 0 };
     }
     if (this.#reports.count++ < reportsMax) {
-      this.#node.events.note('schedule_skipped', { name, queue, reason });
+      this.#node.events.record('schedule_skipped', { name, queue, reason });
     }
   }
 }

@@ -17,14 +17,14 @@ const reportMs = 3_600_000;
 /** Counts the early trims of the partitions that this node leads, and reports them as an event. */
 export class EarlyTrims {
   count = 0;
-  readonly #events: Pick<EventLog, 'note'>;
+  readonly #events: Pick<EventLog, 'record'>;
   #reportAt = Number.NEGATIVE_INFINITY;
 
-  constructor(events: Pick<EventLog, 'note'>) {
+  constructor(events: Pick<EventLog, 'record'>) {
     this.#events = events;
   }
 
-  note({ partition, keptMs, isLowOnSpace }: EarlyTrim, steadyNow: number): void {
+  record({ partition, keptMs, isLowOnSpace }: EarlyTrim, steadyNow: number): void {
     this.count += 1;
     if (steadyNow < this.#reportAt) {
       return;
@@ -33,7 +33,7 @@ export class EarlyTrims {
     const reason = isLowOnSpace
       ? 'the disk is nearly full'
       : 'it has reached the size that --history-bytes allows';
-    this.#events.note('history_trimmed_early', {
+    this.#events.record('history_trimmed_early', {
       partition,
       seconds: Math.floor(keptMs / 1_000),
       reason,

@@ -4,8 +4,8 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import type { AppendBatch } from '../../../storage-adapters/storage-adapter.ts';
 import { Journal, type JournalOwner } from './journal.ts';
 
-/** Notes the partitions and sizes of each transaction. */
-class NotingStorage extends MemoryStorageAdapter {
+/** Records the partitions and sizes of each transaction. */
+class RecordingStorage extends MemoryStorageAdapter {
   readonly transactions: string[] = [];
 
   override async append(batches: readonly AppendBatch[]): Promise<void> {
@@ -27,7 +27,7 @@ const batchOf = (partition: number, bytes: number): AppendBatch => {
 };
 
 test('small writes overtake the large ones of another partition, and each partition keeps its order', async () => {
-  const storage = new NotingStorage();
+  const storage = new RecordingStorage();
   const journal = new Journal(storage, assert.unreachable);
   const written: number[] = [];
   const owners = [1, 2, 3].map((partition): JournalOwner => {

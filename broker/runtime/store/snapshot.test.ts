@@ -17,7 +17,7 @@ const atOnce: After = (_, callback) => {
   return () => {};
 };
 
-const withFree = (freeBytes?: number) => ({ freeBytes, noteWritten() {} });
+const withFree = (freeBytes?: number) => ({ freeBytes, recordWritten() {} });
 
 test('a store filled from snapshots holds what the first one held: every retained row, dead letters with their reasons', async () => {
   const copy = new MemoryStorageAdapter();

@@ -53,7 +53,7 @@ test('free space is measured sooner after large appends', async () => {
 test('the rows of a snapshot bring the next measurement forward, as appends do', async () => {
   const { watch } = withSpace(64 * mebibyte);
   await watch.measure(1_000);
-  watch.noteWritten(1.1 * mebibyte);
+  watch.recordWritten(1.1 * mebibyte);
   assert.is(await watch.measure(1_050), 64 * mebibyte);
   assert.is(await watch.measure(1_100), undefined);
 });

@@ -37,7 +37,7 @@ export class SpaceWatch {
   /** The total bytes submitted for writing when free disk space was last measured. */
   #measuredBytes = 0;
   /** The total bytes that were written without the journal. */
-  #notedBytes = 0;
+  #writtenBytes = 0;
   /** The free space before each snapshot that is being copied onto a low disk. */
   readonly #freeBeforeSnapshots: number[] = [];
   /**
@@ -101,8 +101,8 @@ export class SpaceWatch {
   }
 
   /** Counts bytes that bypass the journal, such as a snapshot, towards the next measurement. */
-  noteWritten(bytes: number): void {
-    this.#notedBytes += bytes;
+  recordWritten(bytes: number): void {
+    this.#writtenBytes += bytes;
   }
 
   /**
@@ -110,7 +110,7 @@ export class SpaceWatch {
    * tell.
    */
   async measure(now: number): Promise<number | undefined> {
-    const writtenBytes = this.#journal.handedInBytes + this.#notedBytes;
+    const writtenBytes = this.#journal.handedInBytes + this.#writtenBytes;
     const appended = writtenBytes - this.#measuredBytes;
     const isResting =
       appended === 0 && (this.freeBytes ?? 0) >= resting.freeBytes && !isOnServer(this.#storage);

@@ -52,7 +52,7 @@ export interface OutdatedStore {
   readonly storageId: string | undefined;
 }
 
-export interface FoundNote extends StoreFileRecord {
+export interface FoundStoreRecord extends StoreFileRecord {
   readonly writtenAt: Date;
   /**
    * The code that the operator passes to `--accept-storage` to start on a suspect store. It changes
@@ -67,7 +67,7 @@ const pathOf = (data: string) => join(data, 'store.json');
  * Reads the store's last known cluster id and failure from `store.json`. Undefined if no node has
  * written the file. An unreadable file counts as a disk failure.
  */
-export async function readStoreNote(data: string): Promise<FoundNote | undefined> {
+export async function readStoreFile(data: string): Promise<FoundStoreRecord | undefined> {
   const path = pathOf(data);
   const found = await unlessMissing(Promise.all([readFile(path, 'utf8'), stat(path)]));
   if (found === undefined) {
@@ -77,12 +77,12 @@ export async function readStoreNote(data: string): Promise<FoundNote | undefined
   return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
 }
 
-export type Written = StoreFileRecord & Pick<FoundNote, 'code'>;
+export type Written = StoreFileRecord & Pick<FoundStoreRecord, 'code'>;
 
 function parse(text: string): Written | undefined {
   try {
-    const note = JSON.parse(text) as Written;
-    return typeof note.code === 'string' ? note : undefined;
+    const record = JSON.parse(text) as Written;
+    return typeof record.code === 'string' ? record : undefined;
   } catch {
     return undefined;
   }
@@ -99,16 +99,16 @@ const unreadable = (path: string, writtenAt: Date): Written => ({
  * Saves the store's cluster id and failure in `store.json`, atomically. If a sync fails it still
  * writes, then rejects. `code` is the code that accepts the store.
  */
-export async function writeStoreNote(
+export async function writeStoreFile(
   data: string,
-  note: StoreFileRecord,
+  record: StoreFileRecord,
   code = randomBytes(4).toString('hex'),
 ): Promise<void> {
   const failures: unknown[] = [];
   const sync = (file: FileHandle) => file.sync().catch((error) => failures.push(error));
   const draft = `${pathOf(data)}.new`;
   await withFile(draft, 'w+', async (file) => {
-    await file.writeFile(`${JSON.stringify({ ...note, code })}\n`);
+    await file.writeFile(`${JSON.stringify({ ...record, code })}\n`);
     await sync(file);
   });
   await rename(draft, pathOf(data));

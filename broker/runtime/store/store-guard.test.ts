@@ -111,7 +111,7 @@ test('a single node reports a disk failure at each start until it is accepted, a
     }
   }));
 
-test('a disk that fails while the node begins to serve is remembered, whichever is noted first', async () => {
+test('a disk that fails while the node begins to serve is remembered, whichever is recorded first', async () => {
   for (const order of [
     ['served', 'failed'],
     ['failed', 'served'],
@@ -126,11 +126,11 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
         log,
       });
       await guard.admit();
-      const note = {
+      const record = {
         served: () => guard.served('ours', 'same'),
         failed: () => guard.failed(broken),
       };
-      await Promise.all(order.map((each) => note[each as keyof typeof note]()));
+      await Promise.all(order.map((each) => record[each as keyof typeof record]()));
       await refusal(start(data, { store: 'postgres://db/x' }), /the disk is broken/);
     });
   }

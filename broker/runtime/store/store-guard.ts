@@ -7,12 +7,12 @@ import {
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
 import {
-  type FoundNote,
+  type FoundStoreRecord,
   type OutdatedStore,
-  readStoreNote,
+  readStoreFile,
   type StoreFileRecord,
   unlessMissing,
-  writeStoreNote,
+  writeStoreFile,
 } from './store-file.ts';
 
 /** Reads the id of a store on which no node runs. Resolves to undefined if it cannot be read. */
@@ -57,9 +57,9 @@ export class StoreGuard {
   readonly #options: StoreGuardOptions;
   readonly #place: string;
   /** The content of `store.json` at the start, whichever store it is about. */
-  #found: FoundNote | undefined;
+  #found: FoundStoreRecord | undefined;
   /** The same, if it is about this store. */
-  #note: FoundNote | undefined;
+  #foundRecord: FoundStoreRecord | undefined;
   #cluster: string | undefined;
   #storageId: string | undefined;
   #outdated: readonly OutdatedStore[] = [];
@@ -80,25 +80,25 @@ export class StoreGuard {
    */
   async admit(): Promise<void> {
     const { data, store, isAlone, readStorageId } = this.#options;
-    this.#found = await readStoreNote(data);
+    this.#found = await readStoreFile(data);
     this.#outdated = this.#found?.outdated ?? [];
     const moved = await findMove(store, data, readStorageId);
     if (moved !== undefined) {
       this.#accept(moved.reason, 'name the new store with --store', moved.code);
     }
-    const note = await noteOf(store, data);
-    if (note !== undefined) {
-      this.#note = note;
-      this.#cluster = note.cluster;
-      this.#storageId = note.storageId;
-      if (note.failure !== undefined) {
-        this.#accept(failureText(note.failure, note.writtenAt), this.#failureAdvice);
+    const record = await storeRecordOf(store, data);
+    if (record !== undefined) {
+      this.#foundRecord = record;
+      this.#cluster = record.cluster;
+      this.#storageId = record.storageId;
+      if (record.failure !== undefined) {
+        this.#accept(failureText(record.failure, record.writtenAt), this.#failureAdvice);
       }
       const file = sqliteFile(store);
-      if (isAlone && note.cluster !== undefined && file !== undefined && (await isEmpty(file))) {
+      if (isAlone && record.cluster !== undefined && file !== undefined && (await isEmpty(file))) {
         this.#accept(`${file} is empty or gone, and this node had data in it`, restoreAdvice);
         // Keeps the leftover log, so that the operator can still inspect it.
-        await unlessMissing(rename(`${file}-wal`, `${file}-wal.${note.code}`));
+        await unlessMissing(rename(`${file}-wal`, `${file}-wal.${record.code}`));
       }
     }
   }
@@ -113,10 +113,10 @@ export class StoreGuard {
    * none.
    */
   get forgetFailure(): (() => Promise<void>) | undefined {
-    if (!this.#note?.hasFailedInCluster) {
+    if (!this.#foundRecord?.hasFailedInCluster) {
       return undefined;
     }
-    return () => writeStoreNote(this.#options.data, this.#record);
+    return () => writeStoreFile(this.#options.data, this.#record);
   }
 
   /** Refuses to run a member of a cluster alone, unless the operator gave this code. */
@@ -147,14 +147,15 @@ export class StoreGuard {
     if (accepted !== undefined && !this.#isAccepted) {
       log.info('there is nothing that --accept-storage would change');
     }
-    const isRecorded = isSame && this.#storageId === storageId && this.#note?.failure === undefined;
+    const isRecorded =
+      isSame && this.#storageId === storageId && this.#foundRecord?.failure === undefined;
     this.#cluster = cluster;
     this.#storageId = storageId;
     this.#updateOutdated();
     if (this.#failed !== undefined || isRecorded) {
       return;
     }
-    this.#served = writeStoreNote(data, this.#record).catch((error) => {
+    this.#served = writeStoreFile(data, this.#record).catch((error) => {
       log.warn({ err: error }, 'store.json could not be written');
     });
     await this.#served;
@@ -172,10 +173,10 @@ export class StoreGuard {
     const failure = isAlone
       ? { failure: doubt.message }
       : { failure: undefined, hasFailedInCluster: true };
-    const note = { ...this.#record, ...failure };
+    const record = { ...this.#record, ...failure };
     const write = async (): Promise<void> => {
       await this.#served;
-      await writeStoreNote(data, note, code).catch((reason) => {
+      await writeStoreFile(data, record, code).catch((reason) => {
         log.warn({ err: reason }, 'a power cut may make this node forget that its store failed');
       });
     };
@@ -218,7 +219,7 @@ export class StoreGuard {
    * Refuses a suspect store with `StoreRefusal`, unless the operator gave the current
    * `--accept-storage` code.
    */
-  #accept(reason: string, advice: string, code = this.#note!.code): void {
+  #accept(reason: string, advice: string, code = this.#foundRecord!.code): void {
     const { accepted, log } = this.#options;
     if (accepted === undefined || accepted !== code) {
       throw new StoreRefusal(`${reason}: ${advice}, or start once with --accept-storage ${code}.`);
@@ -234,9 +235,12 @@ export class StoreGuard {
  * Reads the store's last known cluster id and failure from `store.json`. A file about another store
  * URL is ignored: the operator changed that on purpose.
  */
-export async function noteOf(store: string, data: string): Promise<FoundNote | undefined> {
-  const note = await readStoreNote(data);
-  return note?.place === undefined || note.place === placeOf(store, data) ? note : undefined;
+export async function storeRecordOf(
+  store: string,
+  data: string,
+): Promise<FoundStoreRecord | undefined> {
+  const record = await readStoreFile(data);
+  return record?.place === undefined || record.place === placeOf(store, data) ? record : undefined;
 }
 
 /**
@@ -254,7 +258,7 @@ export async function otherStoreOf(store: string, data: string): Promise<string 
  * used. Undefined if that is `store`.
  */
 export async function lastStoreUnless(store: string, data: string): Promise<string | undefined> {
-  const place = (await readStoreNote(data).catch(() => undefined))?.place;
+  const place = (await readStoreFile(data).catch(() => undefined))?.place;
   return place === undefined || place === placeOf(store, data) ? undefined : urlOf(place, data);
 }
 
@@ -263,9 +267,9 @@ export async function lastStoreUnless(store: string, data: string): Promise<stri
  * sentence about that, and the code that accepts the old store.
  */
 export async function findMove(store: string, data: string, readStorageId: ReadStorageId) {
-  const note = await readStoreNote(data).catch(() => undefined);
-  const old = note?.outdated?.find(({ place }) => place === placeOf(store, data));
-  if (note?.place === undefined || old === undefined) {
+  const record = await readStoreFile(data).catch(() => undefined);
+  const old = record?.outdated?.find(({ place }) => place === placeOf(store, data));
+  if (record?.place === undefined || old === undefined) {
     return undefined;
   }
   // Another store may be in the old place by now, such as a copy of the copy.
@@ -275,8 +279,8 @@ export async function findMove(store: string, data: string, readStorageId: ReadS
   ) {
     return undefined;
   }
-  const reason = `The node of ${data} has moved to ${urlOf(note.place, data)}, and ${urlOf(old.place, data)} lacks everything since`;
-  return { reason, code: note.code };
+  const reason = `The node of ${data} has moved to ${urlOf(record.place, data)}, and ${urlOf(old.place, data)} lacks everything since`;
+  return { reason, code: record.code };
 }
 
 function failureText(failure: string, date: Date): string {

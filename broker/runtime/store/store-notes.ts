@@ -5,22 +5,22 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { blankNote, type MemberNote } from '../../core/recovery/member-note.ts';
+import { emptyMetadata, type MemberMetadata } from '../../core/recovery/member-note.ts';
 
 /**
- * Notes are kept in logs with these partition numbers and above, so that every store and every
- * release can hold them.
+ * Metadata values are kept in logs with these partition numbers and above, so that every store and
+ * every release can hold them.
  */
-export const firstNotePartition = 1_000_000;
-/** A note's log is used for this many versions. Then its other log takes over. */
+export const firstMetadataPartition = 1_000_000;
+/** A metadata value's log is used for this many versions. Then its other log takes over. */
 const versionsPerLog = 16;
 
 /** Partition → its known commit position, and the leader epoch of the entry before that. */
-export type CommitNote = Readonly<Record<number, readonly [end: number, leaderEpoch: number]>>;
+export type CommitMetadata = Readonly<Record<number, readonly [end: number, leaderEpoch: number]>>;
 
-/** The replicas in a store, without the logs that hold notes. */
+/** The replicas in a store, without the logs that hold metadata. */
 export function replicasOf({ partitions }: Pick<StorageIdentity, 'partitions'>): PartitionState[] {
-  return partitions.filter(({ partition }) => partition < firstNotePartition);
+  return partitions.filter(({ partition }) => partition < firstMetadataPartition);
 }
 
 /** The replicas that have entries. A deleted replica leaves only its epoch in the store. */
@@ -33,7 +33,7 @@ export function heldReplicasOf(identity: Pick<StorageIdentity, 'partitions'>): P
  * appended to one of two logs. A log is emptied only while the other has the newest version, so a
  * crash never loses the value.
  */
-export class StoreNote<T> {
+export class StoreMetadata<T> {
   /** Whether `read` met a damaged version, so that its result may be outdated. */
   isDamaged = false;
   readonly #storage: StorageAdapter;
@@ -48,17 +48,17 @@ export class StoreNote<T> {
     this.#first = first;
   }
 
-  static ofMember(storage: StorageAdapter): StoreNote<MemberNote> {
-    return new StoreNote(storage, firstNotePartition);
+  static ofMember(storage: StorageAdapter): StoreMetadata<MemberMetadata> {
+    return new StoreMetadata(storage, firstMetadataPartition);
   }
 
-  static ofCommits(storage: StorageAdapter): StoreNote<CommitNote> {
-    return new StoreNote(storage, firstNotePartition + 2);
+  static ofCommits(storage: StorageAdapter): StoreMetadata<CommitMetadata> {
+    return new StoreMetadata(storage, firstMetadataPartition + 2);
   }
 
   /** Whether the store was put back from a copy, and no single node has started on it since. */
-  static ofGoingBack(storage: StorageAdapter): StoreNote<boolean> {
-    return new StoreNote(storage, firstNotePartition + 4);
+  static ofGoingBack(storage: StorageAdapter): StoreMetadata<boolean> {
+    return new StoreMetadata(storage, firstMetadataPartition + 4);
   }
 
   /** Reads the newest readable version. Call it once, before the first write. */
@@ -124,7 +124,7 @@ export class StoreNote<T> {
     if (!this.isDamaged) {
       return;
     }
-    // The damaged version must go, or each start would distrust the note again.
+    // The damaged version must go, or each start would distrust the metadata again.
     await this.#storage.truncate(this.#first + 1 - log, 0);
     this.#ends[1 - log] = 0;
     this.isDamaged = false;
@@ -137,12 +137,12 @@ export async function markAsBackup(
   identity: StorageIdentity,
   now?: number,
 ): Promise<void> {
-  const stored = StoreNote.ofMember(storage);
-  const note = (await stored.read(identity)) ?? blankNote;
+  const stored = StoreMetadata.ofMember(storage);
+  const metadata = (await stored.read(identity)) ?? emptyMetadata;
   // A copy of a backup is as old as that backup.
-  const backupAt = note.backupAt ?? (note.isBackup ? undefined : now);
-  if (note.place !== undefined) {
-    await stored.write({ ...note, isBackup: true, backupAt, token: undefined });
+  const backupAt = metadata.backupAt ?? (metadata.isBackup ? undefined : now);
+  if (metadata.place !== undefined) {
+    await stored.write({ ...metadata, isBackup: true, backupAt, token: undefined });
   }
 }
 
@@ -151,7 +151,7 @@ export async function markAsGoneBack(
   storage: StorageAdapter,
   identity: StorageIdentity,
 ): Promise<void> {
-  const stored = StoreNote.ofGoingBack(storage);
+  const stored = StoreMetadata.ofGoingBack(storage);
   if (replicasOf(identity).length > 0 && !(await stored.read(identity))) {
     await stored.write(true);
   }

@@ -11,7 +11,7 @@ import { remeasureFraction, type SpaceWatch } from './space-watch.ts';
 const unmeasuredBytesMax = 8 * 1024 * 1024;
 const cancelAgainMs = 1_000;
 
-type WatchedSpace = Pick<SpaceWatch, 'freeBytes' | 'noteWritten'>;
+type WatchedSpace = Pick<SpaceWatch, 'freeBytes' | 'recordWritten'>;
 
 /** The log that a snapshot has left in the store. It is empty if the snapshot was incomplete. */
 export interface InstalledLog extends StoredLog {
@@ -100,7 +100,7 @@ class SpaceGuard {
 
       yield chunk;
       allowedBytes -= bytes;
-      this.#space.noteWritten(bytes);
+      this.#space.recordWritten(bytes);
     }
   }
 

@@ -28,7 +28,7 @@ export interface ClockTools {
         readonly network: { readonly vitals: ReadonlyMap<string, PeerClock> };
       }
     | undefined;
-  readonly events: Pick<EventLog, 'note'>;
+  readonly events: Pick<EventLog, 'record'>;
   readonly after: After;
   /** Returns the nodes of the cluster, running or not. Undefined until this node has joined. */
   members(): ReadonlySet<string> | undefined;
@@ -158,7 +158,7 @@ export class ClusterClocks {
     const isDisputed = doubtMs > 0 && Number.isFinite(doubtMs);
     if (!isDisputed) {
       if (this.dispute !== undefined) {
-        events.note('clock_undisputed', {});
+        events.record('clock_undisputed', {});
       }
       this.dispute = undefined;
       this.#disputedSince = undefined;
@@ -174,7 +174,7 @@ export class ClusterClocks {
     }
     const nodes = [name, ...differing].sort();
     if (this.dispute === undefined) {
-      events.note('clock_disputed', {
+      events.record('clock_disputed', {
         nodes: listWords(nodes),
         gap: formatClockSpan(doubtMs),
       });

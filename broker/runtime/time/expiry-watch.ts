@@ -41,13 +41,13 @@ export class ExpiryWatch {
   tokens: () => readonly ExpiringToken[] = () => [];
   readonly close: () => void;
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #events: Pick<EventLog, 'note'>;
+  readonly #events: Pick<EventLog, 'record'>;
   /** The warnings that were given and still apply. */
   #reported = new Set<string>();
   /** The tokens that ended soon at the last check. Listing them reads every definition. */
   #nearTokens: readonly ExpiringToken[] = [];
 
-  constructor(clock: Pick<Clock, 'now' | 'every'>, events: Pick<EventLog, 'note'>) {
+  constructor(clock: Pick<Clock, 'now' | 'every'>, events: Pick<EventLog, 'record'>) {
     this.#clock = clock;
     this.#events = events;
     this.close = clock.every(checkMs, () => this.check());
@@ -115,7 +115,7 @@ export class ExpiryWatch {
     const warn = (
       id: string,
       credential: Expiring,
-      note: (validTo: string, occurrence: string) => void,
+      report: (validTo: string, occurrence: string) => void,
     ) => {
       const { endsAt } = credential;
       const days = this.#daysLeft(credential);
@@ -127,14 +127,14 @@ export class ExpiryWatch {
         if (++count > eventsAtOnce) {
           return;
         }
-        note(new Date(endsAt).toISOString(), occurrence);
+        report(new Date(endsAt).toISOString(), occurrence);
       }
       reported.add(occurrence);
     };
     for (const certificate of this.certificates()) {
       const { file, subject } = certificate;
       warn(file, certificate, (validTo) =>
-        this.#events.note('certificate_expires', { subject, file, validTo }),
+        this.#events.record('certificate_expires', { subject, file, validTo }),
       );
     }
 
@@ -148,7 +148,7 @@ export class ExpiryWatch {
       }
       // All nodes know the token, so they share one event.
       warn(id, token, (validTo, shared) =>
-        this.#events.note('token_expires', { ...named, validTo, dependent }, shared),
+        this.#events.record('token_expires', { ...named, validTo, dependent }, shared),
       );
     }
     this.#reported = reported;

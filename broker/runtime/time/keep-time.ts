@@ -8,15 +8,15 @@ const lookMs = 1_000;
  * Lets the node's date follow the machine's clock, and reports jumps as events. Returns a function
  * that stops it.
  */
-export function keepTime(clock: NodeClock, events: Pick<EventLog, 'note'>): () => void {
+export function keepTime(clock: NodeClock, events: Pick<EventLog, 'record'>): () => void {
   return clock.every(lookMs, () => {
     const news = clock.follow();
     if (news?.type === 'jumped') {
-      events.note('clock_set', { change: changeOf(news.byMs) });
+      events.record('clock_set', { change: changeOf(news.byMs) });
     } else if (news?.type === 'followed') {
-      events.note('clock_followed', { change: changeOf(news.byMs) });
+      events.record('clock_followed', { change: changeOf(news.byMs) });
     } else if (news?.type === 'returned') {
-      events.note('clock_restored', {});
+      events.record('clock_restored', {});
     }
   });
 }

@@ -42,7 +42,7 @@ class Machine {
     this.clocks = new ClusterClocks({
       name,
       cluster: { clock: this.clock, network },
-      events: { note: (code) => void this.news.push(code) },
+      events: { record: (code) => void this.news.push(code) },
       after: () => () => {},
       members: () => new Set(cluster.names),
       canCommitAlone: () => cluster.commitsAlone,

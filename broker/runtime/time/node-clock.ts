@@ -246,7 +246,7 @@ export class NodeClock implements Clock {
     this.#rivals.clear();
   }
 
-  /** Notes new rivals. A rival stays one until it agrees, also while it is not heard. */
+  /** Records new rivals. A rival stays one until it agrees, also while it is not seen. */
   #updateRivals(peers: ReadonlyMap<string, PeerClock>, nodeCount: number): void {
     const isBacked = isBackedByMost(this.#own, this.#peers, nodeCount);
     for (const [name, peer] of peers) {

@@ -108,8 +108,8 @@ export class WaitingLine {
   }
 
   /**
-   * Notes that a receive asks a partition. The result takes the backlog from the answer. A notice
-   * that arrives in between may be newer than the answer, and so stays valid.
+   * Records that a receive asks a partition. The result takes the backlog from the response. A
+   * notice that arrives in between may be newer than the response, and so stays valid.
    */
   asking(partition: number): (backlog: number | undefined) => void {
     const known = this.#backlogs.get(partition);

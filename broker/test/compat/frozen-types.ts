@@ -5,7 +5,7 @@ import type { BackupRecord } from '../../../deploy/provision/backups/last-backup
 import type { Changes } from '../../../proto/diagnosis/changes.ts';
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 import type { Contexts } from '../../../tui/client/contexts/context-store.ts';
-import type { ClusterNote } from '../../../tui/commands/up/cluster/cluster-note.ts';
+import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-note.ts';
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
@@ -13,7 +13,7 @@ import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
 import type { Findings } from '../../core/diagnosis/known-findings.ts';
 import type { Announcement, RecoveryRequest } from '../../core/recovery/judge-store.ts';
-import type { MemberNote } from '../../core/recovery/member-note.ts';
+import type { MemberMetadata } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
@@ -55,7 +55,7 @@ export interface StoredTypes {
   recoveryRequestZnode: RecoveryRequest;
   announcementZnode: Announcement;
   storeReportZnode: StoreReport;
-  memberMetadata: MemberNote;
+  memberMetadata: MemberMetadata;
   incidentFindings: Findings;
   incidentMetrics: Changes;
   feedTicketClaims: AccessClaims;
@@ -63,7 +63,7 @@ export interface StoredTypes {
   'events.json': NodeEvent;
   'history.bin': PartitionCharts;
   'node.json': LocalNode;
-  'cluster.json': ClusterNote;
+  'cluster.json': ClusterFile;
   'contexts.json': Contexts;
   'set.json': Manifest;
   'last-backup.json': BackupRecord;

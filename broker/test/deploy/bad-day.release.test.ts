@@ -68,7 +68,7 @@ const logIn = ({ shell }: Laptop) =>
 async function backUp({ laptop, ledger }: Day, exitCode = 0): Promise<string> {
   let output = '';
   await ledger.sendDuring(async () => {
-    ledger.noteBackup();
+    ledger.recordBackup();
     output = await runProvision(laptop, 'backup', { exitCode });
   }, 'heavy');
   return output;
@@ -79,7 +79,7 @@ async function restore({ laptop, ledger }: Day, answer = 'y'): Promise<string> {
   const output = await runProvision(laptop, 'restore', {
     typing: [/\[y\/N\] $|type \S+: $/, `${answer}\n`],
   });
-  ledger.noteRestore();
+  ledger.recordRestore();
 
   const { nodes, underReplicated } = await readCluster(laptop);
   assert.equal([underReplicated, nodes.filter(({ live }) => !live)], [0, []]);
@@ -179,7 +179,7 @@ async function removeNode(day: Day): Promise<void> {
   await onLaptop(laptop, 'sed -i /^n4/d servers.txt');
 
   const output = await runProvision(laptop, 'restore --yes');
-  day.ledger.noteRestore();
+  day.ledger.recordRestore();
   assert.match(output, 'n4.db needs a server with the name n4');
 }
 

@@ -134,11 +134,11 @@ test('the health check asks the node at its real address, with any certificate',
         testNodeSettings(directory, { listen: [listen], insecure: true, tls }),
       );
       const healthBefore = await health(directory);
-      const note = await readFile(join(directory, 'node.json'));
+      const nodeFile = await readFile(join(directory, 'node.json'));
       await node.close();
       assert.is(healthBefore, 0, listen);
       assert.is(await health(directory), 1, listen);
-      await writeFile(join(directory, 'node.json'), note); // As a crash leaves it.
+      await writeFile(join(directory, 'node.json'), nodeFile); // As a crash leaves it.
       assert.is(await health(directory), 1, listen);
     }
   }));

@@ -41,7 +41,7 @@ async function start(directory: string, home: string): Promise<Started> {
       output += text;
     });
   }
-  const note = await waitUntil(
+  const nodeFile = await waitUntil(
     'the node says where it is',
     () => {
       if (npm.exitCode !== null) {
@@ -53,7 +53,7 @@ async function start(directory: string, home: string): Promise<Started> {
     slowly,
   );
   await waitUntil('it has printed how to connect', () => output.includes('context '));
-  return { npm, ...note, output: () => output };
+  return { npm, ...nodeFile, output: () => output };
 }
 
 async function withStarted(

@@ -450,7 +450,7 @@ function followNewTime(model: JobModel, job: Job, dueAt: number): void {
   Object.assign(job, { state: 'scheduled', dueAt, isPostponed: true, waitedUnder: undefined });
 }
 
-/** Notes that a ready job was postponed. With a free turn, that took no time. */
+/** Records that a ready job was postponed. With a free time slot, that took no time. */
 function followReturn(model: JobModel, job: Job): void {
   const rule = model.postponeRule;
   const hadFreeSlot = isCovered(model, job) && hasPassedRule(model, job);

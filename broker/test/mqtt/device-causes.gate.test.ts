@@ -143,7 +143,7 @@ scenario('a device whose will is refused is not told to change its password', as
 scenario('the failed logins of strangers are not even remembered', async (node) => {
   await node.connect({ clientId: 'lamp' });
   const elsewhere = { user: 'ana', client: 'door', from: '192.0.2.1:1', credential: undefined };
-  node.router.sessions.devices.noteLogin(elsewhere);
+  node.router.sessions.devices.recordLogin(elsewhere);
 
   for (const clientId of ['', 'guess', 'lamp', 'door']) {
     await fail(node, { clientId, password: wrong });
@@ -365,9 +365,9 @@ scenario(
     });
     for (const id of numbers(rememberedMax + 1)) {
       known.add(device(id));
-      logins.note('ana', id, 'Refused.');
+      logins.record('ana', id, 'Refused.');
     }
-    logins.note('bob', 'lamp', 'Refused.');
+    logins.record('bob', 'lamp', 'Refused.');
 
     assert.equal(
       numbers(2).map((id) => known.isAtItsHost(device(id))),

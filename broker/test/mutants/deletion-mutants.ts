@@ -74,8 +74,8 @@ export const deletionMutants: readonly Mutant[] = [
   },
   {
     name: 'deletion: a replica goes before the store has noted the move',
-    find: 'const isNoted = await this.#stamping.run();',
-    replace: 'const isNoted = true;',
+    find: 'const isRecorded = await this.#stamping.run();',
+    replace: 'const isRecorded = true;',
     killer: ofNodes,
   },
   {

@@ -198,7 +198,7 @@ export class Operator {
     );
   }
 
-  /** Sends `count` messages to each queue, and notes them once they are confirmed. */
+  /** Sends `count` messages to each queue, and records them once they are confirmed. */
   async send(count: number, to: readonly string[] = queues): Promise<void> {
     await using client = await this.client();
     const sendOne = async (queue: string) => {

@@ -27,7 +27,7 @@ export interface DiskState {
   readonly boots: readonly string[];
   readonly leaderEpoch: number;
   readonly floor: number;
-  /** A committed offset that was noted with the last write. */
+  /** A committed offset that was recorded with the last write. */
   readonly highWatermark: number;
   readonly starts: StoredLog['starts'];
   /** Offset → row, also of retained rows below the floor. */
@@ -106,14 +106,14 @@ export class ModelDisk {
       this.state.leaderEpoch,
       write.type === 'truncate' ? 0 : write.leaderEpoch,
     );
-    const noted = Math.min(Math.max(this.state.highWatermark, highWatermark), end);
+    const recorded = Math.min(Math.max(this.state.highWatermark, highWatermark), end);
     this.state = {
       ...this.state,
       rows,
       starts: [...epochs.starts],
       end,
       leaderEpoch,
-      highWatermark: noted,
+      highWatermark: recorded,
     };
   }
 

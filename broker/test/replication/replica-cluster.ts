@@ -21,7 +21,7 @@ export class ReplicaCluster {
   readonly network: ModelNetwork<NodeMessage>;
   readonly faults: FaultInjector;
   readonly profile: ReplicaProfile;
-  readonly #note: (text: string) => void;
+  readonly #trace: (text: string) => void;
   /** The commit position at the time of each open confirm request. */
   readonly #confirms = new Map<number, number>();
   #fresh = 0;
@@ -33,9 +33,9 @@ export class ReplicaCluster {
     throw new ReplicaViolation('quarantined', `${node.name}: ${reason}`);
   };
 
-  constructor(profile: ReplicaProfile, random: Random, note: (text: string) => void) {
+  constructor(profile: ReplicaProfile, random: Random, trace: (text: string) => void) {
     this.profile = profile;
-    this.#note = note;
+    this.#trace = trace;
     this.time = new VirtualTime(0, random.fork());
     this.network = new ModelNetwork(this.time, random.fork(), profile.network);
     const names = Array.from({ length: profile.nodes }, (_, index) => `n${index + 1}`);
@@ -66,8 +66,8 @@ export class ReplicaCluster {
     return node?.machine?.leading?.isServing ? node : undefined;
   }
 
-  note(text: string): void {
-    this.#note(text);
+  trace(text: string): void {
+    this.#trace(text);
   }
 
   runUntil(until: number): void {
@@ -143,7 +143,7 @@ export class ReplicaCluster {
       ({ node, storageId }) => `${node}${storageId.slice(node.length)}`,
     );
     const leader = record.leader ?? 'nobody';
-    this.#note(
+    this.#trace(
       `record ${after.version}: ${leader} leads in ${record.leaderEpoch}, in sync ${members}`,
     );
     this.checker.recordIs(after);
@@ -184,7 +184,7 @@ export class ReplicaCluster {
       nodeOf: (name) => this.nodes.get(name)!,
       quarantined: (node, reason) => this.quarantined(node, reason),
       confirmed: (id, node, isLeader) => this.#confirmed(id, node, isLeader),
-      trace: (text) => this.#note(text()),
+      trace: (text) => this.#trace(text()),
     };
   }
 }

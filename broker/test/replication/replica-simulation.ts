@@ -43,8 +43,8 @@ export class ReplicaSimulation {
     this.#random = new Random(seed);
     this.#trace = new Trace(traceLines);
     this.profile = change(drawReplicaProfile(this.#random.fork()));
-    const note = (text: string) => this.#trace.add(`${this.#cluster.time.now.toFixed(1)} ${text}`);
-    this.#cluster = new ReplicaCluster(this.profile, this.#random.fork(), note);
+    const trace = (text: string) => this.#trace.add(`${this.#cluster.time.now.toFixed(1)} ${text}`);
+    this.#cluster = new ReplicaCluster(this.profile, this.#random.fork(), trace);
   }
 
   run(): ReplicaReport {
@@ -145,11 +145,11 @@ export class ReplicaSimulation {
       return;
     }
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
-    this.#cluster.note(`${kind} ${node.name}`);
+    this.#cluster.trace(`${kind} ${node.name}`);
   }
 
   #heal(): void {
-    this.#cluster.note('everything heals');
+    this.#cluster.trace('everything heals');
     this.#cluster.network.isHealed = true;
     this.#cluster.coordinator.isHealed = true;
     this.#cluster.network.mendAll();

@@ -13,7 +13,7 @@ export class ReturnWatch {
   /** Partition and node → whether the replica is in sync, and the times of its recent returns. */
   readonly #replicas = new Map<string, { isInSync: boolean; returns: number[] }>();
 
-  /** Notes the state of a replica. Returns a complaint if it has just returned once too often. */
+  /** Records the state of a replica. Returns a complaint if it has just returned once too often. */
   saw(partition: number, node: string, isInSync: boolean, now: number): string | undefined {
     const key = `${partition} ${node}`;
     const before = this.#replicas.get(key);

@@ -128,14 +128,14 @@ export class NodeProcess {
 
   /** Returns the address in node.json once the node is ready. */
   async #readyAddress(): Promise<string | undefined> {
-    const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as {
+    const nodeFile = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as {
       address: string;
       pid: number;
     };
-    if (note.pid !== this.#child?.pid) {
+    if (nodeFile.pid !== this.#child?.pid) {
       return undefined; // A killed process left this file.
     }
-    return (await fetch(`${note.address}/readyz`)).ok ? note.address : undefined;
+    return (await fetch(`${nodeFile.address}/readyz`)).ok ? nodeFile.address : undefined;
   }
 }
 

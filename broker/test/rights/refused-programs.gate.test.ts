@@ -363,7 +363,7 @@ scenario('a noisy user fills neither the memory nor the report of others', async
   await scene.removeGrant();
   await keepTrying(() => {
     for (const client of numbers(trackedMax.clients + 1)) {
-      programs.noteFilterRefused('aaron', client, 'vault/#');
+      programs.recordFilterRefused('aaron', client, 'vault/#');
     }
   }, 4);
   await keepTrying(() => scene.receive());

@@ -36,7 +36,7 @@ export interface DisasterTargets {
   readonly keptDown: Set<SimulatedNode>;
   isServing(): boolean;
   count(fault: string): void;
-  note(line: string): void;
+  trace(line: string): void;
 }
 
 /**
@@ -178,7 +178,7 @@ export class Disaster implements Participant {
 
   #happen(what: string): void {
     this.#world.count(what);
-    this.#world.note(what);
+    this.#world.trace(what);
   }
 
   async #loseRecords(state: ModelCoordinator['now']): Promise<void> {
@@ -318,7 +318,7 @@ export class Disaster implements Participant {
       if (!(error instanceof RecoveryRefusal)) {
         throw error;
       }
-      this.#world.note(`recovery refused: ${error.message}`);
+      this.#world.trace(`recovery refused: ${error.message}`);
     } finally {
       session.close();
     }
@@ -327,7 +327,7 @@ export class Disaster implements Participant {
   async #decide(plan: RecoveryPlan, session: ModelCoordinatorClient): Promise<void> {
     const { nodes, ledger } = this.#world;
     const unsafe = plan.partitions.filter(({ risk }) => risk !== undefined);
-    this.#world.note(
+    this.#world.trace(
       `plan with ${plan.answered}: ${plan.partitions.map(({ node, risk }) => `${node} ${risk ?? 'safe'}`)}`,
     );
     const areIntact = [...nodes.values()].every(

@@ -13,5 +13,5 @@ export interface StruckCluster extends AuditedCluster {
   readonly coordinator: ModelCoordinator;
   readonly keptDown: Set<SimulatedNode>;
   isServing(): boolean;
-  note(line: string): void;
+  trace(line: string): void;
 }

@@ -64,7 +64,7 @@ export class FullDisks implements DiskMishap {
     this.#nodes = [...cluster.nodes.values()];
     this.#crowded = random.chance(0.4) ? random.pick(this.#nodes) : undefined;
 
-    const tell = (line: string) => cluster.note(line);
+    const tell = (line: string) => cluster.trace(line);
     this.#client = new ScenarioClient('filler', { simulation: cluster, composed: new Map(), tell });
     this.#client.payloadBytes = fillingBytes;
   }
@@ -139,7 +139,7 @@ export class FullDisks implements DiskMishap {
   async #fill(node: SimulatedNode, space: number, what: string): Promise<void> {
     await node.disk.fill(space);
     this.#cluster.count(what);
-    this.#cluster.note(`${what}: ${node.name} has ${space} bytes`);
+    this.#cluster.trace(`${what}: ${node.name} has ${space} bytes`);
   }
 
   async #send(): Promise<void> {

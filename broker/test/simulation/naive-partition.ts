@@ -30,7 +30,7 @@ import {
 import { NaiveSchedules } from './naive-schedules.ts';
 import { applySought, beginSeek } from './naive-seek.ts';
 import { type NaivePublished, type NaiveTopic, NaiveTopics } from './naive-topics.ts';
-import { isBehind, meetHolders, noteReplaced, regainId } from './naive-unique-ids.ts';
+import { isBehind, meetHolders, recordReplaced, regainId } from './naive-unique-ids.ts';
 import { must } from './naive-violation.ts';
 
 type Settled = NonNullable<IEntry['settled']>;
@@ -405,7 +405,7 @@ export class NaivePartition {
 
   #endAll(queue: NaiveQueue, all: readonly NaiveMessage[], outcome: number, now: number): void {
     if (outcome === Outcome.DROPPED_CANCELLED && queue.hasUniqueIds) {
-      noteReplaced(queue, all, now);
+      recordReplaced(queue, all, now);
     }
     if (outcome === Outcome.EXPIRED) {
       for (const message of all) {

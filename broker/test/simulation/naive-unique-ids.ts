@@ -30,7 +30,7 @@ export function isBehind(queue: NaiveQueue, message: NaiveMessage): boolean {
 }
 
 /** Checks that each message which is dropped for its replacement has one. */
-export function noteReplaced(
+export function recordReplaced(
   queue: NaiveQueue,
   messages: readonly NaiveMessage[],
   at: number,

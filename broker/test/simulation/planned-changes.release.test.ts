@@ -60,8 +60,8 @@ class Listener {
 }
 
 /**
- * A producer and consumers that use all nodes, and note each message that comes again or cannot be
- * acked.
+ * A producer and consumers that use all nodes, and record each message that comes again or cannot
+ * be acked.
  */
 class Clients {
   readonly listeners: Map<string, Listener>;

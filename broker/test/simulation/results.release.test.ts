@@ -47,10 +47,10 @@ class Waiter {
             new AbortController().signal,
           );
           for (const end of ends) {
-            this.#note(end.id, this.#checkEnd(end, asked.get(end.id)!));
+            this.#record(end.id, this.#checkEnd(end, asked.get(end.id)!));
           }
           for (const { id, error } of refused) {
-            this.#note(id, this.#checkRefusal(error.code, asked.get(id)!));
+            this.#record(id, this.#checkRefusal(error.code, asked.get(id)!));
           }
         });
       }
@@ -87,7 +87,7 @@ class Waiter {
     );
   }
 
-  #note(id: string, [kind, isCorrect]: readonly [kind: string, isRight: boolean]): void {
+  #record(id: string, [kind, isCorrect]: readonly [kind: string, isRight: boolean]): void {
     this.#seen.set(kind, (this.#seen.get(kind) ?? 0) + 1);
     if (!isCorrect) {
       this.#simulation.ledger.report('miscounted', `the answer for ${id} is wrong: ${kind}`);

@@ -62,7 +62,7 @@ export class RunningImage implements DiskMishap {
     const others = this.#random.chance(0.8) ? all.filter((node) => node !== restored) : [];
     const what = others.length > 0 ? 'image starts first' : 'image among running nodes';
     this.#cluster.count(what);
-    this.#cluster.note(`${what}: ${restored.name}`);
+    this.#cluster.trace(`${what}: ${restored.name}`);
     for (const node of [restored, ...others]) {
       node.crash(false);
     }

@@ -131,14 +131,14 @@ export class SimulatedDisk {
   /** Updates `space` after a write. */
   measure(): void {
     if (Number.isFinite(this.#capacity)) {
-      const note = ({ bytes }: StorageStats) => {
+      const record = ({ bytes }: StorageStats) => {
         if (this.hasBinaryLog) {
           this.#binaryLogBytes += Math.max(0, this.#storedBytes - bytes);
         }
         this.#storedBytes = bytes;
         this.leastSpace = Math.min(this.leastSpace, this.space);
       };
-      this.store.stats().then(note, () => {});
+      this.store.stats().then(record, () => {});
     }
   }
 

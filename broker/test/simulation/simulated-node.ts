@@ -280,7 +280,7 @@ export class SimulatedNode {
       runtime: this.#makeRuntime(boot, surroundings, (error) => this.#failed(whole, error)),
     };
     keepTime(boot.clock, {
-      note: (code) => this.#around.trace(`${this.name} reports ${code}`),
+      record: (code) => this.#around.trace(`${this.name} reports ${code}`),
     });
     return whole;
   }

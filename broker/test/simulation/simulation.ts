@@ -158,7 +158,7 @@ export class Simulation {
     this.#makeNodes(count);
     this.clientCalls = new ClientCalls(this.time, this.profile, {
       count,
-      trace: (line) => this.note(line),
+      trace: (line) => this.trace(line),
     });
     this.#injector = new FaultInjector(this, this.#random.fork());
     this.world = this.#makeWorld(options.unique === true);
@@ -376,7 +376,7 @@ export class Simulation {
   }
 
   #heal(): void {
-    this.note('everything heals');
+    this.trace('everything heals');
     this.streams.isHealed = true;
     this.clientCalls.isHealed = true;
     this.peers.isHealed = true;
@@ -465,7 +465,7 @@ export class Simulation {
         continue;
       }
       this.count(kind);
-      this.note(`${kind} ${node.name}`);
+      this.trace(`${kind} ${node.name}`);
     }
   }
 
@@ -495,7 +495,7 @@ export class Simulation {
         }
       },
       count,
-      trace: (line) => this.note(line),
+      trace: (line) => this.trace(line),
     };
     for (let index = 1; index <= this.profile.nodes; index++) {
       const name = `n${index}`;
@@ -507,7 +507,7 @@ export class Simulation {
   }
 
   #failed({ name, disk, path }: SimulatedNode, error: Error): void {
-    this.note(`${name} gives up: ${causeOf(error)}`);
+    this.trace(`${name} gives up: ${causeOf(error)}`);
     const isDistrust =
       error instanceof RecordsDistrusted &&
       (this.mayDistrust || this.disaster?.isUnderWay || path === otherPath);
@@ -592,7 +592,7 @@ export class Simulation {
     const { leader, leaderEpoch, inSync, replicas, target } = after.record;
     const members = inSync.map(({ node }) => node);
     const moving = target === undefined ? '' : ` to ${target}`;
-    this.note(
+    this.trace(
       `record ${partition}: ${leader ?? 'nobody'} leads in ${leaderEpoch}, ${members} of ${replicas}${moving}`,
     );
     if (before?.record.leaderEpoch !== leaderEpoch) {
@@ -617,7 +617,7 @@ export class Simulation {
 
   #committed(partition: number, rows: readonly CommittedRow[]): void {
     const model = this.models.get(partition);
-    this.note(`partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
+    this.trace(`partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
     if (this.#isOver) {
       return;
     }
@@ -641,7 +641,7 @@ export class Simulation {
     }
   }
 
-  note(line: string): void {
+  trace(line: string): void {
     this.#hear(line);
     this.#trace.add(`${(this.time.now - startOfTime).toFixed(1)} ${line}`);
   }

@@ -222,7 +222,7 @@ async function serve(data: string, args: readonly string[]) {
     '--partitions=2',
     ...args,
   ]);
-  const note = () =>
+  const readAddresses = () =>
     JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')).addresses as string[];
   const stop = async () => {
     const closed = once(process.child, 'close');
@@ -232,7 +232,7 @@ async function serve(data: string, args: readonly string[]) {
   };
   const addresses = await waitUntil(
     'the node serves',
-    () => process.out() !== '' && note(),
+    () => process.out() !== '' && readAddresses(),
     slowly,
   );
   return { addresses, log: () => process.out() + process.err(), [Symbol.asyncDispose]: stop };

@@ -3,10 +3,10 @@ import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
-import { blankNote, type MemberNote } from '../../../broker/core/recovery/member-note.ts';
+import { emptyMetadata, type MemberMetadata } from '../../../broker/core/recovery/member-note.ts';
 import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
-import { heldReplicasOf, StoreNote } from '../../../broker/runtime/store/store-notes.ts';
+import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-notes.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
@@ -21,7 +21,7 @@ export interface BackupFile {
   readonly cluster: { readonly id: string; readonly partitions: number } | undefined;
   readonly featureLevel: number;
   /** The store's knowledge of its cluster. It is blank for a single node. */
-  readonly note: MemberNote;
+  readonly membership: MemberMetadata;
   /** The partitions of which the file has a replica. */
   readonly replicas: readonly number[];
 }
@@ -53,16 +53,16 @@ export async function verifyFile(
   await pipeline(createReadStream(path), hash, { signal });
 
   return readStoppedStore(store, async (storage, identity) => {
-    const note = (await StoreNote.ofMember(storage).read(identity)) ?? blankNote;
+    const membership = (await StoreMetadata.ofMember(storage).read(identity)) ?? emptyMetadata;
     const catalog = await readCatalog(storage);
     return {
       node,
       path,
       bytes: statSync(path).size,
       sha256: hash.digest('hex'),
-      cluster: note.cluster ?? catalog.cluster,
+      cluster: membership.cluster ?? catalog.cluster,
       featureLevel: catalog.featureLevel,
-      note,
+      membership,
       replicas: heldReplicasOf(identity).map(({ partition }) => partition),
     };
   });

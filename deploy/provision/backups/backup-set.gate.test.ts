@@ -74,7 +74,7 @@ test('the files of a cluster are complete, also if a stopped node lags', () =>
     const { files } = await openSet(set, threeNodes, quietly);
 
     assert.equal(
-      files.map(({ note }) => note.node),
+      files.map(({ membership }) => membership.node),
       threeNodes,
     );
   }));

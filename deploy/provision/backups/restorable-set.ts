@@ -80,7 +80,7 @@ function reasonAgainst(
   return listed.includes(node) ? undefined : `needs a server with the name ${node} in the list.`;
 }
 
-const timeOf = ({ note, path }: BackupFile) => note.backupAt ?? statSync(path).mtimeMs;
+const timeOf = ({ membership, path }: BackupFile) => membership.backupAt ?? statSync(path).mtimeMs;
 
 /** Without a manifest, only their times show that files belong to one set. */
 function reasonAgainstTimes(files: readonly BackupFile[]): string | undefined {

@@ -13,7 +13,7 @@ import { isSingle, openCluster, requireAllServers } from '../cluster.ts';
 import { Failure, Refusal } from '../errors.ts';
 import type { Server } from '../inspect.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install.ts';
-import { noteStarted, noteStopped, stoppedText } from '../interruption.ts';
+import { recordStarted, recordStopped, stoppedText } from '../interruption.ts';
 import { awaitListening, awaitReady, awaitReplicas, restart, start, stop } from '../nodes.ts';
 import { installedDirectory, storageTool } from '../releases.ts';
 import { base64 } from '../remote.ts';
@@ -206,7 +206,7 @@ async function startCluster({ cluster, servers: plans }: Plan, set: RestorableSe
   await startNodes(restored);
 
   // The store of a single node starts a cluster by itself.
-  if (isSingle(cluster) || set.files[0]!.note.place === undefined) {
+  if (isSingle(cluster) || set.files[0]!.membership.place === undefined) {
     await awaitReady(restored[0]!);
   } else {
     const coordinator = settingIn(plans[0]!.settings, 'COORDINATOR')!;
@@ -229,11 +229,11 @@ async function startNodes(servers: readonly Server[]): Promise<void> {
 /** Reports running nodes as stopped until `work` has succeeded. */
 async function whileNoneServes(servers: readonly Server[], work: () => Promise<void>) {
   for (const server of servers) {
-    noteStopped(server, 'chasqui');
+    recordStopped(server, 'chasqui');
   }
   await work();
   for (const server of servers) {
-    noteStarted(server, 'chasqui');
+    recordStarted(server, 'chasqui');
   }
 }
 

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MemberNote } from '../../../broker/core/recovery/member-note.ts';
-import { blankNote } from '../../../broker/core/recovery/member-note.ts';
+import type { MemberMetadata } from '../../../broker/core/recovery/member-note.ts';
+import { emptyMetadata } from '../../../broker/core/recovery/member-note.ts';
 import {
   cluster,
   everywhere,
-  noteOf,
+  metadataOf,
   recordOn,
   timelineOf,
 } from '../../../broker/core/recovery/test/reports.ts';
@@ -13,12 +13,16 @@ import { member } from '../../../broker/core/replica/test/replica-rig.ts';
 import { type JudgedFile, judgeFiles, missingText } from './sufficient-files.ts';
 
 /** The file of a member of the cluster a, b and c, in which every replica is in sync. */
-function fileOf(node: string, note: Partial<MemberNote> = {}, replicas = [0, 1, 2]): JudgedFile {
-  return { node, cluster, note: noteOf(node, note), replicas };
+function fileOf(
+  node: string,
+  membership: Partial<MemberMetadata> = {},
+  replicas = [0, 1, 2],
+): JudgedFile {
+  return { node, cluster, membership: metadataOf(node, membership), replicas };
 }
 
-/** A note in which partition 2 has these in-sync replicas. */
-function withInSync(nodes: string[], version: number): Partial<MemberNote> {
+/** A membership record in which partition 2 has these in-sync replicas. */
+function withInSync(nodes: string[], version: number): Partial<MemberMetadata> {
   const all = ['a', 'b', 'c'];
   const record = recordOn(all, { inSync: nodes.map(member) }, version);
   return { records: { ...everywhere(recordOn(all)), 2: record } };
@@ -97,14 +101,14 @@ test('a set is refused if it mixes clusters, timelines or single nodes', () => {
   for (const [third, reason] of [
     [{ ...fileOf('c'), cluster: { ...cluster, id: 'c2' } }, 'a and c belong to different clusters'],
     [fileOf('c', { history }), 'a and c are on different timelines'],
-    [{ ...fileOf('c'), note: blankNote }, 'c is that of a single node'],
+    [{ ...fileOf('c'), membership: emptyMetadata }, 'c is that of a single node'],
   ] as const) {
     assert.match(reasonAgainst(fileOf('a'), fileOf('b'), third), reason);
   }
 });
 
 test('a single node must have every partition', () => {
-  const single = { ...fileOf('a'), note: blankNote };
+  const single = { ...fileOf('a'), membership: emptyMetadata };
 
   assert.is(reasonAgainst(single), 'none');
   assert.match(reasonAgainst({ ...single, replicas: withoutLast }), 'partition 2');

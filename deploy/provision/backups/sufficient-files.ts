@@ -1,19 +1,20 @@
-// Decides whether the backup files of some nodes *suffice*: whether they have all confirmed messages
-// of their cluster.
+// Decides whether the backup files of some nodes *suffice*: whether they have all confirmed
+// messages of their cluster.
 //
 // A file that has a partition may still lack its messages: the replica may lag, be paused on a full
-// disk, or have moved away. Only an in-sync replica has all confirmed messages. Each store notes
+// disk, or have moved away. Only an in-sync replica has all confirmed messages. Each store records
 // the in-sync sets that its node has seen, so the files themselves say which replicas count.
 //
 // A node without a file may have seen newer in-sync sets. But each confirmed message is on at least
-// `minInSync` nodes, so a file has it if fewer are missing (docs/internals/replication.md, rule 36).
+// `minInSync` nodes, so a file has it if fewer are missing (docs/internals/replication.md, rule
+// 36).
 import { newestRecords } from '../../../broker/core/recovery/member-note.ts';
 import { nodesIn } from '../../../broker/core/recovery/survey-stores.ts';
 import { isMember, type VersionedRecord } from '../../../broker/core/replica/partition-record.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { BackupFile } from './backup-file.ts';
 
-export type JudgedFile = Pick<BackupFile, 'node' | 'cluster' | 'note' | 'replicas'>;
+export type JudgedFile = Pick<BackupFile, 'node' | 'cluster' | 'membership' | 'replicas'>;
 
 /** A node that has no usable file. */
 export interface MissingNode {
@@ -48,7 +49,7 @@ export function judgeFiles<File extends JudgedFile>(found: Selection<File>): Jud
     }
   }
 
-  const records = newestRecords(files.map(({ note }) => Object.entries(note.records)));
+  const records = newestRecords(files.map(({ membership }) => Object.entries(membership.records)));
   for (const node of nodesIn(records)) {
     if (![...files, ...missing].some((known) => known.node === node)) {
       const reason = 'It has replicas, and the list lacks it. Add its line, or drain it.';
@@ -60,19 +61,20 @@ export function judgeFiles<File extends JudgedFile>(found: Selection<File>): Jud
   return { files, missing, shortage };
 }
 
-const isOfCluster = ({ note }: JudgedFile) => note.place !== undefined;
+const isOfCluster = ({ membership }: JudgedFile) => membership.place !== undefined;
 
 function reasonAgainstFile(file: JudgedFile, all: readonly JudgedFile[]): string | undefined {
-  const { node, cluster, note } = file;
+  const { node, cluster, membership } = file;
   if (cluster === undefined) {
     return 'Its store is empty.';
   }
-  if (isOfCluster(file) && note.node !== node) {
-    return `Its store is that of the node ${note.node}.`;
+  if (isOfCluster(file) && membership.node !== node) {
+    return `Its store is that of the node ${membership.node}.`;
   }
 
   const isNewer = (other: JudgedFile) =>
-    other.cluster?.id === cluster.id && other.note.history.recoveries > note.history.recoveries;
+    other.cluster?.id === cluster.id &&
+    other.membership.history.recoveries > membership.history.recoveries;
   return all.some(isNewer) ? 'Its store has missed a recovery.' : undefined;
 }
 
@@ -84,14 +86,14 @@ function reasonAgainstOrigin(files: readonly JudgedFile[]): string | undefined {
   }
 
   for (const file of files) {
-    const { node, cluster, note } = file;
+    const { node, cluster, membership } = file;
     if (files.length > 1 && !isOfCluster(file)) {
       return `The store of ${node} is that of a single node.`;
     }
     if (cluster!.id !== first.cluster!.id) {
       return `The stores of ${first.node} and ${node} belong to different clusters.`;
     }
-    if (note.history.id !== first.note.history.id) {
+    if (membership.history.id !== first.membership.history.id) {
       return `The stores of ${first.node} and ${node} are on different timelines.`;
     }
   }
@@ -107,7 +109,7 @@ function reasonAgainstReplicas(
     const newest = records.get(partition);
 
     // A doubtful replica may have lost the only other copy of a missing node's messages.
-    const doubtful = files.filter(({ note }) => note.doubtful.includes(partition));
+    const doubtful = files.filter(({ membership }) => membership.doubtful.includes(partition));
     const lost = [...missing, ...doubtful].map(({ node }) => node).sort();
     if (missing.length > 0 && newest !== undefined && lost.length >= newest.record.minInSync) {
       return `Confirmed entries of ${name} may be only on ${lost.join(', ')}.`;
@@ -125,8 +127,8 @@ function hasAllMessages(
   partition: number,
   newest: VersionedRecord | undefined,
 ): boolean {
-  const { note, replicas } = file;
-  if (!replicas.includes(partition) || note.doubtful.includes(partition)) {
+  const { membership, replicas } = file;
+  if (!replicas.includes(partition) || membership.doubtful.includes(partition)) {
     return false;
   }
   if (!isOfCluster(file)) {
@@ -134,6 +136,6 @@ function hasAllMessages(
   }
 
   // The node's own record counts too: the replica may have caught up only after its backup began.
-  const records = [newest, note.records[partition]];
-  return records.every((versioned) => isMember(versioned?.record.inSync ?? [], note));
+  const records = [newest, membership.records[partition]];
+  return records.every((versioned) => isMember(versioned?.record.inSync ?? [], membership));
 }

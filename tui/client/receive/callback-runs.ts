@@ -34,8 +34,8 @@ export class CallbackRuns {
     }
   }
 
-  /** Notes that the caller has called `stop()`. Returns false if it is no running callback. */
-  static noteStop(): boolean {
+  /** Records that the caller has called `stop()`. Returns false if it is no running callback. */
+  static recordStop(): boolean {
     const run = caller.current;
     if (run === undefined || !run.owner.#runs.has(run)) {
       return false;

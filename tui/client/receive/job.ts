@@ -114,7 +114,7 @@ export class JobRun {
   }
 }
 
-/** The second argument of a handler. It notes in its job whether the handler takes the signal. */
+/** The second argument of a handler. It records in its job whether the handler takes the signal. */
 export class JobContext {
   /**
    * The property `signal`. It is an own property, so that a spread copies it. A getter for each job

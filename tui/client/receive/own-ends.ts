@@ -2,7 +2,7 @@
 // cancels its id. The heartbeat then finds the lease gone, but must not abort the job.
 //
 // The heartbeat may learn of the end before the call that caused it has its response. So such a
-// call is noted when it begins, and the heartbeat waits for its result.
+// call is recorded when it begins, and the heartbeat waits for its result.
 
 import type { CancelPrefixResult, CancelResult } from '../../../proto/http/jobs.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
@@ -36,17 +36,17 @@ export function isOwnEnd(
     );
 }
 
-/** Notes a cancel by id, if a handler makes it for its own job. */
-export function noteCancel(queue: string, dedupId: string, call: Promise<CancelResult>): void {
+/** Records a cancel by id, if a handler makes it for its own job. */
+export function recordCancel(queue: string, dedupId: string, call: Promise<CancelResult>): void {
   for (const message of messagesOfCaller(queue, (id) => id === dedupId)) {
     const effectOf = ({ cancelled }: CancelResult): Effect =>
       cancelled.some(({ id }) => id === message.id) ? 'ended' : 'none';
-    note(message, call.then(effectOf), effectOfFailedCancel);
+    recordCall(message, call.then(effectOf), effectOfFailedCancel);
   }
 }
 
-/** Notes a cancel by prefix, if a handler makes it and its own job matches. */
-export function noteCancelPrefix(
+/** Records a cancel by prefix, if a handler makes it and its own job matches. */
+export function recordCancelPrefix(
   queue: string,
   prefix: string,
   call: Promise<CancelPrefixResult>,
@@ -55,12 +55,12 @@ export function noteCancelPrefix(
   const effectOf = ({ leased }: CancelPrefixResult): Effect =>
     leased > 0 ? 'perhapsCancelled' : 'none';
   for (const message of messagesOfCaller(queue, (id) => id.startsWith(prefix))) {
-    note(message, call.then(effectOf), effectOfFailedCancel);
+    recordCall(message, call.then(effectOf), effectOfFailedCancel);
   }
 }
 
-/** Notes the acks of a request for the jobs of this process that have their leases. */
-export function noteAcks(
+/** Records the acks of a request for the jobs of this process that have their leases. */
+export function recordAcks(
   group: string,
   request: SettleRequest,
   call: Promise<{ readonly results: readonly (Settled | SettleRefused)[] }>,
@@ -77,7 +77,7 @@ export function noteAcks(
         const effect = call.then<Effect>(({ results }) =>
           'error' in results[place]! ? 'none' : 'ended',
         );
-        note(message, effect, () => 'none');
+        recordCall(message, effect, () => 'none');
       }
     }
   }
@@ -110,7 +110,7 @@ function effectOfFailedCancel(error: unknown): Effect {
   return isRefused ? 'none' : 'perhapsCancelled';
 }
 
-function note(
+function recordCall(
   message: ReceivedMessage,
   effect: Promise<Effect>,
   effectOfError: (error: unknown) => Effect,

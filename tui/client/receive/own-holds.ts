@@ -29,7 +29,7 @@ export class OwnHolds {
     this.onHold();
   }
 
-  /** Notes that a fetch begins. Returns a promise if it must first wait for answers. */
+  /** Records that a fetch begins. Returns a promise if it must first wait for responses. */
   beginFetch(signal: Signal): Promise<unknown> | undefined {
     this.#isQueueHeld = false;
     if (this.#keys.size > 0) {

@@ -118,7 +118,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return message.#extendedUntil;
   }
 
-  /** Notes an extension that the node has confirmed. */
+  /** Records an extension that the node has confirmed. */
   static extended(message: ReceivedMessage, leaseUntil: string | undefined): void {
     if (leaseUntil !== undefined) {
       message.#leaseUntil = new Date(leaseUntil);
@@ -145,7 +145,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return message.#delivery.retryPauseMs;
   }
 
-  /** Notes the end of a message's lease. */
+  /** Records the end of a message's lease. */
   static lose(message: ReceivedMessage, reason: LeaseLoss): void {
     message.#loss = reason;
     message.#isAborted = false;

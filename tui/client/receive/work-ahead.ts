@@ -40,12 +40,12 @@ export class WorkAhead {
     return isWorkingAhead || lacking > 2 * usualSize ? lacking : undefined;
   }
 
-  /** Notes the start of a job, and returns its time. `load` is the share of taken places now. */
+  /** Records the start of a job, and returns its time. `load` is the share of taken slots now. */
   started(load: number): number {
     return this.#setLoad(load);
   }
 
-  /** Notes that a job has freed its place. `load` is the share of taken places now. */
+  /** Records that a job has freed its slot. `load` is the share of taken slots now. */
   ended(startedAt: number, load: number): void {
     const runMs = this.#setLoad(load) - startedAt;
     if (runMs < windowMs) {

@@ -125,7 +125,7 @@ test('close() waits for onDone and onDead, and they can still send', () =>
     const closing = gate();
     const sent: unknown[] = [];
     let called = 0;
-    const note = async (message: { json(): unknown }) => {
+    const record = async (message: { json(): unknown }) => {
       called += 1;
       await closing.opened;
       await client.queue('notes').info();
@@ -134,8 +134,8 @@ test('close() waits for onDone and onDead, and they can still send', () =>
     };
 
     void client.queue('jobs').work((message) => message.json() === 'bad' && message.reject('no'), {
-      onDone: note,
-      onDead: note,
+      onDone: record,
+      onDead: record,
     });
     await waitUntil('both callbacks run', () => called === 2);
     const closed = client.close();

@@ -191,7 +191,7 @@ export class Worker implements WorkerControls {
     if ([...this.#jobs.values()].some(({ isCaller }) => isCaller)) {
       return;
     }
-    if (CallbackRuns.noteStop()) {
+    if (CallbackRuns.recordStop()) {
       await this.#jobsEnded;
       await this.#callbacks.othersEnded();
     } else {

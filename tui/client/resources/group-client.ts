@@ -421,7 +421,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Counts the messages in one state that match a search, and notes their ids for `deleteMatches`.
+   * Counts the messages in one state that match a search, and records their ids for
+   * `deleteMatches`.
    * @throws ChasquiError `invalid_search`, also for an empty one; `upgrade_needed`.
    */
   countMatches(search: string, options?: CountOptions): Promise<Matches> {

@@ -25,7 +25,7 @@ import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
-import { noteAcks } from '../receive/own-ends.ts';
+import { recordAcks } from '../receive/own-ends.ts';
 import { processName } from '../receive/process-name.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -183,7 +183,7 @@ export class GroupMessages {
   ) {
     const { body, repeated } = await this.#carry(kind, group, request, options, request.waitMs);
     const { messages } = body as Deliveries;
-    this.#notePlace(group, messages[0]?.id);
+    this.#recordPartition(group, messages[0]?.id);
     if (!options.signal?.aborted) {
       return { messages, repeated };
     }
@@ -204,7 +204,7 @@ export class GroupMessages {
     options: SettleOptions = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const call = this.settleBatch(group, request, options);
-    noteAcks(group, request, call);
+    recordAcks(group, request, call);
     return call;
   }
 
@@ -434,7 +434,7 @@ export class GroupMessages {
     };
   }
 
-  #notePlace(group: string, messageId: string | undefined): void {
+  #recordPartition(group: string, messageId: string | undefined): void {
     if (messageId === undefined || this.#paths === queuePaths) {
       return;
     }

@@ -3,7 +3,7 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
-import { noteCancelPrefix } from '../receive/own-ends.ts';
+import { recordCancelPrefix } from '../receive/own-ends.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {
@@ -145,7 +145,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
       groups.cancelPrefix(this.name, prefix, call),
     );
     // After the wait for earlier sends, a browser can no longer tell the caller.
-    noteCancelPrefix(this.name, prefix, result);
+    recordCancelPrefix(this.name, prefix, result);
     return result;
   }
 

@@ -10,7 +10,7 @@ import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../pr
 import type { MessageEnd } from '../../../proto/http/results.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
-import { noteCancel, noteCancelPrefix } from '../receive/own-ends.ts';
+import { recordCancel, recordCancelPrefix } from '../receive/own-ends.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -88,7 +88,7 @@ export class Queues extends Groups<Queue> {
     const call = this.#sender.idOrder.cancel<CancelResult>(queue, dedupId, options, (rest) =>
       this.calls.ask({ ...rest, method: 'POST', path, body, repeatable: false }),
     );
-    noteCancel(queue, dedupId, call);
+    recordCancel(queue, dedupId, call);
     return call;
   }
 
@@ -121,7 +121,7 @@ export class Queues extends Groups<Queue> {
     const call = this.calls
       .ask<CancelPrefixResult>({ ...options, method: 'POST', path, body, repeatable: false })
       .catch(noPrefixes);
-    noteCancelPrefix(queue, prefix, call);
+    recordCancelPrefix(queue, prefix, call);
     return call;
   }
 

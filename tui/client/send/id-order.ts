@@ -16,8 +16,8 @@
 // A send takes its turn when the program calls it, before its payload is read or checked. So a call
 // only ever waits for earlier calls, and no two calls wait for each other.
 //
-// Most programs never cancel. So while no round exists, a send is only noted in a list, and joins
-// its round when a cancel comes.
+// Most programs never cancel. So while no round exists, a send is only recorded in a list, and
+// joins its round when a cancel comes.
 
 import type { CallOptions } from '../transport/call.ts';
 import { waitForEarlierCalls } from './wait-for-turn.ts';
@@ -92,7 +92,7 @@ export class IdOrder {
   takeTurn(queue: string, message: Ordered | undefined, list?: symbol): Turn | undefined {
     const dedupId = message?.dedupId;
     if (this.#rounds.size === 0 && this.#lastWaiting.size === 0) {
-      return dedupId === undefined ? undefined : this.#noteForLater(queue, dedupId);
+      return dedupId === undefined ? undefined : this.#recordForLater(queue, dedupId);
     }
 
     const round = this.#join(queue, dedupId);
@@ -123,7 +123,7 @@ export class IdOrder {
       return cancel(options);
     }
 
-    this.#joinNoted();
+    this.#joinRecorded();
     const earlier = this.#rounds.get(name);
     const ended = earlier && endOf(earlier);
     const result = ended
@@ -170,7 +170,7 @@ export class IdOrder {
     return call.finally(() => this.#calls.delete(call));
   }
 
-  #noteForLater(queue: string, dedupId: unknown): Turn {
+  #recordForLater(queue: string, dedupId: unknown): Turn {
     if (this.#unjoined.length >= this.#unjoinedMax) {
       this.#unjoined = this.#unjoined.filter(({ isEnded }) => !isEnded);
       this.#unjoinedMax = 2 * this.#unjoined.length + spareTurns;
@@ -181,7 +181,7 @@ export class IdOrder {
     return turn;
   }
 
-  #joinNoted(): void {
+  #joinRecorded(): void {
     for (const turn of this.#unjoined.splice(0)) {
       if (!turn.isEnded) {
         turn.round = this.#join(turn.queue, turn.dedupId);

@@ -88,7 +88,7 @@ export class OpenCalls {
     }
   }
 
-  noteReceipt(): void {
+  recordReceipt(): void {
     if (this.#progressAt !== undefined) {
       this.#progressAt = performance.now();
     }

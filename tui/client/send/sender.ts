@@ -198,7 +198,7 @@ export class Sender {
 
   readonly #onDone = (item: Unsent, isConfirmed: boolean): void => {
     if (isConfirmed) {
-      this.#openCalls!.noteReceipt();
+      this.#openCalls!.recordReceipt();
     }
     this.#release(item);
   };

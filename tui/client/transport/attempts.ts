@@ -184,8 +184,8 @@ export class Attempts {
       ? exchangePoll(node, request)
       : exchange(node.pool, request));
 
-    node.noteAnswer(response);
-    node.pool.noteAnswer?.(response);
+    node.recordResponse(response);
+    node.pool.recordResponse?.(response);
     this.takesProcess ||= response.header(takesProcessHeader.name) === takesProcessHeader.value;
     return response;
   }

@@ -12,8 +12,8 @@ test('a client that sends and works closes the spare connections of its first ca
     const token = await node.tokenOf('ana');
     await admin.close();
     const sockets: Socket[] = [];
-    const note = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
-    subscribe('net.client.socket', note);
+    const record = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
+    subscribe('net.client.socket', record);
     try {
       await using client = await connect({ nodes: node.url, token });
       const jobs = client.queue('jobs');
@@ -25,7 +25,7 @@ test('a client that sends and works closes the spare connections of its first ca
       });
       assert.ok(sockets.length > 3);
     } finally {
-      unsubscribe('net.client.socket', note);
+      unsubscribe('net.client.socket', record);
     }
   }));
 
@@ -36,8 +36,8 @@ test('an idle worker leaves its long poll over REST for the socket within its fi
     const token = await node.tokenOf('ana');
     await admin.close();
     const sockets: Socket[] = [];
-    const note = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
-    subscribe('net.client.socket', note);
+    const record = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
+    subscribe('net.client.socket', record);
     try {
       await using client = await connect({ nodes: node.url, token });
       void client.queue('idle').work(() => {}, { waitMs: 60_000 });
@@ -47,7 +47,7 @@ test('an idle worker leaves its long poll over REST for the socket within its fi
         return sockets.filter(({ destroyed }) => !destroyed).length === 1;
       });
     } finally {
-      unsubscribe('net.client.socket', note);
+      unsubscribe('net.client.socket', record);
     }
   }));
 

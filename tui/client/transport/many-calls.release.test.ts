@@ -15,10 +15,10 @@ import { withNodeAndClient } from '../test/with-node.ts';
 /** Collects the connections that this process opens. */
 function watchConnections(): Socket[] & Disposable {
   const sockets: Socket[] = [];
-  const note = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
-  subscribe('net.client.socket', note);
+  const record = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
+  subscribe('net.client.socket', record);
   return Object.assign(sockets, {
-    [Symbol.dispose]: () => void unsubscribe('net.client.socket', note),
+    [Symbol.dispose]: () => void unsubscribe('net.client.socket', record),
   });
 }
 

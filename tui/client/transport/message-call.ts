@@ -40,8 +40,8 @@ export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
 
 /** The connections to one node. In Node.js, they may include sockets. */
 export interface NodePool extends Pool {
-  /** Notes whether a REST answer announces a socket. */
-  noteAnswer?(response: HttpResponse): void;
+  /** Records whether a REST response announces a socket. */
+  recordResponse?(response: HttpResponse): void;
   /** Writes a call to the node's socket. Returns false if no socket can carry it. */
   callOnSocket?(attempt: SocketTry): boolean;
   /**

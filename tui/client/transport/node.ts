@@ -119,8 +119,8 @@ export class Node {
     return this.#broker.judge(this.#identity) === 'unproven' && !hasVerifiedTls(this.address);
   }
 
-  /** Notes the identity in a response. */
-  noteAnswer(response: HttpResponse): void {
+  /** Records the identity in a response. */
+  recordResponse(response: HttpResponse): void {
     this.#identity = response.header(identityHeader);
     if (this.isLearned) {
       return;
@@ -181,7 +181,7 @@ export class Node {
       timeoutMs: probeTimeoutMs,
       signal: undefined,
     });
-    this.noteAnswer(response);
+    this.recordResponse(response);
 
     const verdict = this.isLearned ? this.#broker.judge(this.#identity) : 'proven';
     if (!isTrusted(verdict)) {

@@ -67,7 +67,7 @@ export class SocketPool implements NodePool {
     return this.#rest.dispatch(request, handler);
   }
 
-  noteAnswer({ status, header }: HttpResponse): void {
+  recordResponse({ status, header }: HttpResponse): void {
     const protocols = header(callSocket.protocolsHeader)?.split(',');
     const announces = protocols?.some((one) => one.trim() === callSocket.framesProtocol);
     if (announces && this.#shown !== 'socket') {
@@ -212,7 +212,7 @@ export class SocketPool implements NodePool {
     void socket.closed.then((hasBroken) => {
       this.#sockets.delete(socket);
       if (hasBroken && openedAt > this.#brokenAt) {
-        this.#noteBreak();
+        this.#recordBreak();
       }
     });
 
@@ -226,7 +226,7 @@ export class SocketPool implements NodePool {
   }
 
   /** One break may be the node's crash. A second one soon after suggests a problem on the way. */
-  #noteBreak(): void {
+  #recordBreak(): void {
     const now = performance.now();
     if (now - this.#brokenAt < refusedMs) {
       this.#stayWithRest();

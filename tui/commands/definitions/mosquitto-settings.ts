@@ -65,8 +65,8 @@ export function allowsAnonymous(settings: readonly MosquittoSetting[]): boolean 
  * Lists the listeners, and the settings without an equivalent. It repeats no value that may be a
  * password.
  */
-export function notesOn(settings: readonly MosquittoSetting[]): Skipped[] {
-  const note = ({ key, at }: MosquittoSetting, name: string, reason: string): Skipped => ({
+export function skippedSettings(settings: readonly MosquittoSetting[]): Skipped[] {
+  const skip = ({ key, at }: MosquittoSetting, name: string, reason: string): Skipped => ({
     action: 'skip',
     kind: key,
     name,
@@ -80,12 +80,12 @@ export function notesOn(settings: readonly MosquittoSetting[]): Skipped[] {
   const otherKeys = [...new Set(others.map(({ key }) => key))].join(', ');
   return [
     ...listenersOf(settings).map(({ start, own }) =>
-      note(start, start.value, listenAdvice(start, own)),
+      skip(start, start.value, listenAdvice(start, own)),
     ),
-    ...explained.map((setting) => note(setting, setting.value, reasons[setting.key]!)),
+    ...explained.map((setting) => skip(setting, setting.value, reasons[setting.key]!)),
     ...others
       .slice(0, 1)
-      .map((first) => note({ ...first, key: 'settings' }, otherKeys, 'These are not imported.')),
+      .map((first) => skip({ ...first, key: 'settings' }, otherKeys, 'These are not imported.')),
   ];
 }
 

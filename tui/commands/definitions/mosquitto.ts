@@ -12,7 +12,12 @@ import type { DefinitionSet } from '../../client/client.ts';
 import { type Item, itemsOf, type Kind, keyOf } from '../../client/internal.ts';
 import { Conversion, grantByHand } from './conversion.ts';
 import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
-import { allowsAnonymous, anonymous, notesOn, unknownAccessSetting } from './mosquitto-settings.ts';
+import {
+  allowsAnonymous,
+  anonymous,
+  skippedSettings,
+  unknownAccessSetting,
+} from './mosquitto-settings.ts';
 
 /** A `topic` or `pattern` line. */
 interface Rule {
@@ -148,7 +153,7 @@ class MosquittoConversion extends Conversion {
 
   #convertSettings(settings: readonly MosquittoSetting[]): void {
     const { start, acl, passwords } = this.#files;
-    this.skipped.push(...notesOn(settings));
+    this.skipped.push(...skippedSettings(settings));
     if (allowsAnonymous(settings)) {
       this.define('user', this.#asOnBroker('user', anonymous), start);
       this.skip(
@@ -240,26 +245,26 @@ class MosquittoConversion extends Conversion {
 
   #convert(rule: Rule, denials: Denials): void {
     const { kind, user, access, filter, at } = rule;
-    const note = (reason: string) => this.skip(kind, filter, at, reason);
+    const warn = (reason: string) => this.skip(kind, filter, at, reason);
     const name = topicOfPattern(filter);
     if (name !== undefined && !/^\$(?:SYS|share)(?:\/|$)/.test(filter)) {
       this.define('topic', { ...this.#asOnBroker('topic', name), private: true }, at);
     }
     const problem = access === 'deny' ? undefined : problemOf(rule, denials.get(user) ?? []);
     if (problem !== undefined) {
-      note(`Left out. ${problem}`);
+      warn(`Left out. ${problem}`);
     }
     if (problem !== undefined || access === 'deny') {
       return;
     }
     if (user === anonymous && this.define('user', this.#asOnBroker('user', user), at)) {
-      note(reasons.anonymous);
+      warn(reasons.anonymous);
     }
     if (name === undefined && !this.#isWithheld(filter)) {
-      note('It holds for all topics, also private ones, but fences no public topic.');
+      warn('It holds for all topics, also private ones, but fences no public topic.');
     }
     if (/[^/]%[uc]|%[uc][^/]/.test(filter)) {
-      note('Chasqui fills in %u and %c inside a level. Mosquitto 2.1 does not.');
+      warn('Chasqui fills in %u and %c inside a level. Mosquitto 2.1 does not.');
     }
     const users = user === everyUser ? this.#usersOfPattern(rule, denials) : [user];
     for (const one of users) {

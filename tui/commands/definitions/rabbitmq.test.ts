@@ -4,7 +4,7 @@ import type { Skipped } from './conversion.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 import { grantPatterns } from './rabbitmq-rules.ts';
 
-const notesOf = (skipped: readonly Skipped[]) => skipped.map(({ reason }) => reason).join('\n');
+const reasonsOf = (skipped: readonly Skipped[]) => skipped.map(({ reason }) => reason).join('\n');
 
 test('a permission becomes grants only if they allow no more than it does', () => {
   const expected = {
@@ -48,7 +48,7 @@ test('several virtual hosts become prefixes, which also confine the grants', () 
   assert.equal(definitions.grants, [
     { user: 'old', pattern: 'default.*', rights: ['publish', 'consume'] },
   ]);
-  assert.match(notesOf(skipped), 'Another definition has taken the name default.b-.');
+  assert.match(reasonsOf(skipped), 'Another definition has taken the name default.b-.');
 });
 
 test('a star in the key of a direct exchange does not become a wildcard', () => {
@@ -153,7 +153,7 @@ test('a permission follows a queue to all its subscriptions, and a grant that co
     ['worker audit', 'worker audit.2', 'other audit.*'],
   );
   assert.match(
-    notesOf(skipped),
+    reasonsOf(skipped),
     'audit.2 comes from audit, which read did not match. Narrow the grant.',
   );
 });
@@ -168,7 +168,7 @@ function convertIntern(file: object, read = '.*') {
   });
   return {
     patterns: (definitions.grants ?? []).map(({ pattern }) => pattern),
-    notes: notesOf(skipped),
+    notes: reasonsOf(skipped),
   };
 }
 
@@ -214,7 +214,7 @@ test('an overflow that RabbitMQ keeps as dead letters is refused by a queue, and
   assert.match(notes[0]!, 'refuses new messages');
   const bindings = [{ source: 'amq.fanout', destination: 'q' }];
   assert.match(
-    notesOf(fromRabbitMq({ queues: [{ name: 'q', arguments: given }], bindings }).skipped),
+    reasonsOf(fromRabbitMq({ queues: [{ name: 'q', arguments: given }], bindings }).skipped),
     'it is lost',
   );
 });
@@ -251,7 +251,7 @@ test('a dead letter exchange becomes deadTo only if every dead letter goes to on
     });
     const label = JSON.stringify([source, key, bound]);
     assert.is(definitions.queues![0]!.deadTo, deadTo, label);
-    assert.is(notesOf(skipped).includes('set deadTo'), deadTo === undefined, label);
+    assert.is(reasonsOf(skipped).includes('set deadTo'), deadTo === undefined, label);
     if (deadTo) {
       assert.ok(definitions.queues!.map(({ name }) => name).includes(deadTo), label);
     }

@@ -248,7 +248,7 @@ export const resume = defineCommand({
       handle.resume(context.call).then(() => ({ paused: false })),
     );
     if (args.cause !== undefined) {
-      await noteStillPaused(groups, context);
+      await warnStillPaused(groups, context);
     }
   },
 });
@@ -269,7 +269,7 @@ async function planResume(id: string | undefined, context: CommandContext): Prom
  * Counts the queues that stay paused. Once its retries are due, a paused queue belongs only to its
  * latest errors.
  */
-async function noteStillPaused(resumed: readonly Group[], context: CommandContext): Promise<void> {
+async function warnStillPaused(resumed: readonly Group[], context: CommandContext): Promise<void> {
   const names = new Set(resumed.map(nameOf));
   const others = (await allPaused(context)).filter((group) => !names.has(nameOf(group)));
   const command = context.screen ? ':cause resume' : commandLine(context, ['cause', 'resume']);

@@ -25,7 +25,7 @@ import {
   printedAdvice,
   readerOf,
 } from './advice-lines.ts';
-import { noteSlowComparison } from './more-time.ts';
+import { warnSlowComparison } from './more-time.ts';
 
 /** The most verdicts that are asked for at once, and the most that need a new comparison. */
 const examinedMax = 10;
@@ -75,7 +75,7 @@ export async function fetchVerdicts(ranked: readonly AffectedGroup[], context: C
     await Promise.all(groups.splice(0, examinedMax).map(ask));
   }
 
-  noteSlowComparison([...verdicts.values()].flat(), context);
+  warnSlowComparison([...verdicts.values()].flat(), context);
   return verdicts;
 }
 

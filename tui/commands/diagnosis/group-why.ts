@@ -9,7 +9,7 @@ import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/view.ts';
 import { readerOf } from './advice-lines.ts';
 import { type AdvisedReason, offerLines, reasonText, withAdvice } from './cause-advice.ts';
-import { noteSlowComparison } from './more-time.ts';
+import { warnSlowComparison } from './more-time.ts';
 import { pastFlag, pastText } from './past-incidents.ts';
 
 export const why = (kind: GroupKind) =>
@@ -52,7 +52,7 @@ export const why = (kind: GroupKind) =>
       if (isForPerson(context)) {
         yield* offerLines(advised).map((offer) => ({ offer }));
       }
-      noteSlowComparison(reasons, context);
+      warnSlowComparison(reasons, context);
     },
   });
 

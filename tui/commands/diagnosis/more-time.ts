@@ -15,8 +15,8 @@ export function moreTimeText({ timeout = 0 }: Pick<CommandContext['common'], 'ti
   return longer ? `To give it more time, add --timeout ${longer.text}.` : 'Try again later.';
 }
 
-/** Notes that more time would help, if one of these reasons lacks its comparison for that. */
-export function noteSlowComparison(reasons: readonly Reason[], context: CommandContext): void {
+/** Warns that more time would help, if one of these reasons lacks its comparison for that. */
+export function warnSlowComparison(reasons: readonly Reason[], context: CommandContext): void {
   if (reasons.some(({ missingComparison }) => missingComparison === 'timed_out')) {
     context.note(`The node is busy. ${moreTimeText(context.common)}`);
   }

@@ -17,7 +17,7 @@ export function pastText(incident: Incident | BrokerIncident): string {
   return block(where + incidentText(incident), incidentLines(incident));
 }
 
-/** Yields the incidents of the whole broker, and notes what the list leaves out. */
+/** Yields the incidents of the whole broker, and says what the list leaves out. */
 export async function* brokerIncidents(
   query: { readonly limit?: number },
   { client, call, note }: CommandContext,

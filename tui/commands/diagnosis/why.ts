@@ -63,9 +63,9 @@ export const why = defineCommand({
 
     const response = await askCauses(query, context);
     yield* await withFindings(response.causes, context);
-    noteUnlisted(response.total - response.causes.length, 'cause', context);
+    reportUnlisted(response.total - response.causes.length, 'cause', context);
     if (response.causes.every(({ severity }) => severity === 'fine')) {
-      noteCalm(response, context);
+      reportNoProblems(response, context);
     }
   },
 });
@@ -84,15 +84,15 @@ async function* listIncidents(limit: number, context: CommandContext) {
     yield { lines };
   }
 
-  noteUnlisted(response.total - incidents.length, 'incident', context);
+  reportUnlisted(response.total - incidents.length, 'incident', context);
   if (incidents.every(({ harm }) => harm === 'none')) {
-    noteCalm(response, context);
+    reportNoProblems(response, context);
   } else {
     context.note('--by-cause shows all findings and commands.');
   }
 }
 
-function noteUnlisted(count: number, noun: string, { note }: CommandContext): void {
+function reportUnlisted(count: number, noun: string, { note }: CommandContext): void {
   if (count > 0) {
     note(`${counted(count, `more ${noun}`)}. --count lists more.`);
   }
@@ -100,7 +100,7 @@ function noteUnlisted(count: number, noun: string, { note }: CommandContext): vo
 
 type Gaps = Pick<BrokerCauses, 'missingPartitions' | 'sampled'>;
 
-function noteCalm({ missingPartitions }: Gaps, { note }: CommandContext): void {
+function reportNoProblems({ missingPartitions }: Gaps, { note }: CommandContext): void {
   if (missingPartitions === 0) {
     note('No problem found.');
   }
@@ -109,7 +109,7 @@ function noteCalm({ missingPartitions }: Gaps, { note }: CommandContext): void {
 const askCauses = async (query: BrokerCausesQuery, context: CommandContext) =>
   checked(brokerCauses(await context.client(), query, context.call), context);
 
-/** Awaits a list. Explains its failure, or notes what its totals leave out. */
+/** Awaits a list. Explains its failure, or says what its totals leave out. */
 async function checked<List extends Gaps>(asked: Promise<List>, context: CommandContext) {
   const response = await asked.catch((error: unknown) => {
     if (hasCode(error, 'timed_out')) {

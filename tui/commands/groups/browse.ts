@@ -11,7 +11,7 @@ import { choice, integer } from '../option.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { type TableColumn, table } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
-import { noteOtherMatches } from './other-matches.ts';
+import { reportOtherMatches } from './other-matches.ts';
 
 const countDefault = 100;
 
@@ -69,7 +69,7 @@ export const browse = (kind: GroupKind) =>
       if (isMore) {
         context.note(`There are more; raise --count to see them.`);
       } else if (search !== undefined) {
-        await noteOtherMatches(kind, 'browse', { name, search, state }, context);
+        await reportOtherMatches(kind, 'browse', { name, search, state }, context);
       }
       if (since !== undefined) {
         context.note(`The history has the messages sent since ${since}, ${ageText(since)} ago.`);

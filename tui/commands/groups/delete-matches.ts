@@ -6,10 +6,10 @@ import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { mustBeAllowed, planOnce } from '../confirm.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { noteNoMatch } from '../print/search-progress.ts';
+import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
+import { warnIneffectiveTerms, withIdleTerms } from './idle-terms.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run
@@ -129,7 +129,9 @@ export async function deleteMatches(
   await mustBeAllowed({ action: 'deleteMessage', kind: kind.word, name }, context);
   const matches = await matchesOf(kind, selection, context);
   if (matches.count === 0) {
-    await noteNoMatch(context, search, (page) => group.browse({ ...page, state }, context.call));
+    await printNoMatchAdvice(context, search, (page) =>
+      group.browse({ ...page, state }, context.call),
+    );
   } else if (!context.screen) {
     context.note(`Found ${counted(matches.count, nounOf(state))}, such as:`);
     for (const line of await exampleLines(kind, selection, context)) {
@@ -138,7 +140,7 @@ export async function deleteMatches(
     await context.confirm();
   }
   if (selection.yes) {
-    await noteIdleTerms(kind, { name, search, state }, context);
+    await warnIneffectiveTerms(kind, { name, search, state }, context);
   }
   let deleted = 0;
   const soFar = () =>

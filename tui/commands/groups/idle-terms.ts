@@ -21,7 +21,7 @@ export async function withIdleTerms(
 }
 
 /** Prints the negated terms that exclude nothing, for a command that asks no question. */
-export async function noteIdleTerms(
+export async function warnIneffectiveTerms(
   kind: GroupKind,
   searched: SearchedGroup,
   context: CommandContext,

@@ -21,8 +21,8 @@ import {
 } from './delete-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 import { listedByName, withIdleTerms } from './idle-terms.ts';
-import { noteOtherMatches } from './other-matches.ts';
-import { noteRemains } from './remains.ts';
+import { reportOtherMatches } from './other-matches.ts';
+import { warnRetainedPayloads } from './remains.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
 
@@ -64,7 +64,7 @@ export const purge = (kind: GroupKind) =>
       await context.confirm();
       const purged = await groups.purge(name, { scope }, context.call);
       if (purged.dropped > 0) {
-        await noteRemains(kind.word, context);
+        await warnRetainedPayloads(kind.word, context);
       }
       return { name, scope, ...purged };
     },
@@ -144,10 +144,10 @@ export const deleteMessages = (kind: GroupKind) =>
       if (selection) {
         const matches = await deleteMatches(kind, selection, context);
         if (matches.deleted > 0) {
-          await noteRemains(kind.word, context);
+          await warnRetainedPayloads(kind.word, context);
         }
         yield matches;
-        await noteOtherMatches(kind, 'delete', { ...selection, name: args.name }, context);
+        await reportOtherMatches(kind, 'delete', { ...selection, name: args.name }, context);
         return;
       }
       yield* deleteByIds(kind, args, options.ifDead, context);
@@ -185,7 +185,7 @@ async function* deleteByIds(
   }
   // On the screen, a failure needs the space.
   if (deleted >= (context.screen ? ids.length : 1)) {
-    await noteRemains(kind.word, context);
+    await warnRetainedPayloads(kind.word, context);
   }
 }
 

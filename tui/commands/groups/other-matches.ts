@@ -15,7 +15,7 @@ interface Searched {
 }
 
 /** Prints the command for the matches in the other state, if there are any. */
-export async function noteOtherMatches(
+export async function reportOtherMatches(
   kind: GroupKind,
   verb: 'browse' | 'delete',
   searched: Searched,

@@ -13,7 +13,7 @@ import { confirmFlag } from '../confirm.ts';
 import { targetOf } from '../connection/target-of.ts';
 import { duration, flag, integer, type Option, repeated } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { noteNoMatch } from '../print/search-progress.ts';
+import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { countEach, requiredSearch, requiredSearchOption } from './count-matches.ts';
@@ -99,7 +99,7 @@ export const postpone = (kind: GroupKind) =>
       await context.confirm();
       const printsWarnings = options.yes && !context.common.quiet;
       if (printsWarnings) {
-        noteAll(await warningsOf(kind, name, searches, context), context);
+        printWarnings(await warningsOf(kind, name, searches, context), context);
       }
 
       const { whenIdle, maxLeased } = options;
@@ -118,7 +118,7 @@ export const postpone = (kind: GroupKind) =>
 
       // This search comes after the rule, so that no match runs while a script waits for it.
       if (printsWarnings && isTimed(options)) {
-        noteAll(await expiryWarnings(kind, { name, searches }, context), context);
+        printWarnings(await expiryWarnings(kind, { name, searches }, context), context);
       }
 
       const total = state.rule?.maxLeased ?? maxLeased;
@@ -128,13 +128,13 @@ export const postpone = (kind: GroupKind) =>
         );
       }
       for (const search of state.rule?.count === 0 ? searches : []) {
-        await noteNoMatch(context, search, (page) => group.browse(page, context.call));
+        await printNoMatchAdvice(context, search, (page) => group.browse(page, context.call));
       }
       return { name, ...state, undo };
     },
   });
 
-function noteAll(warnings: readonly string[], context: CommandContext): void {
+function printWarnings(warnings: readonly string[], context: CommandContext): void {
   for (const warning of warnings) {
     context.note(warning);
   }

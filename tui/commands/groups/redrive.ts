@@ -8,12 +8,12 @@ import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { noteNoMatch } from '../print/search-progress.ts';
+import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
-import { noteIdleTerms, withIdleTerms } from './idle-terms.ts';
-import { noteTakenIds, takenIdsText } from './taken-ids.ts';
+import { warnIneffectiveTerms, withIdleTerms } from './idle-terms.ts';
+import { takenIdsText, warnOfTakenIds } from './taken-ids.ts';
 
 const rate: Option<number | undefined> = {
   describe:
@@ -67,9 +67,9 @@ export const redrive = (kind: GroupKind) =>
       }
       const client = await context.client();
       const { messages } = kind.calls(client);
-      await noteIdleTerms(kind, { name, search, state: 'dead' }, context);
+      await warnIneffectiveTerms(kind, { name, search, state: 'dead' }, context);
       if (kind.noun === 'queue') {
-        await noteTakenIds(name, { ids, search }, context);
+        await warnOfTakenIds(name, { ids, search }, context);
       }
       // The screen's list may be out of date, so its ids are redriven with the call that skips
       // missing letters.
@@ -81,7 +81,7 @@ export const redrive = (kind: GroupKind) =>
           .redriveAtRate({ ids: named, search, perSecond, signal });
         const result = await followRedrive(steps, ids, context);
         if (result.redriven === 0) {
-          await noteNoMatch(context, search, (page) =>
+          await printNoMatchAdvice(context, search, (page) =>
             messages.browse(name, { ...page, state: 'dead' }, context.call),
           );
         }
@@ -144,14 +144,14 @@ export const retry = (kind: GroupKind) =>
         return { name, retried: await retryPostponed(group, context) };
       }
       const state = retriedState(delayed);
-      await noteIdleTerms(kind, { name, search, state }, context);
+      await warnIneffectiveTerms(kind, { name, search, state }, context);
       const retried = await followRetry(
         group,
         { ids: id.length > 0 ? id : undefined, search, delayed },
         context,
       );
       if (retried === 0) {
-        await noteNoMatch(context, search, (page) =>
+        await printNoMatchAdvice(context, search, (page) =>
           group.browse({ ...page, state }, context.call),
         );
       }

@@ -5,7 +5,7 @@ import type { CommandContext } from '../command.ts';
  * Says what remains of deleted messages, and for how long. A subscription shares its messages with
  * their topics, so it deletes no payload at all.
  */
-export async function noteRemains(
+export async function warnRetainedPayloads(
   kind: 'queue' | 'subscription' | 'topic',
   context: CommandContext,
 ): Promise<void> {

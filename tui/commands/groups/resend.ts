@@ -23,7 +23,7 @@ import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
 import { deadLetter } from './manage-commands.ts';
-import { noteRemains } from './remains.ts';
+import { warnRetainedPayloads } from './remains.ts';
 import {
   keptDueTime,
   keptExpiry,
@@ -164,7 +164,7 @@ export const resend = (kind: GroupKind) =>
         corrected || (await sendAndDelete(kind, args.name, original, correction, context));
       yield resent;
       if (!('error' in resent) && !context.screen) {
-        await noteRemains(kind.word, context);
+        await warnRetainedPayloads(kind.word, context);
       }
     },
   });

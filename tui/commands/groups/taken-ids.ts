@@ -71,7 +71,7 @@ async function countIds(letters: AsyncIterable<Letter>) {
 }
 
 /** Prints the warning in a shell. The screen has shown it with its question. */
-export async function noteTakenIds(
+export async function warnOfTakenIds(
   queue: string,
   chosen: ChosenLetters,
   context: CommandContext,

@@ -127,22 +127,22 @@ function lineReader(
   { note }: CommandContext,
   { fields, raw, contentType }: LinesOptions,
 ): ReadLine {
-  let isNoted = false;
-  let isEncodingNoted = raw || contentType !== undefined;
+  let hasWarned = false;
+  let hasWarnedOfEncoding = raw || contentType !== undefined;
   return ({ number, bytes }) => {
     try {
       if (bytes.length > limits.payloadBytesMax) {
         throw payloadTooLarge();
       }
       const payload = outgoingPayload(bytes, { raw, contentType });
-      if (!isNoted && looksLikeBrokenJson(bytes, payload, { raw, contentType })) {
-        isNoted = true;
+      if (!hasWarned && looksLikeBrokenJson(bytes, payload, { raw, contentType })) {
+        hasWarned = true;
         note(
           `Line ${number} begins like JSON but is not valid JSON, so it is sent as text. --raw sends every line as text; --content-type application/json refuses lines that are not JSON.`,
         );
       }
-      if (!isEncodingNoted && payload.contentType === 'application/octet-stream') {
-        isEncodingNoted = true;
+      if (!hasWarnedOfEncoding && payload.contentType === 'application/octet-stream') {
+        hasWarnedOfEncoding = true;
         note(
           `Line ${number} is not valid UTF-8, so it is sent as bytes. To send it as text or JSON, save the file as UTF-8.`,
         );

@@ -44,7 +44,7 @@ export const storedForm = (typed: string): string =>
   typed.startsWith('/') ? addressOfName(typed) : typed;
 
 /** Tells the user that a message went to the built-in topic, if their address does not name it. */
-export function noteReservedTopic({ note }: CommandContext, typed: string): void {
+export function warnReservedTopic({ note }: CommandContext, typed: string): void {
   if (storedForm(typed) !== typed) {
     note(
       `The message went to the shared topic ${reservedTopic}, because its address begins with a slash. For another topic, write TOPIC/PATH.`,

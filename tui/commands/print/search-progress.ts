@@ -47,13 +47,13 @@ export async function* searchWithProgress<Message extends PayloadJson>(
   const isMore = yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
   progress.clear();
   if (found === 0) {
-    await noteNoMatch(context, search.text, search.ask);
+    await printNoMatchAdvice(context, search.text, search.ask);
   }
   return isMore;
 }
 
 /** Prints advice about a search that has found nothing, if there is any. */
-export async function noteNoMatch(
+export async function printNoMatchAdvice(
   context: CommandContext,
   search: string | undefined,
   ask: AskPage,

@@ -4,7 +4,7 @@ import type { ParsedCommand } from '../parse-arguments.ts';
 import type { View } from './view.ts';
 
 /** Prints a note if the options ask to decode payloads, but the output is JSON or raw. */
-export function noteUnusedDecoding(
+export function warnUnusedDecoding(
   { command, options }: ParsedCommand,
   view: View<unknown>,
   context: CommandContext,

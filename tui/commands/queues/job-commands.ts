@@ -4,7 +4,7 @@ import { stateWord } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
-import { noteRemains } from '../groups/remains.ts';
+import { warnRetainedPayloads } from '../groups/remains.ts';
 import { one, optional, text as textOption } from '../option.ts';
 import { text } from '../print/view.ts';
 
@@ -100,7 +100,7 @@ async function cancelCounted(args: CancelArguments, prefix: string, context: Com
   await context.confirm();
   const { queues } = await context.client();
   const result = await queues.cancelPrefix(args.name, prefix, { ...context.call, below });
-  await noteRemains('queue', context);
+  await warnRetainedPayloads('queue', context);
   return result;
 }
 
@@ -143,7 +143,7 @@ export const cancel = defineCommand({
       .queue(args.name)
       .cancel(args.dedupId!, context.call);
     if (result.cancelled.length > 0) {
-      await noteRemains('queue', context);
+      await warnRetainedPayloads('queue', context);
     }
     return result;
   },

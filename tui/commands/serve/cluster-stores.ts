@@ -20,7 +20,12 @@ export async function prepareStores(
   { note, signal, shell, common }: CommandContext,
 ): Promise<void> {
   const { prepareClusterStores } = await import('../../../broker/offline/cluster-stores.ts');
-  const prepared = prepareClusterStores({ store, nodes, accepted: nodes[0]!.acceptStorage, note });
+  const prepared = prepareClusterStores({
+    store,
+    nodes,
+    accepted: nodes[0]!.acceptStorage,
+    report: note,
+  });
   const statements = await unlessAborted(unlessRefused(prepared), signal);
   if (statements.length === 0) {
     return;

@@ -37,7 +37,7 @@ export function servingText(serving: Serving): string {
  * Repeats a startup text on stderr if stdout is a pipe and gets JSON, so that a log has it in
  * readable form.
  */
-export function noteServing(text: string, { shell, note }: CommandContext): void {
+export function logStartupText(text: string, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) {
     return;
   }
@@ -52,7 +52,7 @@ export function noteServing(text: string, { shell, note }: CommandContext): void
  */
 export function announceOwnNode(serving: Serving, context: CommandContext): void {
   const { terminal, writeOut } = context.shell;
-  noteServing(servingText(serving), context);
+  logStartupText(servingText(serving), context);
   rowPrinter(text(servingText), {
     ...terminal,
     ...context.common,

@@ -39,7 +39,7 @@ export const verify = defineCommand({
     const found = await verified(place.store, context);
     yield* found;
     if (file === undefined) {
-      await noteFailure(
+      await adviseOnFailure(
         place,
         found.some((one) => 'error' in one),
         context,
@@ -62,7 +62,7 @@ async function verified(store: string, context: CommandContext): Promise<(Verifi
 }
 
 /** Tells the operator what to do next, if a recorded store failure keeps the node from starting. */
-async function noteFailure(
+async function adviseOnFailure(
   { store, data }: { readonly store: string; readonly data: string },
   isDamaged: boolean,
   { note }: CommandContext,

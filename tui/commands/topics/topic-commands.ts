@@ -18,15 +18,15 @@ import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
-import { noteRemains } from '../groups/remains.ts';
+import { warnRetainedPayloads } from '../groups/remains.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import {
-  noteReservedTopic,
   parseAddress,
   payloadArgument,
   sendOptions,
   storedForm,
   topicName,
+  warnReservedTopic,
 } from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
@@ -131,7 +131,7 @@ export const purge = defineCommand({
     await context.confirm();
     const purged = await topics.purge(name, context.call);
     if (purged.dropped > 0) {
-      await noteRemains('topic', context);
+      await warnRetainedPayloads('topic', context);
     }
     return { name, ...purged };
   },
@@ -173,7 +173,7 @@ export const publish = defineCommand({
     for await (const result of sendPayloads(context, target, payload, options)) {
       if (isFirst && !('error' in result)) {
         isFirst = false;
-        noteReservedTopic(context, address);
+        warnReservedTopic(context, address);
       }
       yield result;
     }
@@ -204,7 +204,7 @@ export const clear = defineCommand({
     const receipt = await client
       .topic(topic)
       .publish(path, { payload: new Uint8Array(), retain: true });
-    noteReservedTopic(context, address);
+    warnReservedTopic(context, address);
     return { address, ...receipt };
   },
 });
@@ -286,10 +286,10 @@ export const read = defineCommand({
     }
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
-    const noteHint = hintNoter(context);
+    const printHint = hintNoter(context);
     const isMore = yield* searchWithProgress(context, count, {
       text: search,
-      ask: (page) => topics.read(topic, { ...query, ...page }, context.call).then(noteHint),
+      ask: (page) => topics.read(topic, { ...query, ...page }, context.call).then(printHint),
       countAll: async () => (await topics.info(topic, context.call)).kept,
     });
     if (isMore) {
@@ -320,9 +320,9 @@ export const latest = defineCommand({
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
     const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);
     const { topics } = await context.client();
-    const noteHint = hintNoter(context);
+    const printHint = hintNoter(context);
     const ask = (page: PageRequest) =>
-      topics.latest({ filter, ...page }, context.call).then(noteHint);
+      topics.latest({ filter, ...page }, context.call).then(printHint);
     yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
   },
 });

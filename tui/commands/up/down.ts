@@ -3,8 +3,8 @@ import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
-import { readHeldNote } from './cluster/cluster-note.ts';
-import { type LocalNode, readNote } from './local-node.ts';
+import { readLiveClusterFile } from './cluster/cluster-note.ts';
+import { type LocalNode, readNodeFile } from './local-node.ts';
 import { isFree } from './plan-node.ts';
 import { pollUntil } from './poll-until.ts';
 
@@ -33,7 +33,7 @@ export const down = defineCommand({
       { ...options, store: undefined },
       nodeVariables(options, shell.env),
     );
-    const { pid } = (await readHeldNote(data)) ?? (await listeningNode(data)) ?? {};
+    const { pid } = (await readLiveClusterFile(data)) ?? (await listeningNode(data)) ?? {};
     if (pid === undefined || !isAlive(pid)) {
       throw new CommandError(
         'unreachable',
@@ -57,6 +57,6 @@ export const down = defineCommand({
  * node leaves that file behind, and another program may have its process id by now.
  */
 async function listeningNode(data: string): Promise<LocalNode | undefined> {
-  const node = await readNote(data);
+  const node = await readNodeFile(data);
   return node === undefined || (await isFree(node.address)) ? undefined : node;
 }

@@ -7,7 +7,7 @@ import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { freeName, leadsTo } from '../connection/context-of.ts';
-import { isReady, type LocalNode, readNote, throwIfAccessDenied } from './local-node.ts';
+import { isReady, type LocalNode, readNodeFile, throwIfAccessDenied } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 
 export const localContext = 'local';
@@ -24,7 +24,7 @@ export async function saveLocalContext(
   name: string,
 ): Promise<void> {
   const store = new ContextStore();
-  const { ca, cluster } = (await readNote(data)) ?? {};
+  const { ca, cluster } = (await readNodeFile(data)) ?? {};
   const place = {
     nodes,
     ...(ca === undefined ? {} : { ca }),
@@ -69,7 +69,7 @@ export async function ownerOf(
   context: CommandContext,
 ): Promise<(() => Promise<void>) | undefined> {
   // A user who cannot read the directory is not its owner.
-  const node = await readNote(data).catch(() => undefined);
+  const node = await readNodeFile(data).catch(() => undefined);
   if (node === undefined || !nodes.includes(node.address) || username !== localAdmin) {
     return undefined;
   }
@@ -103,7 +103,7 @@ export async function localContextFor({
 export async function contextForUp(address: string, data: string): Promise<string> {
   const { local } = (await new ContextStore().read()).contexts;
   const isFree = local === undefined || leadsTo(local, address) || !(await isRunning(local));
-  return isFree ? localContext : await localContextFor({ ...(await readNote(data)), address });
+  return isFree ? localContext : await localContextFor({ ...(await readNodeFile(data)), address });
 }
 
 /** Whether a node of a saved connection is ready. */
@@ -112,7 +112,7 @@ export async function isRunning({ nodes, ca }: Context): Promise<boolean> {
 }
 
 /** Returns a sentence for the screen's status line if shells use another context than this one. */
-export async function shellsNote(name: string): Promise<string> {
+export async function shellContextHint(name: string): Promise<string> {
   const { current = name } = await new ContextStore().read();
   return current === name ? '' : `. Shells stay with ${current} until: chasqui context use ${name}`;
 }

@@ -7,7 +7,7 @@ import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { withCommands } from '../test/with-commands.ts';
-import { readNote } from './local-node.ts';
+import { readNodeFile } from './local-node.ts';
 
 const yearMs = 365 * 24 * 3600_000;
 
@@ -54,7 +54,7 @@ test('login --data trusts the CA that a running node has loaded since its start'
       }
       node.renewCertificates();
       const ca = readFileSync(renewed.ca, 'utf8');
-      await waitUntil('node.json has the CA', async () => (await readNote(data))?.ca === ca);
+      await waitUntil('node.json has the CA', async () => (await readNodeFile(data))?.ca === ca);
 
       const ran = await run(['login', '--data', data]);
       assert.is(ran.exitCode, 0, ran.err);

@@ -70,7 +70,7 @@ async function probeLocalNode(
 ): Promise<{ readonly node: LocalNode; readonly probe: Probe } | undefined> {
   let found: { node: LocalNode; probe: Probe } | undefined;
   const isDecided = async () => {
-    const node = await readNote(data);
+    const node = await readNodeFile(data);
     if (node === undefined || !isAlive(node.pid)) {
       found = undefined;
       return true;
@@ -85,7 +85,7 @@ async function probeLocalNode(
 
 /** Whether a node of a local cluster is ready. Its data directory has its CA certificate. */
 export async function isNodeReady(node: { address: string; data: string }): Promise<boolean> {
-  return isReady(node.address, (await readNote(node.data))?.ca);
+  return isReady(node.address, (await readNodeFile(node.data))?.ca);
 }
 
 /** Whether a node is ready at this address. `ca` is its CA certificate, as PEM. */
@@ -123,11 +123,13 @@ async function probeNode(address: string, ca: string | undefined): Promise<Probe
  * there is none.
  * @throws CommandError `file_unreadable`
  */
-export async function readNote(data: string): Promise<LocalNode | undefined> {
+export async function readNodeFile(data: string): Promise<LocalNode | undefined> {
   try {
-    const note = JSON.parse(await readFile(join(data, 'node.json'), 'utf8')) as Partial<LocalNode>;
-    return typeof note.address === 'string' && typeof note.pid === 'number'
-      ? (note as LocalNode)
+    const nodeFile = JSON.parse(
+      await readFile(join(data, 'node.json'), 'utf8'),
+    ) as Partial<LocalNode>;
+    return typeof nodeFile.address === 'string' && typeof nodeFile.pid === 'number'
+      ? (nodeFile as LocalNode)
       : undefined;
   } catch (error) {
     throwIfAccessDenied(error, data);

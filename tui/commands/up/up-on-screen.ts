@@ -5,7 +5,7 @@ import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { type OpenScreenOptions, openScreen, type ScreenFlags } from '../ui/open-screen.ts';
 import { keepRunning } from './keep-running.ts';
-import { contextForUp, saveLocalContext, shellsNote } from './local-context.ts';
+import { contextForUp, saveLocalContext, shellContextHint } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
 import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
 import { type ChildNode, startChild } from './start-child.ts';
@@ -49,7 +49,7 @@ export async function openLocalScreen(
 ): Promise<boolean> {
   const connection = { ...common, url: undefined, token: undefined, context: options.contextName };
   await using client = await openClient(connection, shell.env, note);
-  const nodeNote = options.nodeNote + (await shellsNote(options.contextName));
+  const nodeNote = options.nodeNote + (await shellContextHint(options.contextName));
   return (await openScreen({ ...options, client, note, nodeNote })).isKept;
 }
 

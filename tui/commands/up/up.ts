@@ -12,7 +12,7 @@ import {
 } from '../serve/node-options.ts';
 import { type Env, variableName } from '../serve/node-variables.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
-import { announceOwnNode, noteServing, servingText } from '../serve/serving-text.ts';
+import { announceOwnNode, logStartupText, servingText } from '../serve/serving-text.ts';
 import { withAllSettings } from '../serve/setting-rows.ts';
 import { hasScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
@@ -147,7 +147,7 @@ async function* announce(
   context: CommandContext,
 ): AsyncGenerator<Serving, void, undefined> {
   const named = await withContext(serving, context);
-  noteServing(servingText(named), context);
+  logStartupText(servingText(named), context);
   yield named;
 }
 

@@ -29,7 +29,7 @@ export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]
 
 /** An advice as an action: `M redrives the 15 dead letters. First stop mailer-3.` */
 export function actionText(advice: Advice): string {
-  const { key, keyNote, text } = advice;
+  const { key, keyHint, text } = advice;
   if (key === undefined) {
     return text;
   }
@@ -41,6 +41,6 @@ export function actionText(advice: Advice): string {
   }
 
   const step = firstStep(advice);
-  const note = keyNote ?? (step && `${capitalized(step)}.`);
+  const note = keyHint ?? (step && `${capitalized(step)}.`);
   return note ? `${effect} ${note}` : effect;
 }

@@ -88,7 +88,10 @@ export function detailsBox(
   const parts = partsOf(screen, row, size.width, around);
   const heading = [span(`${sign} `, token), span(title, 'title'), span(scope && `  ${scope}`)];
   return {
-    title: [...heading, span(noteOf(screen, row, size.width - lineWidth(heading) - 4), 'muted')],
+    title: [
+      ...heading,
+      span(sinceLabel(screen, row, size.width - lineWidth(heading) - 4), 'muted'),
+    ],
     lines: arranged(parts, curve, groupCount(row) > 1 ? group!.name : '', size),
     foot: around.hasFocus
       ? keysLine(screen, row, around.steps ?? [], size.width - 2)
@@ -175,7 +178,7 @@ const culpritLines = ({ sentence, search, name }: Culprit, width: number): Line[
   paragraphWith(sentence, width, search === undefined ? name : traitWords(search).object);
 
 /** The start of an incident for the border, as precise as the width allows. */
-function noteOf({ connection }: Screen, { since }: IncidentRow, width: number): string {
+function sinceLabel({ connection }: Screen, { since }: IncidentRow, width: number): string {
   if (since === undefined) {
     return '';
   }

@@ -251,6 +251,6 @@ const startText = (since: string, now: number): string =>
 function titleOf(screen: Screen): Line {
   const { incidents = [], unlisted } = readIncidents(screen).value ?? {};
   const count = counted(incidents.length + (unlisted ?? 0), 'incident');
-  const note = ` ── ${count}${unlisted === undefined ? ' or more' : ''}`;
-  return [span('Needs attention', 'title'), span(incidents.length > 1 ? note : '', 'muted')];
+  const countLabel = ` ── ${count}${unlisted === undefined ? ' or more' : ''}`;
+  return [span('Needs attention', 'title'), span(incidents.length > 1 ? countLabel : '', 'muted')];
 }

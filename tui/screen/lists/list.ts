@@ -366,8 +366,8 @@ export class List<Row> implements Pane {
   }
 
   /**
-   * Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on
-   * the first page.
+   * Takes the source's rows. A ranking also records a jump of the cursor, and keeps an unused one
+   * on the first page.
    */
   #applyResponse(response: ListWindow<Row> | readonly Row[], isUnasked = false): void {
     const { id, isRanking, isUrgent } = this.#spec;

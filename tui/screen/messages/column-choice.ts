@@ -103,7 +103,7 @@ export class ColumnChoice {
     }
     const { counts } = this.#counted;
     const isPart = isSample || rows.length < loaded.length;
-    const note = [span(isPart ? `sample of ${thousandsText(rows.length)} ` : '', 'warn')];
+    const sampleLabel = [span(isPart ? `sample of ${thousandsText(rows.length)} ` : '', 'warn')];
     const line = [span(` ${truncateText(nameOf(column), 20)}`, 'json-name')];
     for (const [index, [value, count]] of counts.entries()) {
       const bar = '█'.repeat(Math.round((barWidth * count) / rows.length)) || '▏';
@@ -115,13 +115,18 @@ export class ColumnChoice {
       ];
       const others = span(`  +${thousandsText(counts.length - index)} more`, 'muted');
       const needed =
-        lineWidth([...line, ...part, ...(index < counts.length - 1 ? [others] : []), ...note]) + 2;
+        lineWidth([
+          ...line,
+          ...part,
+          ...(index < counts.length - 1 ? [others] : []),
+          ...sampleLabel,
+        ]) + 2;
       if (index > 0 && needed > width) {
-        return spread([...line, others], note, width);
+        return spread([...line, others], sampleLabel, width);
       }
       line.push(...part);
     }
-    return spread(line, note, width);
+    return spread(line, sampleLabel, width);
   }
 
   #filter(column: MessageColumn): void {

@@ -176,14 +176,14 @@ class Consumer {
         await (capacity > 0 ? this.#receiveOnce(capacity) : sleep(100));
         this.#error = undefined;
       } catch (error) {
-        this.#noteError(error);
+        this.#showError(error);
         await sleep(waitMs);
       }
     }
   }
 
   /** Shows an error in the title. A deletion also goes to the status line, which has space. */
-  #noteError(error: unknown): void {
+  #showError(error: unknown): void {
     const text = errorText(error);
     const isDeleted = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
     if (isDeleted && text !== this.#error && !this.#isStopped) {

@@ -95,7 +95,7 @@ export class GroupBrowser {
       onMove: (by) => {
         this.#hasMoved = this.#tab === 'live' && by !== -Infinity;
       },
-      streamNote: () => this.#liveNote,
+      streamHint: () => this.#liveHint,
       columns: () => [...columns[this.#tab], ...(noun === 'sub' ? [{ ...address, drop: 1 }] : [])],
       empty: () => emptyTexts(parent.selected, this.#tab, this.#counts),
       actions: (messages, onDone) => this.#actionsOn(messages, onDone),
@@ -222,7 +222,7 @@ export class GroupBrowser {
     return { ready, leased, ...retrying, scheduled, ...postponed, finished: undefined, dead };
   }
 
-  get #liveNote(): string | undefined {
+  get #liveHint(): string | undefined {
     if (this.#tab !== 'live') {
       return undefined;
     }

@@ -54,7 +54,7 @@ interface MessageListSpec
    */
   readonly isCompact?: boolean;
   /** The text in the lower border, while the rows are a stream that no loader fetches. */
-  streamNote?(): string | undefined;
+  streamHint?(): string | undefined;
   /** The name of the queue, subscription or topic, for a saved file and a chosen format. */
   source?(): string;
   /** The number of a stream's messages that are not among its rows. The default is NaN: unknown. */
@@ -141,7 +141,7 @@ export class MessageList extends List<Message> {
         withDecoding(this.#screen, message, source);
       }
       if (query.search !== '') {
-        this.#current.fields.noteDecoded(rows);
+        this.#current.fields.recordDecoded(rows);
       }
     }
     return reading;
@@ -157,7 +157,7 @@ export class MessageList extends List<Message> {
   }
 
   override set search(typed: string) {
-    this.#current.fields.noteDecoded(this.#preparedRows ?? []);
+    this.#current.fields.recordDecoded(this.#preparedRows ?? []);
     super.search = this.#hasTerms ? this.#current.fields.searchOf(typed) : typed;
   }
 
@@ -248,7 +248,7 @@ export class MessageList extends List<Message> {
     }
     const box = super.draw({ width, height: height - 1 }, isFocused);
     const isSample =
-      this.#spec.streamNote?.() !== undefined || (this.#spec.loader?.hasMore ?? true);
+      this.#spec.streamHint?.() !== undefined || (this.#spec.loader?.hasMore ?? true);
     return { ...box, lines: [choice.barLine(width, isSample), ...box.lines] };
   }
 
@@ -277,7 +277,7 @@ export class MessageList extends List<Message> {
     // In a feed that follows its newest message, each history would be replaced before it is
     // loaded.
     const isRacing =
-      this.#spec.follows?.() === (this.#spec.streamNote?.() === undefined ? 'last' : 'first');
+      this.#spec.follows?.() === (this.#spec.streamHint?.() === undefined ? 'last' : 'first');
     const head = height < 7 || isRacing ? [] : withoutStacks(headOf(this.#screen, message, width));
     if (head.length > freeWidth) {
       head.splice(2, head.length - freeWidth + 1, [span('     …', 'muted')]);
@@ -287,7 +287,7 @@ export class MessageList extends List<Message> {
   }
 
   #foot(position: Line): Line {
-    const note = this.#spec.streamNote?.();
+    const note = this.#spec.streamHint?.();
     if (note !== undefined) {
       return [span(note, 'muted')];
     }
@@ -314,7 +314,7 @@ export class MessageList extends List<Message> {
   #actionsOn(message: Message | undefined): Action[] {
     const { noun, loader } = this.#spec;
     // After a failed refresh, the list may still show a message that the last action removed.
-    const isStale = loader?.hasFailed && this.#spec.streamNote?.() === undefined;
+    const isStale = loader?.hasFailed && this.#spec.streamHint?.() === undefined;
     const actions: MessageActions = (messages, onDone) =>
       this.#spec
         .actions(messages, onDone)
@@ -364,12 +364,12 @@ export class MessageList extends List<Message> {
   }
 
   #toSave(): SaveSelection {
-    const { loader, streamNote, missed, total } = this.#spec;
+    const { loader, streamHint, missed, total } = this.#spec;
     const { rows } = this;
     if (this.hasMarks) {
       return markedRows(this.marked, this.marks.lost);
     }
-    if (loader === undefined || streamNote?.() !== undefined) {
+    if (loader === undefined || streamHint?.() !== undefined) {
       return feedRows(rows, missed?.() ?? Number.NaN, this.search !== '');
     }
 

@@ -30,8 +30,8 @@ export class ShownFields {
   readonly #paths = new Map<string, readonly string[]>();
   #hasDecoded = false;
 
-  /** Notes whether the list has decoded payloads, which a search cannot read. */
-  noteDecoded(messages: readonly Message[]): void {
+  /** Records whether the list has decoded payloads, which a search cannot read. */
+  recordDecoded(messages: readonly Message[]): void {
     this.#hasDecoded ||= messages.some(isEncoded);
   }
 

@@ -1,7 +1,7 @@
 import type { PartitionRecord, VersionedRecord } from '../../replica/partition-record.ts';
 import { member, record } from '../../replica/test/replica-rig.ts';
 import type { CoordinatorView } from '../judge-store.ts';
-import { blankNote, type MemberNote } from '../member-note.ts';
+import { emptyMetadata, type MemberMetadata } from '../member-note.ts';
 import type { ReplicaContent, ReplicaReport, StoreReport } from '../store-report.ts';
 import type { OperatorFacts } from '../survey-stores.ts';
 import { type ClusterRecord, firstTimeline, type Timeline } from '../timeline.ts';
@@ -28,14 +28,17 @@ export function recordOn(
   };
 }
 
-/** Gives the catalog and both data partitions the same record, in the form that a note stores. */
+/**
+ * Gives the catalog and both data partitions the same record, in the form that the member metadata
+ * stores.
+ */
 export const everywhere = (versioned: VersionedRecord) => ({
   0: versioned,
   1: versioned,
   2: versioned,
 });
 
-export const recordMap = (records: MemberNote['records']) =>
+export const recordMap = (records: MemberMetadata['records']) =>
   new Map(Object.entries(records).map(([partition, versioned]) => [Number(partition), versioned]));
 
 /** The view of a coordinator that has no data, apart from `changes`. */
@@ -82,9 +85,12 @@ export function replicaOf(
   };
 }
 
-/** The note of a member of a cluster of the nodes a, b and c. */
-export const noteOf = (node: string, changes: Partial<MemberNote> = {}): MemberNote => ({
-  ...blankNote,
+/** The metadata of a member of a cluster of the nodes a, b and c. */
+export const metadataOf = (
+  node: string,
+  changes: Partial<MemberMetadata> = {},
+): MemberMetadata => ({
+  ...emptyMetadata,
   place: 'zookeeper://zk/chasqui',
   cluster,
   node,
@@ -99,20 +105,26 @@ export const noteOf = (node: string, changes: Partial<MemberNote> = {}): MemberN
 export function reportOf(
   node: string,
   replicas: ReplicaReport[] = [],
-  note: Partial<MemberNote> = {},
+  metadata: Partial<MemberMetadata> = {},
 ): StoreReport {
   const all = [0, 1, 2].map(
     (partition) =>
       replicas.find((replica) => replica.partition === partition) ?? replicaOf(partition, 10),
   );
-  return { node, storageId: `${node}-store`, note: noteOf(node, note), cluster, copies: all };
+  return {
+    node,
+    storageId: `${node}-store`,
+    note: metadataOf(node, metadata),
+    cluster,
+    copies: all,
+  };
 }
 
 export function emptyReportOf(node: string): StoreReport {
-  return { node, storageId: `${node}-new`, note: blankNote, cluster: undefined, copies: [] };
+  return { node, storageId: `${node}-new`, note: emptyMetadata, cluster: undefined, copies: [] };
 }
 
-/** The report of a store of an older release, which wrote no note. */
+/** The report of a store of an older release, which wrote no metadata. */
 export function olderReleaseReportOf(node: string): StoreReport {
-  return { ...reportOf(node), note: { ...blankNote, place: '', token: `${node}-token` } };
+  return { ...reportOf(node), note: { ...emptyMetadata, place: '', token: `${node}-token` } };
 }

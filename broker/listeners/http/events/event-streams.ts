@@ -91,7 +91,7 @@ export class EventStreams {
       const sent = this.#byLease.get(lease);
       const result = results[place];
       if (sent !== undefined && result !== undefined) {
-        note(sent, lease, result, this.#clock);
+        recordSettlement(sent, lease, result, this.#clock);
       }
     }
   }
@@ -176,7 +176,12 @@ function isSameConsumer(a: StreamOptions, b: StreamOptions): boolean {
   return a.path === b.path && a.consumer === b.consumer && a.identity.user === b.identity.user;
 }
 
-function note(sent: SentEvents, lease: string, result: SettleResult, clock: EdgeClock): void {
+function recordSettlement(
+  sent: SentEvents,
+  lease: string,
+  result: SettleResult,
+  clock: EdgeClock,
+): void {
   if ('error' in result) {
     if (result.error.code === 'stale_lease') {
       sent.end(lease);

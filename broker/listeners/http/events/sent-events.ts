@@ -55,7 +55,7 @@ export class SentEvents {
   }
 
   /**
-   * Notes a message that the consumer got from another node or process. After a restore, a new
+   * Records a message that the consumer got from another node or process. After a restore, a new
    * message may have its id. A second reconnect with that id must not count as an ack of the new
    * messages.
    */

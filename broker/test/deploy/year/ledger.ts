@@ -90,13 +90,13 @@ export class Ledger {
     assert.equal(failures, [], 'sends failed');
   }
 
-  /** Notes that a backup begins. It must have all that is confirmed by now. */
-  noteBackup(): void {
+  /** Records that a backup begins. It must have all that is confirmed by now. */
+  recordBackup(): void {
     this.#atBackup = { owed: new Map(this.#owed), acked: new Set(this.#acked) };
   }
 
   /** Forgets the sends and acks since the last backup began, because a restore may undo them. */
-  noteRestore(): void {
+  recordRestore(): void {
     this.#owed = new Map(this.#atBackup!.owed);
     this.#acked = new Set(this.#atBackup!.acked);
   }

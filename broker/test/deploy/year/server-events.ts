@@ -63,7 +63,7 @@ export async function runWithServerDown({ laptop }: Year): Promise<void> {
 /** Backs the cluster up while a program sends. */
 export async function backUp({ laptop, ledger }: Year): Promise<void> {
   await ledger.sendDuring(() => {
-    ledger.noteBackup();
+    ledger.recordBackup();
     return follow(laptop.shell, 'Back up and restore');
   }, 'heavy');
 
@@ -80,5 +80,5 @@ export async function restoreOntoNewServers(year: Year): Promise<void> {
   await onLaptop(laptop, "sed -i 's/@203.0.113.1/@203.0.113./' servers.txt");
 
   await followWithAddresses(year, 'Restore', servers);
-  ledger.noteRestore();
+  ledger.recordRestore();
 }

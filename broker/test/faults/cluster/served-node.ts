@@ -87,24 +87,26 @@ export class ServedNode {
 
   /** The node's URL for clients. Undefined while it is not listening. */
   get address(): string | undefined {
-    return this.#note?.address;
+    return this.#nodeFile?.address;
   }
 
   get mqttAddress(): string | undefined {
-    return this.#note?.addresses?.find((url) => url.startsWith('mqtt:'));
+    return this.#nodeFile?.addresses?.find((url) => url.startsWith('mqtt:'));
   }
 
-  get #note(): { readonly address: string; readonly addresses?: readonly string[] } | undefined {
+  get #nodeFile():
+    | { readonly address: string; readonly addresses?: readonly string[] }
+    | undefined {
     if (!this.runs) {
       return undefined;
     }
     try {
-      const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as {
+      const nodeFile = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as {
         address: string;
         pid: number;
       };
       // A killed process leaves a stale file.
-      return note.pid === this.#child?.pid ? note : undefined;
+      return nodeFile.pid === this.#child?.pid ? nodeFile : undefined;
     } catch {
       return undefined;
     }

@@ -51,14 +51,14 @@ export function startDevices({ nodes, topics, track, repeat, cleanup }: ProgramC
         hasReceived = true;
         progress.succeeded();
       });
-      const noteFailure = (error?: Error | null) => error && progress.failed(error);
+      const recordFailure = (error?: Error | null) => error && progress.failed(error);
       // mqtt.js renews a subscription after a reconnect. One that fails at first must be asked for
       // again.
-      const subscribe = () => hasReceived || device.subscribe(address, { qos: 1 }, noteFailure);
+      const subscribe = () => hasReceived || device.subscribe(address, { qos: 1 }, recordFailure);
       device.on('connect', subscribe);
-      const notePuback = () => isResending && progress.succeeded();
+      const recordPuback = () => isResending && progress.succeeded();
       const publish = () =>
-        device.publishAsync(address, 'reading', { qos: 1 }).then(notePuback, noteFailure);
+        device.publishAsync(address, 'reading', { qos: 1 }).then(recordPuback, recordFailure);
       repeat(async () => device.connected && publish());
     }
   }

@@ -51,7 +51,7 @@ export class LiveClient implements Participant {
       return;
     }
     const runs = new Map<number, number[]>();
-    const note = ({ partition, offset, dueAt }: LiveMessage) => {
+    const record = ({ partition, offset, dueAt }: LiveMessage) => {
       if (!runs.has(partition)) {
         this.#runs.push({ partition, offsets: runs.set(partition, []).get(partition)! });
       }
@@ -68,7 +68,7 @@ export class LiveClient implements Participant {
         runs.clear();
       });
     };
-    const reader = topics.openReader({ deliver: (messages) => messages.forEach(note), missed });
+    const reader = topics.openReader({ deliver: (messages) => messages.forEach(record), missed });
     await reader.watch('#', new AbortController().signal);
     const name = `device-${this.#random.between(0, 1)}/a`;
     const publishing: Promise<number[] | undefined>[] = [];

@@ -146,7 +146,7 @@ test('a retired replica stays if the records are of another timeline', async () 
   assert.ok(cluster.holds('n1'));
 });
 
-test('a retired replica stays until the store has noted the move', async () => {
+test('a retired replica stays until the store has recorded the move', async () => {
   const cluster = await afterMove();
   cluster.node('n1').disk.freeBytes = 0;
   await cluster.pass(longMs);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { restoreStore } from '../../../../broker/offline/restore-store.ts';
 import { readStoppedStore } from '../../../../broker/offline/stopped-store.ts';
-import { StoreNote } from '../../../../broker/runtime/store/store-notes.ts';
+import { StoreMetadata } from '../../../../broker/runtime/store/store-notes.ts';
 import {
   contents,
   maintenance,
@@ -147,7 +147,7 @@ export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
   assert.ok(await hasLaterQueue(`sqlite:${before}`));
 
   const hasGoneBack = await readStoppedStore(store, (restored, identity) =>
-    StoreNote.ofGoingBack(restored).read(identity),
+    StoreMetadata.ofGoingBack(restored).read(identity),
   );
   assert.ok(hasGoneBack);
   assert.equal(await contentsOf(store), expected);

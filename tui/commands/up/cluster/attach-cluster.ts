@@ -5,10 +5,10 @@ import { isNodeReady } from '../local-node.ts';
 import { pollUntil } from '../poll-until.ts';
 import {
   type ClusterClaim,
-  type ClusterNote,
+  type ClusterFile,
   type ClusterProcess,
   claimCluster,
-  readHeldNote,
+  readLiveClusterFile,
   type ServingCluster,
 } from './cluster-note.ts';
 
@@ -33,7 +33,7 @@ export async function attachOrClaim(
 ): Promise<HeldCluster | ClusterClaim> {
   const claimed = await claimCluster(data);
   if (claimed.kind === 'held') {
-    return whenServing(data, claimed.note, context);
+    return whenServing(data, claimed.clusterFile, context);
   }
   // If leftover processes do not exit, cluster.json keeps listing them for the next `up`.
   await untilGone(claimed.leftBehind, context);
@@ -49,20 +49,20 @@ export async function findRunningCluster(
   data: string,
   context: CommandContext,
 ): Promise<HeldCluster | undefined> {
-  const note = await readHeldNote(data);
-  return note && whenServing(data, note, context);
+  const clusterFile = await readLiveClusterFile(data);
+  return clusterFile && whenServing(data, clusterFile, context);
 }
 
 async function whenServing(
   data: string,
-  held: ClusterNote,
+  held: ClusterFile,
   { signal, note }: CommandContext,
 ): Promise<HeldCluster> {
   if (held.serving === undefined) {
     note(`process ${held.pid} starts a cluster on this data directory: waiting for it`);
   }
   const isDecided = async (): Promise<HeldCluster | 'gone' | undefined> => {
-    const now = await readHeldNote(data);
+    const now = await readLiveClusterFile(data);
     if (now === undefined) {
       return 'gone';
     }

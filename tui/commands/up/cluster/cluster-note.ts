@@ -27,7 +27,7 @@ export interface NodePlace {
 }
 
 /** The content of cluster.json, which describes the local cluster in a data directory. */
-export interface ClusterNote {
+export interface ClusterFile {
   /**
    * Process id of the `chasqui up` command that runs the cluster, or of the script that runs it in
    * the background.
@@ -73,14 +73,16 @@ const fileOf = (data: string): string => join(data, 'cluster.json');
  * Reads cluster.json, which lists a local cluster's processes. Ignores an incomplete file, and a
  * file from before the last boot, whose process ids may have been reused.
  */
-export async function readClusterNote(data: string): Promise<ClusterNote | undefined> {
+export async function readClusterFile(data: string): Promise<ClusterFile | undefined> {
   try {
-    const note = JSON.parse(await readFile(fileOf(data), 'utf8')) as Partial<ClusterNote>;
-    const isNote =
-      typeof note.pid === 'number' &&
-      typeof note.startedAt === 'number' &&
-      Array.isArray(note.processes);
-    return isNote && note.startedAt! > bootedAt() ? (note as ClusterNote) : undefined;
+    const clusterFile = JSON.parse(await readFile(fileOf(data), 'utf8')) as Partial<ClusterFile>;
+    const isComplete =
+      typeof clusterFile.pid === 'number' &&
+      typeof clusterFile.startedAt === 'number' &&
+      Array.isArray(clusterFile.processes);
+    return isComplete && clusterFile.startedAt! > bootedAt()
+      ? (clusterFile as ClusterFile)
+      : undefined;
   } catch {
     return undefined;
   }
@@ -90,19 +92,19 @@ export async function readClusterNote(data: string): Promise<ClusterNote | undef
  * Reads a local cluster's description (cluster.json), if the `chasqui up` process that wrote it is
  * still running.
  */
-export async function readHeldNote(data: string): Promise<ClusterNote | undefined> {
-  const note = await readClusterNote(data);
-  return note !== undefined && isHeld(note) ? note : undefined;
+export async function readLiveClusterFile(data: string): Promise<ClusterFile | undefined> {
+  const clusterFile = await readClusterFile(data);
+  return clusterFile !== undefined && isHeld(clusterFile) ? clusterFile : undefined;
 }
 
 /**
  * Whether the local cluster that cluster.json describes is run by another live process. If the file
  * has our own process id, an earlier run had the same id, as happens in containers.
  */
-const isHeld = ({ pid }: ClusterNote): boolean => pid !== process.pid && isAlive(pid);
+const isHeld = ({ pid }: ClusterFile): boolean => pid !== process.pid && isAlive(pid);
 
 export type Claimed =
-  | { readonly kind: 'held'; readonly note: ClusterNote }
+  | { readonly kind: 'held'; readonly clusterFile: ClusterFile }
   /**
    * This process now owns the cluster's data folder. `leftBehind` lists the children of a killed
    * `chasqui up`, which may still be running.
@@ -120,9 +122,9 @@ export type Claimed =
 export async function claimCluster(data: string): Promise<Claimed> {
   await mkdir(data, { recursive: true, mode: 0o700 });
   return withFileLock(`${fileOf(data)}.lock`, claimMs, async () => {
-    const before = await readClusterNote(data);
+    const before = await readClusterFile(data);
     if (before !== undefined && isHeld(before)) {
-      return { kind: 'held', note: before };
+      return { kind: 'held', clusterFile: before };
     }
     const claim = new ClusterClaim(data, before?.processes ?? []);
     await claim.write();
@@ -202,14 +204,14 @@ export class ClusterClaim {
 
   write(): Promise<void> {
     this.#written = this.#written.then(async () => {
-      const note: ClusterNote = {
+      const clusterFile: ClusterFile = {
         pid: this.#owner,
         startedAt: this.#startedAt,
         processes: this.#processes,
         ...(this.#serving && { serving: this.#serving }),
       };
       const draft = `${this.#file}.new`;
-      await writeFile(draft, `${JSON.stringify(note)}\n`, { mode: 0o600 });
+      await writeFile(draft, `${JSON.stringify(clusterFile)}\n`, { mode: 0o600 });
       await rename(draft, this.#file);
     });
     return this.#written;

@@ -9,7 +9,7 @@ import { connect } from '../../../client/client.ts';
 import { withTmuxTerminal } from '../../../pictures/tmux-terminal.ts';
 import { main, wide } from '../../../test/with-up.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
-import { readClusterNote } from './cluster-note.ts';
+import { readClusterFile } from './cluster-note.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
@@ -35,7 +35,7 @@ test('a cluster that is kept running outlives its terminal, up joins it, and dow
         await terminal.until(/To stop it: chasqui down[\s\S]*exit code 0/);
       },
     );
-    const { processes } = (await readClusterNote(data))!;
+    const { processes } = (await readClusterFile(data))!;
     const running = () => processes.filter(({ pid }) => processIsAlive(pid)).length;
     assert.is((await runCommandLine(['up', '--data', data])).rows[0].attached, true);
     assert.is((await runCommandLine('queue send orders 2 --timeout 2m')).rows[0].copies, 2);

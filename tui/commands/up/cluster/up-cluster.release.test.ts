@@ -106,7 +106,7 @@ test('the printed command restarts a node at its old address', () =>
     );
     const started = spawnShell(line, { env: rig.env });
     try {
-      const note = await waitUntil(
+      const clusterFile = await waitUntil(
         'it serves',
         () => {
           const found = JSON.parse(readFileSync(join(second.data, 'node.json'), 'utf8'));
@@ -114,14 +114,14 @@ test('the printed command restarts a node at its old address', () =>
         },
         slowly,
       );
-      assert.is(note.address, second.address);
+      assert.is(clusterFile.address, second.address);
       await using n2 = await rig.client(second.address);
       await waitUntil(
         'both have every message',
         async () => (await n2.cluster()).underReplicated === 0,
       );
       assert.is((await n2.queue('orders').send({ payload: 1 })).copies, 2);
-      process.kill(note.pid, 'SIGTERM');
+      process.kill(clusterFile.pid, 'SIGTERM');
       assert.is(await started.ended, 0, started.err());
     } finally {
       started.child.kill('SIGKILL');

@@ -5,11 +5,11 @@ import { writeCommand } from '../../../text/command-line.ts';
 import { countText } from '../../../text/numbers.ts';
 import type { CommandContext } from '../../command.ts';
 import { refuseOtherClusterStore } from '../../serve/cluster-stores.ts';
-import { noteServing } from '../../serve/serving-text.ts';
+import { logStartupText } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import type { ScreenFlags } from '../../ui/open-screen.ts';
 import { localContextFor, saveLocalContext } from '../local-context.ts';
-import { isNodeReady, readNote } from '../local-node.ts';
+import { isNodeReady, readNodeFile } from '../local-node.ts';
 import { openLocalScreen } from '../up-on-screen.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
@@ -157,7 +157,7 @@ async function saveContext(row: ClusterRow, context: CommandContext): Promise<Cl
   const directory = join(data, one.name);
   const name =
     row.context ??
-    (await localContextFor({ ...(await readNote(directory)), address: one.address }));
+    (await localContextFor({ ...(await readNodeFile(directory)), address: one.address }));
   await saveLocalContext(addresses, directory, context, name);
   return { ...row, context: name };
 }
@@ -181,7 +181,7 @@ async function showScreen(
 }
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {
-  noteServing(clusterText(row), context);
+  logStartupText(clusterText(row), context);
   yield row;
 }
 

@@ -369,7 +369,7 @@ export class Drawing {
     const { receivers } = this.#columns;
     const { width } = this.#scene;
     const noteAt = Math.min(left + rateWidth + 2, receivers[0]);
-    const note = this.#flatNote(lane, group, width - noteAt - 2);
+    const note = this.#flatLabel(lane, group, width - noteAt - 2);
     const isOnEdge = note.length === 0 || noteAt + lineWidth(note) + 3 <= receivers[0];
     const end = isOnEdge ? receivers[0] : Math.min(receivers[0], width - 1 - lineWidth(note));
     this.#edge(row, [start, end], left, edge);
@@ -384,7 +384,7 @@ export class Drawing {
   }
 
   /** The worst trouble, or the dead letters if they are the only trouble or have the cursor. */
-  #flatNote(lane: Lane, group: ListedGroup, width: number): Line {
+  #flatLabel(lane: Lane, group: ListedGroup, width: number): Line {
     const { worst, dead } = troublesByEdge(lane);
     const { explains } = this.#scene;
     const isAtDead = this.#isAt(lane, 'dead');

@@ -76,7 +76,7 @@ export class HomeFocus {
     const { incidents, queues } = this.#panes;
     const before = this.#seen;
     if (before !== undefined && this.#hasEnded(before)) {
-      this.#noteEnd(before);
+      this.#recordEnd(before);
     }
 
     let pane = current ?? incidents;
@@ -99,7 +99,7 @@ export class HomeFocus {
     return pane;
   }
 
-  /** Notes that the user has moved the focus. */
+  /** Records that the user has moved the focus. */
   hold(): void {
     this.#seen = undefined;
     this.#waiting = undefined;
@@ -107,7 +107,7 @@ export class HomeFocus {
     this.#jumpedAt = -Infinity;
   }
 
-  /** Notes the user's action in a pane. Returns false if it may be meant for another place. */
+  /** Records the user's action in a pane. Returns false if it may be meant for another pane. */
   holdFor(action: Action | undefined, pane: Pane | undefined): boolean {
     const hasJumped = this.#screen.steadyNow() - this.#jumpedAt <= reactionMs;
     const isForEnded = this.#ended !== undefined && !this.#doesTheSame(action, this.#ended, pane);
@@ -145,7 +145,7 @@ export class HomeFocus {
     return !targets?.includes(identity);
   }
 
-  #noteEnd(incident: SeenIncident): void {
+  #recordEnd(incident: SeenIncident): void {
     // A stand-in has not ended: the node's list tells of the same trouble.
     if (incident.isStandIn && !this.#panes.incidents.isStandIn) {
       this.#jumpedAt = this.#screen.steadyNow();

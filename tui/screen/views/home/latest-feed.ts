@@ -64,7 +64,7 @@ export class LatestFeed {
       onMove: (by) => {
         this.#paused = by === -Infinity ? undefined : (this.#paused ?? this.#known.rows);
       },
-      streamNote: () =>
+      streamHint: () =>
         this.#paused ? 'paused, g follows again' : subject() ? 'Esc shows all' : 'newest first',
       columns: () => [
         {

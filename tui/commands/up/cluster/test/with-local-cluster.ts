@@ -5,7 +5,7 @@ import { withTemporaryDirectory } from '../../../../../broker/test/rig/temporary
 import { slowly, waitUntil } from '../../../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../../../client/client.ts';
 import { type Spawned, spawnChasqui } from '../../../test/spawn-chasqui.ts';
-import type { ClusterNote } from '../cluster-note.ts';
+import type { ClusterFile } from '../cluster-note.ts';
 import type { ClusterRow } from '../local-cluster-text.ts';
 
 /** `up --nodes` without a terminal, all in one directory of its own. */
@@ -89,7 +89,7 @@ export class UpRig {
       child.kill('SIGKILL');
     }
     await Promise.all(this.#started.map(({ ended }) => ended));
-    for (const { pid } of this.#noted()) {
+    for (const { pid } of this.#recordedProcesses()) {
       this.#pids.add(pid);
     }
     for (const pid of this.left()) {
@@ -99,9 +99,9 @@ export class UpRig {
   }
 
   /** The processes in cluster.json, including those that never became ready. */
-  #noted(): ClusterNote['processes'] {
+  #recordedProcesses(): ClusterFile['processes'] {
     try {
-      return (JSON.parse(readFileSync(join(this.data, 'cluster.json'), 'utf8')) as ClusterNote)
+      return (JSON.parse(readFileSync(join(this.data, 'cluster.json'), 'utf8')) as ClusterFile)
         .processes;
     } catch {
       return [];

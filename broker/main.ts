@@ -210,9 +210,9 @@ async function assembleNode(
     clusterId: () => runtime.membership.clusterIdentity?.id,
     timelineId: () => runtime.membership.admission?.timeline.id ?? '',
     freeBytes: () => runtime.freeBytes,
-    reach: () => runtime.reach.told,
-    pace: () => runtime.membership.speed.told,
-    health: () => runtime.health.told,
+    reach: () => runtime.reach.forHeartbeat,
+    pace: () => runtime.membership.speed.forHeartbeat,
+    health: () => runtime.health.forHeartbeat,
   };
   const metrics = createMetrics(settings, () => runtime);
   const { events, eventsSaved } = await openEventLog(

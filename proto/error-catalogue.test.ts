@@ -42,7 +42,7 @@ test('no two codes share a sentence', () => {
   assert.is(new Set(kinds.map(([, { sentence }]) => sentence)).size, kinds.length);
 });
 
-test('HTTP status and exit code tell the same story', () => {
+test('HTTP status and exit code agree', () => {
   for (const [code, { status, exit }] of kinds) {
     assert.ok(
       exitsOfStatus[status]?.includes(exit),

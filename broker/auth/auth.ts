@@ -53,7 +53,7 @@ export interface Auth {
   logIn(username: string, password: string, from?: string): Promise<IssuedTokens>;
   /**
    * Exchanges a refresh token for new tokens. The old one stays valid for `limits.refreshGraceMs`.
-   * `lastAccessToken` may be expired, and serves only to tell why the session has ended.
+   * `lastAccessToken` may be expired, and serves only to explain why the session has ended.
    */
   refresh(refreshToken: string, lastAccessToken?: string): Promise<IssuedTokens>;
   logOut(identity: Identity): Promise<void>;

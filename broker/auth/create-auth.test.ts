@@ -340,7 +340,7 @@ test('a password change needs the current password and a valid new one, and coun
     assert.is(catalog.fold.user('ada'), before);
   }));
 
-test('of two changes of one password at once the second is told that the password has changed', () =>
+test('of two changes of one password at once the second learns that the password has changed', () =>
   withAuth(async ({ auth }) => {
     await auth.register('ada', password);
     const identity = auth.verify((await auth.logIn('ada', password)).accessToken);

@@ -184,7 +184,7 @@ export class NodeAuth implements Auth {
   }
 
   /**
-   * Logs in an MQTT client, whose password may be a token. `hasLeft` tells whether it has stopped
+   * Logs in an MQTT client, whose password may be a token. `hasLeft` returns whether it has stopped
    * waiting.
    */
   async connectDevice(

@@ -98,7 +98,7 @@ export class LiveSessions {
     this.notifyEnded();
   }
 
-  /** Tells why a session has ended. `claims` are from its access token, which may be expired. */
+  /** Explains why a session has ended. `claims` are from its access token, which may be expired. */
   whyEnded(sessionId: string, claims?: AccessClaims): string {
     const { catalog, clock } = this.#env;
     const session = catalog.fold.sessions.get(sessionId);
@@ -174,7 +174,7 @@ export class LiveSessions {
   }
 }
 
-/** Tells why a session has ended from nothing but the expiry of its last access token. */
+/** Explains why a session has ended from nothing but the expiry of its last access token. */
 function reasonFromAge({ expiresAt }: AccessClaims, now: number): string {
   if (expiresAt + limits.refreshTokenMs <= now) {
     return endReasons.expired;

@@ -274,7 +274,7 @@ test('a session whose access token is in use outlives any number of newer log-in
     assert.match(detail ?? '', /logged in|has ended/);
   }));
 
-test('a session in use outlives a burst of log-ins at its own node, and the one that ended hears why', () =>
+test('a session in use outlives a burst of log-ins at its own node, and the one that ended learns why', () =>
   withSession(async ({ auth, clock, tokens }) => {
     const idle = await auth.logIn('ada', password);
     for (let count = 0; count < 2 * limits.sessionsPerUserMax; count++) {
@@ -492,7 +492,7 @@ test('a token that no node would accept causes no catch-up', () =>
     assert.is(catalog.catchUps, 0);
   }));
 
-test('another node tells why a session has ended, if it gets the last access token', () =>
+test('another node reports why a session has ended, if it gets the last access token', () =>
   withAuth(async ({ auth, clock, otherNode }) => {
     await auth.register('ana', 'long password');
     const admin = { user: await auth.ensureAdmin(), admin: true };

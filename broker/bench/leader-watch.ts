@@ -18,7 +18,7 @@ interface Leadership {
 }
 
 /**
- * Reads the leaders of some partitions from ZooKeeper. A node would tell them late, because it
+ * Reads the leaders of some partitions from ZooKeeper. A node would report them late, because it
  * waits for a silent peer.
  */
 export class LeaderWatch implements Disposable {
@@ -67,7 +67,7 @@ export class LeaderWatch implements Disposable {
       secret: clusterSecret,
       timeoutMs: 10_000,
       heartbeatPath: clusterPath,
-      hear: (news) => {
+      onChange: (news) => {
         if (news === 'expired') {
           this.#session = this.#connect();
         }

@@ -56,14 +56,14 @@ function timingMicros(batch: number, count: number): number {
     for (let n = 0; n < batch; n++) {
       timings.of(1)?.arrived(1, n > 0, now);
     }
-    timings.of(1)?.heard(lease, now);
+    timings.of(1)?.recordContact(lease, now);
     const own = timings.leased(1, lease, 0, now);
     for (let n = 0; n < batch; n++) {
       own.started(1);
     }
-    timings.of(1)?.heard(workers[(now + 1) % workers.length]!, now);
+    timings.of(1)?.recordContact(workers[(now + 1) % workers.length]!, now);
     for (let n = 0; n < batch; n++) {
-      own.heard(lease, now);
+      own.recordContact(lease, now);
       own.finished(lease, true, now + 1);
     }
   }

@@ -123,7 +123,7 @@ export class ControllerDriver {
     this.#lookForSeat();
   }
 
-  hear(event: CoordinatorEvent, now: number): void {
+  handleEvent(event: CoordinatorEvent, now: number): void {
     this.#now = now;
     this.#changedAt = now;
     switch (event.type) {

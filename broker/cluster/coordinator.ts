@@ -138,10 +138,10 @@ export interface Coordinator {
   readonly servers?: readonly CoordinatorServer[] | undefined;
 
   /**
-   * Connects to the cluster coordinator; `hear` gets its events. Call it once, before any other
+   * Connects to the cluster coordinator; `onEvent` gets its events. Call it once, before any other
    * method.
    */
-  open(hear: (event: CoordinatorEvent) => void): void;
+  open(onEvent: (event: CoordinatorEvent) => void): void;
   /**
    * Ends the coordinator session, so that other nodes see this node leave without waiting for a
    * timeout.

@@ -3,7 +3,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { Heartbeat } from '../core/node-health/outage-watch.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';
-import type { HeardPeer } from '../core/reach/surroundings.ts';
+import type { LivePeer } from '../core/reach/surroundings.ts';
 import type { CommittedLog } from '../core/replica/divergences.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { StoreLatency } from '../core/replica/store-pace.ts';
@@ -166,19 +166,19 @@ export interface PeerEnd {
 export class PeerUnreachable extends Error {
   override readonly name = 'PeerUnreachable';
   /** The call may have reached the node and taken effect. */
-  readonly wasHeard: boolean;
+  readonly mayHaveArrived: boolean;
 
-  constructor(node: string, wasHeard: boolean, cause?: unknown) {
+  constructor(node: string, mayHaveArrived: boolean, cause?: unknown) {
     super(
-      `Node ${node} ${wasHeard ? 'did not respond' : 'cannot be reached'}.`,
+      `Node ${node} ${mayHaveArrived ? 'did not respond' : 'cannot be reached'}.`,
       cause === undefined ? {} : { cause },
     );
-    this.wasHeard = wasHeard;
+    this.mayHaveArrived = mayHaveArrived;
   }
 }
 
 /** A peer's clocks, free disk space, reach and health, from its last heartbeat. */
-export interface PeerVitals extends PeerClock, HeardPeer, Heartbeat {
+export interface PeerVitals extends PeerClock, LivePeer, Heartbeat {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
   /** The speed of the node's store. Undefined if the node runs a release before 0.5.0. */

@@ -103,7 +103,7 @@ test('the dashboard and the alerts use only metrics that exist', () => {
   assert.is(JSON.parse(readFileSync('deploy/grafana.json', 'utf8')).title, 'Chasqui');
 });
 
-test('a store that cannot tell its free space has no such series', () =>
+test('a store that cannot report its free space has no such series', () =>
   withNode({ store: 'memory:' }, async ({ address }) => {
     const found = await scrape(address);
     assert.is(found.get('chasqui_ready'), 1);

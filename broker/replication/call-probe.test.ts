@@ -7,7 +7,7 @@ import { withPeers } from './test/with-peers.ts';
 const reach = () => ({ catalogEnd: 0, heard: [], uncallable: [] });
 const settings = { probeMs: 30, heartbeatMs: 60_000 };
 
-test('a peer whose port drops all packets is heard but not callable, until the port is open again', () =>
+test('a peer whose port drops all packets sends heartbeats but is not callable, until the port is open again', () =>
   withPeers(
     async ({ a, b }) => {
       const isCallable = () => b.network.vitals.get('a')?.isCallable;
@@ -17,7 +17,7 @@ test('a peer whose port drops all packets is heard but not callable, until the p
       a.proxy.requests = 'swallow';
       assert.instance(await call(), PeerUnreachable);
       await waitUntil('b cannot call a', () => isCallable() === false);
-      assert.not.ok(b.heard.includes('disconnected a'));
+      assert.not.ok(b.received.includes('disconnected a'));
       a.proxy.requests = 'pass';
       await waitUntil(
         'b can call a again',

@@ -100,7 +100,7 @@ export class CallWire {
     }
   }
 
-  /** Gives up a call. Frees its unsent bytes, and tells the other side if that has got any. */
+  /** Gives up a call. Frees its unsent bytes, and notifies the other side if that has got any. */
   drop(id: number): void {
     const unsent = this.#unsent(id);
     this.#waitingBytes -= unsent?.bytes.length ?? 0;
@@ -112,7 +112,9 @@ export class CallWire {
     }
   }
 
-  /** Tells the caller that only the `running` calls and the waiting answers are still to come. */
+  /**
+   * Notifies the caller that only the `running` calls and the waiting responses are still to come.
+   */
   finish(running: Iterable<number>): void {
     const ids = [...running, ...this.#small.keys(), ...this.#large.keys()];
     this.#planFrame().finishing = { ids };

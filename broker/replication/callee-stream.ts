@@ -44,7 +44,7 @@ export class CalleeStream {
     stream.on('cancelled', () => this.#close());
   }
 
-  /** Starts no more calls, tells the caller so, and ends the stream after the last answer. */
+  /** Starts no more calls, notifies the caller, and ends the stream after the last response. */
   finish(): void {
     if (!this.#isFinishing) {
       this.#isFinishing = true;

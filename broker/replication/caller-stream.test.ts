@@ -27,7 +27,7 @@ const withCallStream = (
 ) =>
   withPeers(
     async ({ a, b }) => {
-      await until('b is connected', () => a.heard.includes('connected b'));
+      await until('b is connected', () => a.received.includes('connected b'));
       await openCallStream(a, 'b');
       await body(a, b);
     },
@@ -43,7 +43,7 @@ async function outcomeOf(a: TestPeer, call: PeerCall, signal?: AbortSignal): Pro
     return await a.network.call('b', call, signal);
   } catch (error) {
     if (error instanceof PeerUnreachable) {
-      return error.wasHeard ? 'unknown' : 'not received';
+      return error.mayHaveArrived ? 'unknown' : 'not received';
     }
     return (error as BrokerError).code;
   }

@@ -137,10 +137,10 @@ export class CallerStream {
     this.retire();
   }
 
-  #fail(id: number, wasHeard: boolean, cause?: unknown): void {
+  #fail(id: number, mayHaveArrived: boolean, cause?: unknown): void {
     if (this.#waiters.has(id)) {
       this.#wire.drop(id);
-      this.#remove(id)!.reject(new PeerUnreachable(this.#node, wasHeard, cause));
+      this.#remove(id)!.reject(new PeerUnreachable(this.#node, mayHaveArrived, cause));
     }
   }
 

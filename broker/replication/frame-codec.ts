@@ -6,7 +6,7 @@ import type { PeerHealth } from '../core/node-health/outage-watch.ts';
 import type { PeerReach } from '../core/reach/surroundings.ts';
 import type { Append, PeerMessage } from '../core/replica/peer-message.ts';
 import type { StoreLatency } from '../core/replica/store-pace.ts';
-import type { ToldClocks } from '../runtime/time/compare-clocks.ts';
+import type { ReportedClocks } from '../runtime/time/compare-clocks.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import {
   AppendMessage,
@@ -20,7 +20,7 @@ import {
 } from './peer-messages.ts';
 
 /** The content of a heartbeat between nodes: the sender's clocks, free disk space and reach. */
-export interface Vitals extends ToldClocks {
+export interface Vitals extends ReportedClocks {
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
   readonly reach?: PeerReach | undefined;

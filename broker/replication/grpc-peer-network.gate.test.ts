@@ -41,7 +41,8 @@ async function soonFailureOf(promise: Promise<unknown>): Promise<unknown> {
   await until('the call has failed', () => failure !== undefined);
   return failure;
 }
-const times = ({ heard }: TestPeer, line: string) => heard.filter((other) => other === line).length;
+const times = ({ received }: TestPeer, line: string) =>
+  received.filter((other) => other === line).length;
 
 const connected = ({ a, b }: Peers) =>
   until('both are connected', () => times(a!, 'connected b') > 0 && times(b!, 'connected a') > 0);
@@ -80,7 +81,7 @@ test('a connection that is reset is noticed without a heartbeat, by both, and ma
     await disconnected(peers);
     await connectedAgain(peers);
     a.network.send('b', 4, { type: 'fenced', leaderEpoch: 1 });
-    await until('a message arrives', () => b.heard.includes('a 4 fenced'));
+    await until('a message arrives', () => b.received.includes('a 4 fenced'));
   }, patient));
 
 test('a link that drops all packets is noticed by missing heartbeats, and open calls fail', () =>
@@ -99,9 +100,11 @@ test('a link that drops all packets is noticed by missing heartbeats, and open c
     await disconnected(peers);
     const error = await waiting;
     assert.instance(error, PeerUnreachable);
-    assert.ok((error as PeerUnreachable).wasHeard);
+    assert.ok((error as PeerUnreachable).mayHaveArrived);
     assert.ok(signals[0]!.aborted);
-    assert.not(((await failureOf(a.network.call('b', question))) as PeerUnreachable).wasHeard);
+    assert.not(
+      ((await failureOf(a.network.call('b', question))) as PeerUnreachable).mayHaveArrived,
+    );
     b.proxy.requests = 'pass';
     b.proxy.responses = 'pass';
     b.handleCall = () => Promise.resolve(8);
@@ -136,7 +139,7 @@ test('the stream to a peer that reads nothing is restarted before too much is bu
       b.proxy.requests = 'pass';
       await connectedAgain(peers);
       a.network.send('b', 5, { type: 'fenced', leaderEpoch: 1 });
-      await until('a message arrives', () => b.heard.includes('a 5 fenced'));
+      await until('a message arrives', () => b.received.includes('a 5 fenced'));
     },
     () => ({ settings: { heartbeatMs: 60_000, bufferedBytesMax: 1024 * 1024 } }),
   ));
@@ -186,7 +189,7 @@ test('a removed peer is reported as disconnected and gets no more messages', () 
     b.network.send('a', 1, { type: 'fenced', leaderEpoch: 1 });
     introduceAll({ a, b });
     await connectedAgain(peers);
-    assert.not(a.heard.includes('b 1 fenced'));
+    assert.not(a.received.includes('b 1 fenced'));
   }));
 
 test('nodes exchange their clocks and free disk space', () =>
@@ -218,7 +221,7 @@ test('a call that times out may have been received', () =>
         const error = failureOf(a.network.call('b', question));
         await until('b was asked', () => signal !== undefined);
         await pass(110);
-        assert.ok(((await error) as PeerUnreachable).wasHeard);
+        assert.ok(((await error) as PeerUnreachable).mayHaveArrived);
         await until('b knows', () => signal?.aborted === true);
       },
       () => ({ settings: { callMs: 100 } }),
@@ -267,7 +270,7 @@ test('a cancelled call ends even if no response comes', () =>
       const waiting = soonFailureOf(a.network.call('b', question, controller.signal));
       await until('b was asked', () => isAsked);
       controller.abort();
-      assert.ok(((await waiting) as PeerUnreachable).wasHeard);
+      assert.ok(((await waiting) as PeerUnreachable).mayHaveArrived);
     },
     () => ({ settings: { lateAnswerMs: 50 } }),
   ));
@@ -385,7 +388,7 @@ test('a snapshot fails when no data arrives', () =>
         for await (const _chunk of a.network.snapshot('b', 1)) {
         }
       };
-      assert.ok(((await failureOf(read())) as PeerUnreachable).wasHeard);
+      assert.ok(((await failureOf(read())) as PeerUnreachable).mayHaveArrived);
     },
     () => ({ settings: { snapshotIdleMs: 50 } }),
   ));
@@ -395,8 +398,8 @@ test('a node of another cluster is refused, with a reason, and logged once howev
     async (peers) => {
       const { a, b } = peers;
       await until('a tried again and again', () => b.proxy.connections > 3);
-      assert.equal(a.heard, []);
-      assert.equal(b.heard, []);
+      assert.equal(a.received, []);
+      assert.equal(b.received, []);
       for (const peer of [a, b]) {
         const [error, ...more] = errorsOf(peer);
         assert.equal(more, []);
@@ -404,7 +407,7 @@ test('a node of another cluster is refused, with a reason, and logged once howev
         assert.is(error!.fields.reason, 'wrong_cluster');
       }
       const error = (await failureOf(a.network.call('b', question))) as PeerUnreachable;
-      assert.not(error.wasHeard);
+      assert.not(error.mayHaveArrived);
       assert.is((error.cause as PeerRefusal).reason, 'wrong_cluster');
     },
     (node) => (node === 'a' ? { clusterId: () => 'other' } : {}),
@@ -416,7 +419,7 @@ test('nodes are connected as soon as both know which cluster they are in', async
     async (peers) => {
       known.a = 'new';
       await until('a tried', () => peers.b.proxy.connections > 1);
-      assert.equal(peers.a.heard, []);
+      assert.equal(peers.a.received, []);
       known.b = 'new';
       await connected(peers);
       assert.equal(errorsOf(peers.a), []);
@@ -433,8 +436,10 @@ test("a wrong node at a peer's address is refused", () =>
     await until('a says so', () =>
       errorsOf(a).some(({ fields }) => fields.reason === 'wrong_node'),
     );
-    assert.not(a.heard.includes('connected bee'));
-    assert.not(((await failureOf(a.network.call('bee', question))) as PeerUnreachable).wasHeard);
+    assert.not(a.received.includes('connected bee'));
+    assert.not(
+      ((await failureOf(a.network.call('bee', question))) as PeerUnreachable).mayHaveArrived,
+    );
   }));
 
 test('a stream of a node that is not known, or has another address, is refused until it is known', async () => {
@@ -455,7 +460,7 @@ test('a stream of a node that is not known, or has another address, is refused u
       async ({ isWelcome, write }) => {
         await until('it is welcome', isWelcome);
         write(encodeMessage(3, { type: 'fenced', leaderEpoch: 1 }));
-        await until('it is heard', () => b.heard.includes('a 3 fenced'));
+        await until('it is heard', () => b.received.includes('a 3 fenced'));
       },
     );
   } finally {
@@ -475,7 +480,7 @@ test('a second stream of the same node takes the place of the first', async () =
         await until('the second is welcome', second.isWelcome);
         await until('the first is ended', () => first.ended() !== undefined);
         assert.is(second.ended(), undefined);
-        assert.equal(b.heard, ['connected a', 'disconnected a', 'connected a']);
+        assert.equal(b.received, ['connected a', 'disconnected a', 'connected a']);
       });
     });
   } finally {
@@ -526,7 +531,7 @@ test('rubbish on the stream ends it, rubbish as a call is an error, and the node
       const response = decodeResponse(await ask(Buffer.from('rubbish')));
       assert.is('error' in response && response.error.code, 'internal');
     });
-    assert.equal(b.heard, ['connected a', 'disconnected a']);
+    assert.equal(b.received, ['connected a', 'disconnected a']);
   } finally {
     await stopPeer(b);
   }
@@ -558,12 +563,16 @@ test('a closed network emits no events and handles no calls', () =>
     const waiting = failureOf(a.network.call('b', question));
     a.network.close();
     assert.instance(await waiting, PeerUnreachable);
-    const heard = [...a.heard];
+    const received = [...a.received];
     a.network.send('b', 1, { type: 'fenced', leaderEpoch: 1 });
-    assert.not(((await failureOf(a.network.call('b', question))) as PeerUnreachable).wasHeard);
+    assert.not(
+      ((await failureOf(a.network.call('b', question))) as PeerUnreachable).mayHaveArrived,
+    );
     await until('b knows', () => times(b, 'disconnected a') > 0);
-    assert.not(((await failureOf(b.network.call('a', question))) as PeerUnreachable).wasHeard);
-    assert.equal(a.heard, heard);
+    assert.not(
+      ((await failureOf(b.network.call('a', question))) as PeerUnreachable).mayHaveArrived,
+    );
+    assert.equal(a.received, received);
   }));
 
 test.run();

@@ -26,7 +26,7 @@ async function withPeerProcess(
   try {
     const [address] = (await once(createInterface(child.stdout), 'line')) as [string];
     a.network.know(new Map([['b', address]]));
-    await waitUntil('they are connected', () => a.heard.includes('connected b'));
+    await waitUntil('they are connected', () => a.received.includes('connected b'));
     await body(a, child);
   } finally {
     child.kill('SIGKILL');
@@ -42,9 +42,9 @@ test('a killed peer is noticed at once, and its open calls may have been receive
       failure = error;
     });
     child.kill('SIGKILL');
-    await waitUntil('it is missed', () => a.heard.includes('disconnected b'), { everyMs: 5 });
+    await waitUntil('it is missed', () => a.received.includes('disconnected b'), { everyMs: 5 });
     await waitUntil('the caller hears so', () => failure !== undefined, { everyMs: 5 });
-    assert.ok((failure as PeerUnreachable).wasHeard);
+    assert.ok((failure as PeerUnreachable).mayHaveArrived);
     const later = await a.network.call('b', { type: 'catalogEnd' }).catch((error) => error);
     assert.instance(later, PeerUnreachable);
     assert.not(later.wasHeard);
@@ -56,7 +56,7 @@ test('a process that is stopped and goes on is still there when heartbeats are n
     const response = a.network.call('b', { type: 'obey', partition: 1, catalogOffset: 1 });
     child.kill('SIGCONT');
     assert.is(await response, 1);
-    assert.not(a.heard.includes('disconnected b'));
+    assert.not(a.received.includes('disconnected b'));
   }));
 
 test.run();

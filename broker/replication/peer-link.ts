@@ -29,7 +29,7 @@ export class PeerLink {
   /** Whether this node, rather than the peer, opens the replication stream between them. */
   readonly isOpener: boolean;
   /** The peer's last heartbeat on the current stream. */
-  #heard: Omit<PeerVitals, 'isCallable'> | undefined;
+  #lastVitals: Omit<PeerVitals, 'isCallable'> | undefined;
   #probe: CallProbe | undefined;
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
@@ -55,7 +55,7 @@ export class PeerLink {
   }
 
   get vitals(): PeerVitals | undefined {
-    return this.#heard && { ...this.#heard, isCallable: this.#probe?.isCallable ?? true };
+    return this.#lastVitals && { ...this.#lastVitals, isCallable: this.#probe?.isCallable ?? true };
   }
 
   /**
@@ -100,7 +100,7 @@ export class PeerLink {
     this.#stream?.end('replaced');
     this.#stream = begin({
       receive: (partition, message) => this.#owner.receive(partition, message),
-      heard: (vitals) => this.#takeHeartbeat(vitals),
+      receivedHeartbeat: (vitals) => this.#takeHeartbeat(vitals),
       busy: () => this.#owner.busy(),
       over: (end, detail) => this.#over(end, detail),
     });
@@ -127,7 +127,7 @@ export class PeerLink {
     const { clock, machineClock, isConfirmed, isDisputed, freeBytes, reach, pace, health } = vitals;
     const clocks = { clock, machineClock, isConfirmed, isDisputed };
     const heardAt = this.#tools.clock.steady();
-    this.#heard = { ...clocks, freeBytes, reach, pace, health, heardAt };
+    this.#lastVitals = { ...clocks, freeBytes, reach, pace, health, heardAt };
 
     // An older release would log each ping as an error.
     if (reach !== undefined) {
@@ -165,7 +165,7 @@ export class PeerLink {
 
   #over(end: StreamEnd, detail: string | undefined): void {
     this.#stream = undefined;
-    this.#heard = undefined;
+    this.#lastVitals = undefined;
     this.#probe?.close();
     this.#probe = undefined;
 

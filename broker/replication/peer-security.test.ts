@@ -51,7 +51,7 @@ test('nodes with certificates of one authority talk to each other', () =>
       async ({ a, b }) => {
         await until(
           'both are connected',
-          () => a.heard.includes('connected b') && b.heard.includes('connected a'),
+          () => a.received.includes('connected b') && b.received.includes('connected a'),
         );
         b.handleCall = (from) => Promise.resolve(from.length);
         assert.is(await a.network.call('b', question), 1);
@@ -106,8 +106,10 @@ test('a node is not believed to be another one than its certificate names', () =
       await until('b says so', () =>
         errorsOf(b).some(({ fields }) => fields.reason === 'wrong_certificate'),
       );
-      assert.not(((await failureOf(b.network.call('a', question))) as PeerUnreachable).wasHeard);
-      assert.equal(b.heard, []);
+      assert.not(
+        ((await failureOf(b.network.call('a', question))) as PeerUnreachable).mayHaveArrived,
+      );
+      assert.equal(b.received, []);
     } finally {
       await stopPeer(b);
       await stopPeer(c);
@@ -173,7 +175,7 @@ test("a peer without a certificate from the cluster's authority is refused", () 
           );
           assert.instance(await failureOf(a.network.call('b', question)), PeerUnreachable);
         }
-        assert.equal(b.heard, []);
+        assert.equal(b.received, []);
       } finally {
         for (const peer of [b, clear, foreign]) {
           await stopPeer(peer);
@@ -189,7 +191,7 @@ test('certificates of another authority are taken over while nodes talk, and old
         async ({ a, b }) => {
           await until(
             'both are connected',
-            () => a.heard.includes('connected b') && b.heard.includes('connected a'),
+            () => a.received.includes('connected b') && b.received.includes('connected a'),
           );
           a.handleCall = b.handleCall = () => Promise.resolve(1);
           assert.throws(() => a.network.renewTls(newOf('b')), /does not name this node, a/);
@@ -198,7 +200,11 @@ test('certificates of another authority are taken over while nodes talk, and old
           // Calls have connections of their own, which are made now.
           assert.is(await a.network.call('b', question), 1);
           assert.is(await b.network.call('a', question), 1);
-          assert.equal([a.heard, b.heard], [['connected b'], ['connected a']], 'the stream stands');
+          assert.equal(
+            [a.received, b.received],
+            [['connected b'], ['connected a']],
+            'the stream stands',
+          );
           const c = await startPeer('c', { tls: oldOf('c') });
           introduceAll({ a, c });
           assert.instance(await failureOf(c.network.call('a', question)), PeerUnreachable);
@@ -231,7 +237,7 @@ test('nodes talk in the clear on loopback addresses only, unless that is wanted'
     a.network.know(known);
     await until('a says so', () => errorsOf(a).some(({ fields }) => fields.reason === 'cleartext'));
     const error = (await failureOf(a.network.call('b', question))) as PeerUnreachable;
-    assert.not(error.wasHeard);
+    assert.not(error.mayHaveArrived);
     assert.is((error.cause as PeerNetworkError).reason, 'cleartext');
     open.network.know(known);
     assert.equal(errorsOf(open), []);
@@ -302,7 +308,7 @@ test('a certificate names a node by all of one of its names, not by a part of on
 test('a node connects to a registered peer and responds to it, also beyond the limit of peers', () =>
   withPeers(
     async ({ a }) => {
-      await until('b is connected', () => a.heard.includes('connected b'));
+      await until('b is connected', () => a.received.includes('connected b'));
       assert.is(await a.network.call('b', question), 0);
     },
     () => ({ settings: { peersMax: 0 } }),

@@ -28,7 +28,7 @@ const vitals: Vitals = {
 
 interface Side {
   readonly stream: PeerStream;
-  readonly heard: unknown[];
+  readonly received: unknown[];
   readonly vitals: Vitals[];
   readonly ends: string[];
   /** Bytes that were written and not delivered yet. */
@@ -43,7 +43,7 @@ interface Side {
 function side(changes: Partial<typeof settings> = {}): Side {
   let beat = () => {};
   const state: Omit<Side, 'stream' | 'beat'> = {
-    heard: [],
+    received: [],
     vitals: [],
     ends: [],
     onTheWay: [],
@@ -58,8 +58,8 @@ function side(changes: Partial<typeof settings> = {}): Side {
       },
     },
     {
-      receive: (partition, message) => state.heard.push([partition, message]),
-      heard: (said) => state.vitals.push(said),
+      receive: (partition, message) => state.received.push([partition, message]),
+      receivedHeartbeat: (said) => state.vitals.push(said),
       busy: () => state.busy++,
       over: (end) => state.ends.push(end),
     },
@@ -128,7 +128,7 @@ test('small messages that are sent together travel together, in order', async ()
   await nextTick();
   assert.is(a.onTheWay.length, 1);
   await deliver(a, b);
-  assert.equal(b.heard, [...sent.entries()]);
+  assert.equal(b.received, [...sent.entries()]);
 });
 
 test('a long message is sent in parts and arrives whole, between others', async () => {
@@ -142,7 +142,7 @@ test('a long message is sent in parts and arrives whole, between others', async 
   assert.ok(a.onTheWay.every(({ bytes }) => bytes.length < settings.pieceBytesMax + 20));
   await deliver(a, b);
   assert.equal(
-    copyOf(b.heard),
+    copyOf(b.received),
     sent.map((message) => [1, message]),
   );
   assert.is(a.stream.bufferedBytes, 0);
@@ -183,7 +183,7 @@ test('a link that has not proved fast gets only small writes, whatever the sizes
   assert.ok(a.onTheWay.every(({ bytes }) => bytes.length < 120));
 
   await deliver(a, b);
-  assert.is(b.heard.length, sent.length);
+  assert.is(b.received.length, sent.length);
 });
 
 test('both sides know while a long message is on its way, and only then', async () => {
@@ -256,7 +256,7 @@ test('a single message may exceed the buffer limit', async () => {
   const b = side();
   a.stream.send(1, append(3 * settings.bufferedBytesMax));
   await deliver(a, b);
-  assert.is(b.heard.length, 1);
+  assert.is(b.received.length, 1);
   assert.equal(a.ends, []);
 });
 
@@ -286,7 +286,7 @@ test('undecodable bytes end the stream, and nothing more is delivered', async ()
   assert.equal(a.ends, ['malformed']);
   b.stream.send(1, { type: 'fenced', leaderEpoch: 1 });
   await deliver(b, a);
-  assert.equal(a.heard, []);
+  assert.equal(a.received, []);
 });
 
 test('a message in parts without end is malformed', async () => {

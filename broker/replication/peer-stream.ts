@@ -36,7 +36,7 @@ export interface StreamWire {
 
 export interface StreamOwner {
   receive(partition: number, message: PeerMessage): void;
-  heard(vitals: Vitals): void;
+  receivedHeartbeat(vitals: Vitals): void;
   /**
    * Called at each heartbeat while a long frame travels in either direction. Other messages wait
    * behind it.
@@ -200,7 +200,7 @@ export class PeerStream {
 
     const { messages, heartbeat, part } = decodeFrame(bytes);
     if (heartbeat !== undefined) {
-      this.#owner.heard(heartbeat);
+      this.#owner.receivedHeartbeat(heartbeat);
     }
     if (heartbeat?.isReceiving) {
       this.#owner.busy();
@@ -265,7 +265,7 @@ export class PeerStream {
     return this.#parts.next().value;
   }
 
-  /** The most bytes to write at once. The peer hears nothing until all of them have arrived. */
+  /** The most bytes to write at once. The peer receives nothing until all of them have arrived. */
   get #pieceBytes(): number {
     const { pieceBytesMax, partBytesMin, partShare } = this.#tools.settings;
     const provenBytes = Math.floor(this.#taken.last * partShare);

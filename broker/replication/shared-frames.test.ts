@@ -35,7 +35,7 @@ test('a batch is encoded once for all followers', async () => {
     a.network.send('b', 1, appendOf({ batches: [watched] }));
     a.network.send('c', 1, appendOf({ batches: [watched] }));
     await waitUntil('both have it', () =>
-      [b, c].every(({ heard }) => heard.includes('a 1 append')),
+      [b, c].every(({ received }) => received.includes('a 1 append')),
     );
     assert.is(encodings, 1);
   } finally {

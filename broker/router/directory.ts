@@ -352,7 +352,7 @@ export class CatalogService {
   /**
    * Announces a new queue, topic or subscription to its partitions, and returns its settings and
    * statistics. Returns undefined if they are unavailable: after an error the client would retry
-   * the creation and be told that it exists.
+   * the creation and learn that it exists.
    */
   async viewCreated<R extends RecordOf<Kind>, V>(
     record: R,
@@ -455,8 +455,8 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   readonly isDefined: () => boolean;
 
   /**
-   * Pairs a queue, topic or subscription with handles on its partitions. `isDefined` tells whether
-   * it still exists.
+   * Pairs a queue, topic or subscription with handles on its partitions. `isDefined` returns
+   * whether it still exists.
    */
   constructor(record: R, ports: readonly PartitionPort[], isDefined: () => boolean) {
     this.record = record;

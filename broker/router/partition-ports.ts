@@ -64,7 +64,7 @@ export class PartitionPort {
 
     const { group } = input;
     return runner.request(input, (id) =>
-      onStart(() => runner.tell({ type: 'cancelReceive', id, group })),
+      onStart(() => runner.notify({ type: 'cancelReceive', id, group })),
     );
   }
 

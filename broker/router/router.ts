@@ -99,7 +99,9 @@ export interface Router {
     options?: { readonly history?: boolean },
     signal?: AbortSignal,
   ): Promise<MessageStatus>;
-  /** Tells how messages of queues have ended. If none has, waits for one until `signal` aborts. */
+  /**
+   * Reports how messages of queues have ended. If none has, waits for one until `signal` aborts.
+   */
   messageEnds(actor: Actor, query: EndsQuery, signal: AbortSignal): Promise<Ends>;
   /**
    * The newest job with a dedup id. Undefined if the history has none, or if the actor may not read

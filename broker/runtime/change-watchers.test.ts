@@ -51,7 +51,7 @@ test('a leader that steps down wakes the MQTT reader of its partition', async ()
     const runner = runtime.runner(2)!;
     const { record: known, version } = runtime.membership.leaders.record(2)!;
     const record = { ...known, leader: 'n2', leaderEpoch: known.leaderEpoch + 1 };
-    runner.tellReplica({
+    runner.notifyReplica({
       type: 'record',
       versioned: { record, version: version + 1 },
       isCurrent: true,

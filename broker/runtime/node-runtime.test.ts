@@ -140,7 +140,7 @@ test('a query is refused if another leader takes over during its read', () => {
         version: version + 1,
         record: { ...record, leader: 'other', leaderEpoch: 9 },
       };
-      runner.tellReplica({ type: 'record', versioned, isCurrent: true });
+      runner.notifyReplica({ type: 'record', versioned, isCurrent: true });
       letGo();
       assert.is.not(await refused, 'none');
     },
@@ -288,7 +288,7 @@ test('a leader that is elected again confirms the requests of its old epoch, in 
           version: version + 1,
           record: { ...record, leaderEpoch: record.leaderEpoch + 1 },
         };
-        runner.tellReplica({ type: 'record', versioned, isCurrent: true });
+        runner.notifyReplica({ type: 'record', versioned, isCurrent: true });
       }
       letGo();
       assert.ok('id' in (await sending)[0]!);

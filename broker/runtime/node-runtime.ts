@@ -138,7 +138,7 @@ export class NodeRuntime {
     this.#activityWatch = new ActivityWatch(this.events);
     this.feeds = new FeedHub(clock, this.memory, (input) => {
       for (const runner of this.#hosted.data) {
-        runner.tell(input);
+        runner.notify(input);
       }
     });
     this.#earlyTrims = new EarlyTrims(this.events);
@@ -483,7 +483,7 @@ export class NodeRuntime {
     this.#ticker.start();
     this.#options.cluster?.network.open({
       receive: (from, partition, message) => {
-        this.membership.clocks.heardPeer();
+        this.membership.clocks.onPeerHeartbeat();
         this.#hosted.runnerOf(partition)?.receive(from, message);
       },
       connected: (node) => this.membership.connected(node),
@@ -491,7 +491,7 @@ export class NodeRuntime {
         this.membership.disconnected(node);
         cancelHandOversOf(this, this.#hosted, node);
       },
-      busy: (node) => this.#hosted.tell({ type: 'busy', node }),
+      busy: (node) => this.#hosted.notify({ type: 'busy', node }),
       answer: (from, call, signal) => handlePeerCall(this, from, call, signal),
       snapshot: (partition, follower) => this.snapshot(partition, follower),
     });
@@ -501,7 +501,7 @@ export class NodeRuntime {
     const hasPeers = () => this.membership.nodes.size > 1;
     await Promise.all([this.membership.clocks.start(hasPeers), this.#startup.openPartitions()]);
     await this.reach.start(() => this.#state === 'starting');
-    this.#tellSpace();
+    this.#reportFreeSpace();
     this.#startup.mustBeStarting();
     this.#state = 'serving';
     this.#changed();
@@ -579,11 +579,11 @@ export class NodeRuntime {
     const { fullPeers } = this.membership;
     if (measured !== undefined || fullPeers !== this.#fullPeers) {
       this.#fullPeers = fullPeers;
-      this.#tellSpace();
+      this.#reportFreeSpace();
     }
   }
 
-  #tellSpace(): void {
+  #reportFreeSpace(): void {
     // Under a flood, megabytes wait for the disk at any time.
     const freeBytes = this.freeBytes && Math.max(0, this.freeBytes - this.inFlightBytes);
     const ownBytes = freeBytes ?? Number.POSITIVE_INFINITY;
@@ -591,8 +591,8 @@ export class NodeRuntime {
 
     const { deletionFreesSpace } = this.#spaceWatch;
     for (const runner of this.#hosted.data) {
-      runner.tellReplica({ type: 'space', freeBytes, deletionFreesSpace });
-      runner.tell({
+      runner.notifyReplica({ type: 'space', freeBytes, deletionFreesSpace });
+      runner.notify({
         type: 'room',
         freeBytes: this.membership.freeSpaceFor(runner.partition, ownBytes),
       });

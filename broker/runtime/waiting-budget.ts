@@ -186,8 +186,8 @@ export class Reservation implements MemoryReservation, Disposable {
    * memory beforehand, because thousands of receives may wait for a long time and get nothing. So
    * the free memory is only offered, and divided among the receives that wait at other nodes: the
    * first is offered all of it, the second half, the third a third. If one message then goes to all
-   * of them, only those with a large enough offer get it, and together they fit. The others are
-   * told its size, reserve that much, and ask again.
+   * of them, only those with a large enough offer get it, and together they fit. The others learn
+   * its size, reserve that much, and ask again.
    */
   offer(): number {
     this.#isForwarded = true;

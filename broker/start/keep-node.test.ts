@@ -61,7 +61,7 @@ async function running(listen: string[] = [], addresses: string[] = []) {
   return { node: await kept, first, second, starts };
 }
 
-test('a start is repeated after a curable error, and is told of that error', async () => {
+test('a start is repeated after a curable error, and is notified of that error', async () => {
   const first = new Run();
   const second = new Run();
   const error = new Curable();

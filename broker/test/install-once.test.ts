@@ -27,16 +27,16 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
       env,
       stdio: 'pipe',
     });
-    let told = '';
+    let output = '';
     installing.stderr.setEncoding('utf8').on('data', (text: string) => {
-      told += text;
+      output += text;
     });
     const begun = () =>
       readFileSync(join(directory, 'begun'), 'utf8').trim().split('\n').map(Number);
     const pid = await waitUntil('npm installs', () => begun().find((one) => one > 0));
     installing.kill('SIGINT');
     assert.equal(await once(installing, 'close'), [130, null]);
-    assert.match(told, /installing was stopped; the next start begins it anew/);
+    assert.match(output, /installing was stopped; the next start begins it anew/);
     assert.not.ok(processIsAlive(pid));
     assert.is(begun().length, 1);
   }));

@@ -48,7 +48,7 @@ test('more consumers are advised outright only if the jobs take no longer than u
   );
 });
 
-test("a burst is told by its size, at the time of the reader's zone", () => {
+test("a burst is described by its size, at the time of the reader's zone", () => {
   const reason = reasonWith({
     arrivalsRoseAt: at,
     burstAt: at,

@@ -1,4 +1,4 @@
-// The result of comparing failed messages with successes. It tells what was seen, and never that
+// The result of comparing failed messages with successes. It reports what was seen, and never that
 // one thing caused another.
 
 /**

@@ -21,7 +21,7 @@ test('a backlog is catching up only if nothing arrives in any of its partitions'
   assert.is(judge(old, { ...fresh, isArriving: true })?.waitedMs, 120_000);
 });
 
-test('consumers are silent only if no partition has heard of them', () => {
+test('consumers are silent only if no partition has seen them', () => {
   const silent = { since: now - 100_000, silentMs: 30_000, longestRunMs: 0 };
   assert.is(isSilent(mergeContacts([silent, silent]), now), true);
   assert.is(isSilent(mergeContacts([{ ...silent, since: now }, silent]), now), false);

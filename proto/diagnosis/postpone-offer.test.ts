@@ -177,7 +177,7 @@ test('more consumers are advised for more arrivals only after the messages were 
   assert.match(advise([{ ...counted, kind: 'alike', state: 'ready' }]).text, /^Add consumers/);
 });
 
-test('the row of a rule tells all its searches and conditions, also after its time', () => {
+test('the row of a rule lists all its searches and conditions, also after its time', () => {
   const rowFor = (rule: Partial<Health>) => verdictOn(undefined, { ...rule, postponed: 9 }).at(-1)!;
   const lookAt = (rule: Partial<Health>) =>
     adviceOf(rowFor(rule), { noun: 'queue', name: 'q' }).look!.at(-1);

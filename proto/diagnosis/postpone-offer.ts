@@ -66,7 +66,7 @@ const isSlow = ({ kind }: Culprit): boolean => kind === 'slow';
 
 /**
  * The highest priority that an offer may cover. Undefined if the queue uses no priorities. An older
- * leader does not tell that, so only priority 0 is safe then.
+ * leader does not report that, so only priority 0 is safe then.
  */
 function ceilingOf(culprits: readonly Culprit[], facts: Asked['facts']): number | undefined {
   const known = culprits.flatMap(({ othersPriority }) => othersPriority ?? []);

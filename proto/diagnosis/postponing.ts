@@ -11,11 +11,11 @@ export interface Conditions {
   readonly maxLeased?: number | undefined;
 }
 
-/** A rule of postponement, as the facts of its row tell it. */
+/** A rule of postponement, as the facts of its row report it. */
 export interface KnownRule extends Conditions {
   /** Empty for a user who may not read the messages. */
   readonly searches: readonly string[];
-  /** The time for which it still covers new messages. Release 0.5.0 does not tell it. */
+  /** The time for which it still covers new messages. Release 0.5.0 does not report it. */
   readonly endsInMs: number | undefined;
 }
 

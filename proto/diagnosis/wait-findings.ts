@@ -1,4 +1,4 @@
-// The answer to "who makes the messages wait?". It tells what was seen, and never that one thing
+// The answer to "who makes the messages wait?". It reports what was seen, and never that one thing
 // caused another.
 
 /** One result of comparing the waiting or the running messages with earlier ones. */

@@ -160,7 +160,7 @@ export const ruleWindowsFeatureLevel = 11;
 export const timeOrderFeatureLevel = 10;
 /** The level from which a node deletes a replica that has moved away. */
 export const deletionFeatureLevel = 10;
-/** The level from which every leader tells other nodes where a subscription has a backlog. */
+/** The level from which every leader reports to other nodes where a subscription has a backlog. */
 export const noticesFeatureLevel = 10;
 /** The level at which every leader can sample its waiting and running messages. */
 export const waitSampleFeatureLevel = 8;

@@ -40,7 +40,7 @@ test('a backup has no free pages, and neither it nor a store from an earlier ver
     await restored.close();
   }));
 
-test('a node that starts after a crash tells a backup to end, and waits for that', () =>
+test('a node that starts after a crash signals a backup to end, and waits for that', () =>
   withTemporaryDirectory(async (directory) => {
     const before = join(directory, 'before.db');
     const path = join(directory, 'crashed.db');

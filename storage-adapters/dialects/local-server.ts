@@ -1,9 +1,9 @@
 // How a node finds the disk of its database server.
 //
-// The problem. No server tells an ordinary user its free space, so the node must measure the disk
-// itself. The server names its data directory, but that path may exist here and belong to another
-// server. A loopback address proves nothing: a tunnel, a proxy or a container may be behind it. And
-// a node that measured the wrong disk would refuse sends for no reason.
+// The problem. No server reports its free space to an ordinary user, so the node must measure the
+// disk itself. The server names its data directory, but that path may exist here and belong to
+// another server. A loopback address proves nothing: a tunnel, a proxy or a container may be behind
+// it. And a node that measured the wrong disk would refuse sends for no reason.
 //
 // The node compares the server's statements with those of Linux. That needs no privilege:
 //

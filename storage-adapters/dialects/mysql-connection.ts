@@ -162,7 +162,7 @@ export class MysqlConnection extends ServerConnection {
     query.on('error', reject);
     query.on('end', resolve);
 
-    // A query without a callback hears nothing of a broken connection.
+    // A query without a callback is not notified of a broken connection.
     driver.on('error', reject);
     await promise.finally(() => driver.off('error', reject));
   }

@@ -197,9 +197,10 @@ export class ServerDialect implements Dialect {
   }
 
   /**
-   * Reads the store's size. A node asks every second, so this also tells it of a failed check. A
-   * node that gets no answer reports its store as away, and only the writer may cause that. So if
-   * the readers are slow, this returns the last size as soon as the writer has answered.
+   * Reads the store's size. A node asks every second, so this also notifies it of a failed check. A
+   * node that gets no response reports its store as unavailable, and only the writer may cause
+   * that. So if the readers are slow, this returns the last size as soon as the writer has
+   * responded.
    */
   async stats(): Promise<StorageStats> {
     if (this.#failure !== undefined) {

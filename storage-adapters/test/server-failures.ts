@@ -95,23 +95,23 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
     });
   });
 
-  test('a server that turns read-only for a while is waited for, and the outage is told once', async () => {
+  test('a server that turns read-only for a while is waited for, and the outage is reported once', async () => {
     const { url, rig } = await emptyDatabase(server);
-    const told: string[] = [];
+    const reported: string[] = [];
     await withStore(
       url,
       async (adapter) => {
         await appendThrough(adapter, 1, async () => {
           await rig.setReadOnly(true);
-          await waitUntil('the outage is told', () => told.length > 0).finally(() =>
+          await waitUntil('the outage is told', () => reported.length > 0).finally(() =>
             rig.setReadOnly(false),
           );
         });
       },
-      { onOutage: (reason) => told.push(reason) },
+      { onOutage: (reason) => reported.push(reason) },
     );
-    assert.is(told.length, 1, told.join('; '));
-    assert.match(told[0]!, /read-only/);
+    assert.is(reported.length, 1, reported.join('; '));
+    assert.match(reported[0]!, /read-only/);
   });
 
   test('a connection that breaks at any response, that of a commit too, leaves each write done once', async () => {

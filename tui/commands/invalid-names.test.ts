@@ -32,7 +32,7 @@ test('no name is suggested if it would lose letters or repeat a URL', () => {
   }
 });
 
-test("an older node's regular expression is told in words", () => {
+test("an older node's regular expression is explained in words", () => {
   const message = `must match pattern "${limits.usernamePattern}"`;
   const error = new ChasquiError('invalid_request', {
     issues: [{ path: '/body/username', message }],

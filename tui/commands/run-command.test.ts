@@ -81,7 +81,7 @@ test('a person reads of each refused row why, on stderr', async () => {
   );
 });
 
-test('all refused has the exit code of the first, told once', async () => {
+test('all refused has the exit code of the first, reported once', async () => {
   for (const terminal of [person, {}]) {
     const shell = memoryShell({ terminal });
     assert.is(await start(() => rowsOf(gone), shell), 4);
@@ -153,21 +153,21 @@ test('the commands that stop with their reader are those that list or follow', a
   }
 });
 
-test('the first interrupt and the second are told to the command, the third does not wait for it', async () => {
+test('the first interrupt and the second are passed to the command, the third does not wait for it', async () => {
   const shell = memoryShell();
-  const heard: string[] = [];
+  const received: string[] = [];
   const done = start(
     ({ signal, forced }) =>
       new Promise(() => {
-        signal.addEventListener('abort', () => heard.push('first'));
-        forced.addEventListener('abort', () => heard.push('second'));
+        signal.addEventListener('abort', () => received.push('first'));
+        forced.addEventListener('abort', () => received.push('second'));
       }),
     shell,
   );
   shell.interrupt();
-  assert.equal(heard, ['first']);
+  assert.equal(received, ['first']);
   shell.interrupt();
-  assert.equal(heard, ['first', 'second']);
+  assert.equal(received, ['first', 'second']);
   shell.interrupt();
   assert.is(await done, 130);
   assert.is(shell.err(), 'chasqui: Interrupted. (interrupted)\n');

@@ -307,7 +307,7 @@ test('where to connect: an option before a variable before the current context',
     assert.is((await run('whoami --context nobody')).exitCode, 5);
   }));
 
-test('a node that cannot be reached is exit code 7, told at the first try', () =>
+test('a node that cannot be reached is exit code 7, reported at the first try', () =>
   withCommands(async () => {
     const { exitCode, err } = await runUntilError(
       /again.*unreachable/s,

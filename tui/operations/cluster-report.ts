@@ -90,7 +90,9 @@ export function compareViews(
   return { ...shown, findings: causesIn(shown).map(findingOf) };
 }
 
-/** Adds whom a node cannot reach in its own view. An older node does not tell its peers that. */
+/**
+ * Adds whom a node cannot reach in its own view. An older node does not report that to its peers.
+ */
 function withReach(node: ReportedNode, view: Cluster | undefined): ReportedNode {
   if (view === undefined) {
     return node;

@@ -1,5 +1,5 @@
-// An incident as home and `chasqui why` tell it: a fact, its culprit, and an action. Each is one
-// sentence. Everything else is evidence, which follows where there is room.
+// An incident as home and `chasqui why` report it: a fact, its culprit, and an action. Each is one
+// sentence. Everything else is evidence, which follows where there is space.
 //
 // The counts come from the list of incidents. The culprits come from a comparison, which is read
 // less often. So a culprit's sentence gives up its own count while the two differ.

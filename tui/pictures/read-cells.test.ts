@@ -4,10 +4,10 @@ import { readCells } from './read-cells.ts';
 
 test('a style lasts until the next escape sequence, also across rows', () => {
   const rows = readCells('a\u001b[1;31mb\u001b[22mc\nd\u001b[0me\n');
-  const told = rows.map((row) =>
+  const described = rows.map((row) =>
     row.map(({ text, style }) => [text, style.bold, style.foreground]),
   );
-  assert.equal(told, [
+  assert.equal(described, [
     [
       ['a', false, undefined],
       ['b', true, 1],

@@ -26,7 +26,7 @@ export interface TmuxTerminal {
   readonly paste: (text: string) => Promise<void>;
   /** Resizes the terminal, and waits until its program can read the new size. */
   readonly resize: (size: TerminalSize) => Promise<void>;
-  /** Clears the screen without telling the program, which shows what it draws afterwards. */
+  /** Clears the screen without notifying the program, which shows what it draws afterwards. */
   readonly wipe: () => Promise<void>;
   /** The rows that are on the screen now. */
   readonly screen: () => Promise<string>;

@@ -87,7 +87,7 @@ export class Activity {
    * Shows the feedback on the user's action in the status line. Feedback with a command also goes
    * into the log.
    */
-  tell(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
+  report(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
     const said = tone === 'error' ? aimCommands(text, this.#target()) : text;
     this.#feedback = { report: { tone, text: said, ...more }, at: this.#steadyNow() };
     if (more.command !== undefined) {
@@ -177,9 +177,12 @@ export class Activity {
     const seconds = Math.max(1, Math.round((Date.now() - (this.#deletedAt ?? 0)) / 1000));
     job?.stop.abort();
     if (job !== undefined) {
-      this.tell('ok', `Undone. Did not run: ${job.command}`);
+      this.report('ok', `Undone. Did not run: ${job.command}`);
     } else {
-      this.tell('note', seconds < 600 ? `Too late, deleted ${seconds} s ago.` : 'Nothing to undo.');
+      this.report(
+        'note',
+        seconds < 600 ? `Too late, deleted ${seconds} s ago.` : 'Nothing to undo.',
+      );
     }
   }
 

@@ -29,7 +29,7 @@ test('an error about a missing leader goes when all partitions have one, and ano
       ['The partition has no leader at the moment; try again.', false],
       ['The queue is full.', true],
     ] as const) {
-      activity.tell('error', text);
+      activity.report('error', text);
       ui.session.update();
       assert.match(ui.text, text);
       now += 4_000;

@@ -84,22 +84,22 @@ class Demo {
     const { activity, client, connection } = screen;
     const created = await createDemoResources(client, {});
     const controller = new AbortController();
-    const tell = (line: DemoLine): void => {
+    const onScenarioLine = (line: DemoLine): void => {
       this.#line = line;
       screen.redraw();
     };
     const ended = runTraffic(client, controller.signal, {
       mqttAddress: connection.broker.mqttAddress,
-      tell,
+      onScenarioLine,
     })
       .finally(() => removeDemoResources(client, created, {}))
       .then(
         () =>
-          activity.tell(
+          activity.report(
             'ok',
             `Demo stopped.${created.length > 0 ? ' Its queues and topics are deleted.' : ''}`,
           ),
-        (error: unknown) => activity.tell('error', `Demo stopped: ${errorText(error)}`),
+        (error: unknown) => activity.report('error', `Demo stopped: ${errorText(error)}`),
       )
       .finally(() => {
         this.#running = undefined;

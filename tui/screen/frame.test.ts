@@ -24,7 +24,7 @@ test('the text cursor stands behind the typed text in a form, a filter and the p
     },
   ));
 
-test('a screen reader hears the names and values of a chart, and no Braille', () => {
+test('a screen reader gets the names and values of a chart, and no Braille', () => {
   const chart: Chart = {
     from: 0,
     stepSeconds: 1,

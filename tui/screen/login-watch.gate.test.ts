@@ -54,7 +54,7 @@ test('after a change of context, a late response reaches neither the screen nor 
     const earlier = ui.screen;
     assert.match(await ui.press(':context go bob<enter>'), /^ chasqui bob /);
 
-    earlier.activity.tell('ok', secret, { command: secret });
+    earlier.activity.report('ok', secret, { command: secret });
     showSecret(earlier, 'token', secret, secret);
     await earlier.copy(secret, secret);
     await earlier.terminal.lend(async () => assert.unreachable('the pager opened'));

@@ -339,7 +339,7 @@ async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): P
         await execute(screen, prepared, job.stop.signal, job);
         return true;
       } catch (error) {
-        activity.tell(
+        activity.report(
           'error',
           job.stop.signal.aborted
             ? 'Stopped. The node may have done it already.'
@@ -385,7 +385,7 @@ async function execute(
     // Further actions wait for the fresh rows, so none can act on a row that this call removed.
     .finally(() => connection.polls.refresh());
   const isLocal = use.verb.startsWith('context ');
-  activity.tell(outcome.complete ? 'ok' : 'note', outcome.sentence, {
+  activity.report(outcome.complete ? 'ok' : 'note', outcome.sentence, {
     command,
     requestId: isLocal ? undefined : requestId,
   });

@@ -241,7 +241,7 @@ export class ScreenSession {
     } else if (pane?.edit) {
       pane.edit({ kind: 'insert', text: input.pasted.replace(/\r\n?/g, '\n') });
     } else {
-      screen.activity.tell('note', 'Pasted text was ignored, because no field is open.');
+      screen.activity.report('note', 'Pasted text was ignored, because no field is open.');
     }
     return true;
   }
@@ -277,7 +277,7 @@ export class ScreenSession {
     }
     // Esc needs no note, because it has cleared the status line.
     else if (key.name !== 'escape') {
-      screen.activity.tell('note', noEffectText(key.name, screen.page.isDialog === true));
+      screen.activity.report('note', noEffectText(key.name, screen.page.isDialog === true));
     }
     return true;
   }
@@ -306,7 +306,7 @@ export class ScreenSession {
     const running = new AbortController();
     const refusal = this.screen.refusalOf(action);
     if (refusal !== undefined) {
-      this.screen.activity.tell('note', refusal);
+      this.screen.activity.report('note', refusal);
       return;
     }
 
@@ -354,7 +354,7 @@ export class ScreenSession {
       `${sentence} ${this.#typedAhead.length > 0 ? 'Keys typed since were dropped.' : ''}`.trim();
     this.#typedAhead = [];
     if (text !== '') {
-      this.screen.activity.tell(tone, text);
+      this.screen.activity.report(tone, text);
     }
   }
 
@@ -365,7 +365,7 @@ export class ScreenSession {
     this.#typedAhead = [];
     this.#running?.abort();
     this.#running = undefined;
-    this.screen.activity.tell('note', text);
+    this.screen.activity.report('note', text);
   }
 
   #interrupt(): void {
@@ -376,7 +376,7 @@ export class ScreenSession {
       terminal.quit('quit');
     } else {
       this.#isWarnedOfLoss = true;
-      activity.tell('note', 'Your text is not sent. Press Ctrl-C again to quit.');
+      activity.report('note', 'Your text is not sent. Press Ctrl-C again to quit.');
     }
   }
 }

@@ -276,10 +276,10 @@ export class Screen {
     }
     const result = await this.terminal.copy(bytes);
     if (result === 'copied') {
-      return this.activity.tell('ok', `Copied ${name}.`);
+      return this.activity.report('ok', `Copied ${name}.`);
     }
     const install = result === 'no tool' ? ', or install xclip or wl-clipboard' : '';
-    this.activity.tell(
+    this.activity.report(
       'note',
       `Asked the terminal to copy ${name}. If nothing pastes, ${otherWay}${install}.`,
     );

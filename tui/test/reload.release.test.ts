@@ -102,7 +102,7 @@ test('at SIGHUP a service shows a renewed certificate at once, and connections s
     }
   }));
 
-test('a certificate that is of no use is told, and the one before stays', () =>
+test('an unusable certificate is reported, and the previous one stays', () =>
   withService(async ({ comeIn, renew, reload }, other) => {
     renew(other.cert, undefined);
     assert.match(await reload(), /is not that of the certificate.*The old one stays in use/);

@@ -70,9 +70,9 @@ test('a single node gets events for its registration and its watched records', (
   rig.coordinator.watch(1);
   assert.is(rig.events.filter(({ type }) => type === 'record').length, 0, 'not within the call');
   rig.settle();
-  const told = rig.events.filter((event) => event.type === 'record');
-  assert.is(told.length, 1);
-  assert.is(told[0]!.partition, 1);
+  const recordEvents = rig.events.filter((event) => event.type === 'record');
+  assert.is(recordEvents.length, 1);
+  assert.is(recordEvents[0]!.partition, 1);
   const nodes = rig.events.find((event) => event.type === 'nodes')!;
   assert.equal([...nodes.nodes.keys()], ['a']);
 });
@@ -115,10 +115,10 @@ test('a proposal with a wrong version, a dead process or a controller epoch is r
 test('no event arrives after close', () => {
   const rig = registeredRig();
   rig.coordinator.watch(0);
-  const told = rig.events.length;
+  const eventCount = rig.events.length;
   rig.coordinator.close();
   rig.settle();
-  assert.is(rig.events.length, told);
+  assert.is(rig.events.length, eventCount);
 });
 
 test.run();

@@ -32,20 +32,20 @@ export class StandaloneCoordinator implements Coordinator {
   readonly #records = new Map<number, VersionedRecord>();
   readonly #watched = new Set<number>();
   #self: RegisteredNode | undefined;
-  #hear: ((event: CoordinatorEvent) => void) | undefined;
+  #onEvent: ((event: CoordinatorEvent) => void) | undefined;
 
   constructor(options: StandaloneOptions) {
     this.#options = options;
   }
 
-  open(hear: (event: CoordinatorEvent) => void): void {
-    this.#hear = hear;
-    this.#tell({ type: 'session', state: 'reachable' });
-    this.#tell({ type: 'controller', seat: undefined });
+  open(onEvent: (event: CoordinatorEvent) => void): void {
+    this.#onEvent = onEvent;
+    this.#emit({ type: 'session', state: 'reachable' });
+    this.#emit({ type: 'controller', seat: undefined });
   }
 
   close(): void {
-    this.#hear = undefined;
+    this.#onEvent = undefined;
   }
 
   register(
@@ -56,8 +56,8 @@ export class StandaloneCoordinator implements Coordinator {
     const incarnation = `${storageId}-${bootSequence}-1`;
     this.#self = { incarnation, storageId, address, isDraining: false };
     this.#respond(() => callback({ type: 'registered', incarnation }));
-    this.#tell({ type: 'placement' });
-    this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
+    this.#emit({ type: 'placement' });
+    this.#emit({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
   /**
@@ -94,7 +94,7 @@ export class StandaloneCoordinator implements Coordinator {
       return;
     }
     this.#watched.add(partition);
-    this.#tellRecord(partition);
+    this.#emitRecord(partition);
   }
 
   read(
@@ -196,7 +196,7 @@ export class StandaloneCoordinator implements Coordinator {
   #change(partition: number, record: PartitionRecord): void {
     this.#records.set(partition, { version: this.#recordOf(partition).version + 1, record });
     if (this.#watched.has(partition)) {
-      this.#tellRecord(partition);
+      this.#emitRecord(partition);
     }
   }
 
@@ -204,19 +204,19 @@ export class StandaloneCoordinator implements Coordinator {
    * Emits an event with a partition's leader and replicas. They are read at delivery, so they are
    * never stale.
    */
-  #tellRecord(partition: number): void {
+  #emitRecord(partition: number): void {
     this.#respond(() =>
-      this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }),
+      this.#onEvent?.({ type: 'record', partition, versioned: this.#recordOf(partition) }),
     );
   }
 
-  #tell(event: CoordinatorEvent): void {
-    this.#respond(() => this.#hear?.(event));
+  #emit(event: CoordinatorEvent): void {
+    this.#respond(() => this.#onEvent?.(event));
   }
 
   #respond(happen: () => void): void {
     this.#options.later(() => {
-      if (this.#hear !== undefined) {
+      if (this.#onEvent !== undefined) {
         happen();
       }
     });

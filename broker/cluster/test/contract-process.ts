@@ -138,17 +138,17 @@ export class ContractProcess {
     );
   }
 
-  told<T extends CoordinatorEvent['type']>(type: T): EventOf<T>[] {
+  eventsOf<T extends CoordinatorEvent['type']>(type: T): EventOf<T>[] {
     return this.events.filter((event): event is EventOf<T> => event.type === type);
   }
 
   last<T extends CoordinatorEvent['type']>(type: T): EventOf<T> | undefined {
-    return this.told(type).at(-1);
+    return this.eventsOf(type).at(-1);
   }
 
   /** Returns the versions in the `record` events of a partition. */
   versions(partition: number): number[] {
-    return this.told('record')
+    return this.eventsOf('record')
       .filter((event) => event.partition === partition)
       .map(({ versioned }) => versioned.version);
   }

@@ -288,14 +288,14 @@ const changes: readonly (readonly [string, Sentence])[] = [
         a.ask('it is raised', (callback) =>
           a.coordinator.raiseReplicationFactor!(replicationFactor, callback),
         );
-      const hearsOf = (replicationFactor: number) =>
+      const learnsOf = (replicationFactor: number) =>
         until('b hears of it', () => b.last('cluster')?.cluster.copies === replicationFactor);
       assert.is(await raise(2), 'refused');
       await a.create({ ...sampleCluster, copies: 1, minInSync: 1 }, new Map());
       assert.is(await raise(2), 'done');
-      await hearsOf(2);
+      await learnsOf(2);
       await expire(b.coordinator, async () => assert.is(await raise(3), 'done'));
-      await hearsOf(3);
+      await learnsOf(3);
       assert.is(await raise(1), 'done');
       assert.equal(await b.readCluster(), sampleCluster);
     },
@@ -444,8 +444,11 @@ const news: readonly (readonly [string, Sentence])[] = [
       const b = start('b');
       await a.join();
       await b.join();
-      await until('b has begun', () => b.told('placement').length > 0 && b.sees('a') !== undefined);
-      const placements = () => b.told('placement').length;
+      await until(
+        'b has begun',
+        () => b.eventsOf('placement').length > 0 && b.sees('a') !== undefined,
+      );
+      const placements = () => b.eventsOf('placement').length;
       let before = placements();
       await a.propose(1, 0, {});
       await until('the record is heard of', () => placements() > before);
@@ -539,11 +542,11 @@ const news: readonly (readonly [string, Sentence])[] = [
       a.coordinator.read(1, true, () => {
         responseCount += 1;
       });
-      const told = a.events.length;
+      const eventCount = a.events.length;
       a.coordinator.close();
       assert.is(await b.propose(1, 0, {}), 'done');
       await until('a is gone', () => b.sees('a') === undefined);
-      assert.equal([a.events.length, responseCount], [told, 0]);
+      assert.equal([a.events.length, responseCount], [eventCount, 0]);
     },
   ],
 ];
@@ -620,9 +623,9 @@ const sessions: readonly (readonly [string, Sentence])[] = [
       await expire(first.coordinator, async () => {
         await second.register({ storageId: 's', bootSequence: 2, isNew: false });
       });
-      await until('it is told', () => first.told('superseded').length > 0);
-      assert.is(first.told('registered').length, 0);
-      assert.is(second.told('superseded').length, 0);
+      await until('it is told', () => first.eventsOf('superseded').length > 0);
+      assert.is(first.eventsOf('registered').length, 0);
+      assert.is(second.eventsOf('superseded').length, 0);
     },
   ],
 ];

@@ -9,8 +9,8 @@ import type { ZnodePaths } from './znode-paths.ts';
 export const nothing = Buffer.alloc(0);
 
 /**
- * Builds the write that tells all nodes that replicas moved. It only triggers watches, so it checks
- * no version.
+ * Builds the write that notifies all nodes that replicas moved. It only triggers watches, so it
+ * checks no version.
  */
 export function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };

@@ -18,14 +18,14 @@ export async function replaceSecret(
 ) {
   const paths = znodePaths(path);
   const reached = Promise.withResolvers<true>();
-  const hear = () => reached.resolve(true);
+  const onChange = () => reached.resolve(true);
   const session = new ZooKeeperSession({
     servers,
     secret,
     oldSecret,
     timeoutMs,
     heartbeatPath: path,
-    hear,
+    onChange,
   });
   try {
     const isReached = await withinTime(systemAfter, timeoutMs, reached.promise);

@@ -27,7 +27,7 @@ async function join({ connect, until }: Coordinators, node: string): Promise<Mem
   const driver = new ControllerDriver({ coordinator: process.coordinator, cluster, settings });
   process.coordinator.open((event) => {
     process.events.push(event);
-    driver.hear(event, performance.now());
+    driver.handleEvent(event, performance.now());
   });
   driver.registered(await process.join(), performance.now());
   for (const partition of all) {
@@ -63,15 +63,15 @@ async function withMembers(
 const leaders = ({ process }: Member) =>
   all.map(
     (partition) =>
-      process.told('record').findLast((event) => event.partition === partition)?.versioned.record
-        .leader ?? 'nobody',
+      process.eventsOf('record').findLast((event) => event.partition === partition)?.versioned
+        .record.leader ?? 'nobody',
   );
 
 test('a cluster is created through ZooKeeper, and a new controller elects the missing leaders', () =>
   withMembers(async (members, { until }) => {
     for (const each of members) {
       await until('all partitions are led', () => !leaders(each).includes('nobody'));
-      assert.ok(each.process.told('placement').length > 0);
+      assert.ok(each.process.eventsOf('placement').length > 0);
     }
     const controller = members.find(({ driver }) => driver.hasSeat)!;
     assert.is(members.filter(({ driver }) => driver.hasSeat).length, 1);
@@ -104,7 +104,7 @@ test('a controller whose session ends decides nothing until it has the seat agai
     await until('what it led in its old session is led by somebody who lives', () => {
       const live = members.map((member) => process.sees(member.process.node)?.incarnation);
       return all.every((partition) => {
-        const last = process.told('record').findLast((event) => event.partition === partition);
+        const last = process.eventsOf('record').findLast((event) => event.partition === partition);
         return live.includes(last?.versioned.record.leaderIncarnation);
       });
     });

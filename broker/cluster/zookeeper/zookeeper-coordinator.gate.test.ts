@@ -74,7 +74,7 @@ test('a move whose notification is lost is found when the moves pause', () =>
     });
 
     await move(7);
-    await cluster.until('the event is repeated', () => reader.told('placement').length >= 3);
+    await cluster.until('the event is repeated', () => reader.eventsOf('placement').length >= 3);
     assert.is(await versionOf(7), 2);
   }));
 

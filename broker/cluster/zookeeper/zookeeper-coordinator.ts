@@ -79,14 +79,14 @@ export class ZooKeeperCoordinator implements Coordinator {
   readonly #ensemble: EnsembleWatch;
   #guard: CoordinatorGuard | undefined;
   /** The listener for coordinator events. Undefined before `open` and after `close`. */
-  #hear: ((event: CoordinatorEvent) => void) | undefined;
+  #onEvent: ((event: CoordinatorEvent) => void) | undefined;
   /** The ZooKeeper watches, by subject: for example the node list or one partition. */
   readonly #watches = new Map<string, WatchedRead>();
   /**
    * The last reported value of each ZooKeeper watch, so that an unchanged value causes no second
    * event.
    */
-  readonly #told = new Map<string, string | number>();
+  readonly #lastEmitted = new Map<string, string | number>();
   /** The current ZooKeeper session. `open` starts the first one. */
   #session!: ZooKeeperSession;
   #sessionNumber = 1;
@@ -99,7 +99,7 @@ export class ZooKeeperCoordinator implements Coordinator {
    */
   #stateChanges = 0;
   #isReady = false;
-  #isToldReachable = false;
+  #isReportedReachable = false;
   /** Callbacks that resume calls to ZooKeeper when it is connected again. */
   readonly #waiting = new Set<() => void>();
   #reconcileTimer: NodeJS.Timeout | undefined;
@@ -147,9 +147,9 @@ export class ZooKeeperCoordinator implements Coordinator {
       this.#attempt((session) => this.#recovery.recover(session, change), callback),
   };
 
-  open(hear: (event: CoordinatorEvent) => void): void {
+  open(onEvent: (event: CoordinatorEvent) => void): void {
     assert(this.#session === undefined, 'the coordinator is opened twice');
-    this.#hear = hear;
+    this.#onEvent = onEvent;
     this.#session = this.#newSession();
     // The settings come first, so that a new controller has them before it decides.
     this.#watches.set(
@@ -183,7 +183,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   close(): void {
-    this.#hear = undefined;
+    this.#onEvent = undefined;
     this.#stateChanges += 1;
     clearInterval(this.#reconcileTimer);
     clearTimeout(this.#recheckTimer);
@@ -395,7 +395,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     if (znode === undefined) {
       return;
     }
-    this.#tellIfNew('cluster', znode.data.toString(), {
+    this.#emitIfNew('cluster', znode.data.toString(), {
       type: 'cluster',
       cluster: decodeCluster(path, znode.data),
     });
@@ -406,7 +406,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     const readings = await readNodes(this.#session, this.#paths, changed);
     const nodes = registeredNodes(readings);
     const absent = absentNodes(readings, nodes);
-    this.#tellIfNew('nodes', JSON.stringify([...nodes, ...absent]), {
+    this.#emitIfNew('nodes', JSON.stringify([...nodes, ...absent]), {
       type: 'nodes',
       nodes,
       absent,
@@ -422,7 +422,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     // Another process replaced the registration, or an operator deleted it. Registering again in a
     // new session shows whether this process may continue.
     this.#session.close();
-    this.#heard('expired');
+    this.#onSessionChange('expired');
   }
 
   /**
@@ -434,7 +434,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     const { node } = this.#options;
     const znode = await readOrAwait(this.#session, paths.seat, changed);
     const seat = znode && decodeSeat(paths.seat, znode.data);
-    this.#tellIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
+    this.#emitIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
     const incarnation = this.#incarnation;
     if (seat !== undefined || incarnation === undefined) {
       return;
@@ -453,18 +453,18 @@ export class ZooKeeperCoordinator implements Coordinator {
     if (znode === undefined) {
       return;
     }
-    const before = this.#told.get('placement') ?? znode.version;
+    const before = this.#lastEmitted.get('placement') ?? znode.version;
     if (before !== znode.version) {
       this.#recheckLater();
     }
-    this.#tellIfNew('placement', znode.version, { type: 'placement' });
+    this.#emitIfNew('placement', znode.version, { type: 'placement' });
   }
 
   /** Has all records read again once the moves pause, in case a bug has lost a notification. */
   #recheckLater(): void {
     const recheck = () => {
       this.#cache.clear();
-      this.#tell({ type: 'placement' });
+      this.#emit({ type: 'placement' });
     };
     clearTimeout(this.#recheckTimer);
     this.#recheckTimer = setTimeout(recheck, this.#options.recheckMs ?? reconcileMs).unref();
@@ -476,7 +476,7 @@ export class ZooKeeperCoordinator implements Coordinator {
       readOrAwait(this.#session, this.#paths.history, changed),
     ]);
     if (this.#guard !== undefined) {
-      this.#tellIfNew('recovery', `${requests} ${timeline?.version}`, { type: 'recovery' });
+      this.#emitIfNew('recovery', `${requests} ${timeline?.version}`, { type: 'recovery' });
     }
   }
 
@@ -487,19 +487,19 @@ export class ZooKeeperCoordinator implements Coordinator {
       return;
     }
     const versioned = this.#learn(partition, versionedRecord(path, znode));
-    this.#tellIfNew(`record ${partition}`, versioned.version, {
+    this.#emitIfNew(`record ${partition}`, versioned.version, {
       type: 'record',
       partition,
       versioned,
     });
   }
 
-  #tellIfNew(subject: string, value: string | number, event: CoordinatorEvent): void {
-    if (this.#told.get(subject) === value) {
+  #emitIfNew(subject: string, value: string | number, event: CoordinatorEvent): void {
+    if (this.#lastEmitted.get(subject) === value) {
       return;
     }
-    this.#told.set(subject, value);
-    this.#tell(event);
+    this.#lastEmitted.set(subject, value);
+    this.#emit(event);
   }
 
   #incarnationOf({ store }: OwnRegistration): string {
@@ -508,9 +508,9 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   #newSession(): ZooKeeperSession {
     const { servers, secret, sessionTimeoutMs: timeoutMs = sessionTimeoutMs } = this.#options;
-    const hear = (news: SessionNews) => {
-      if (session === this.#session && this.#hear !== undefined) {
-        this.#heard(news);
+    const onChange = (news: SessionNews) => {
+      if (session === this.#session && this.#onEvent !== undefined) {
+        this.#onSessionChange(news);
       }
     };
     const session = new ZooKeeperSession({
@@ -518,12 +518,12 @@ export class ZooKeeperCoordinator implements Coordinator {
       secret,
       timeoutMs,
       heartbeatPath: this.#paths.base,
-      hear,
+      onChange,
     });
     return session;
   }
 
-  #heard(news: SessionNews): void {
+  #onSessionChange(news: SessionNews): void {
     this.#stateChanges += 1;
     this.#isReady = false;
     // Watches end with their connection.
@@ -533,14 +533,14 @@ export class ZooKeeperCoordinator implements Coordinator {
       return;
     }
     if (news === 'expired') {
-      this.#tell({ type: 'session', state: 'expired' });
+      this.#emit({ type: 'session', state: 'expired' });
       this.#incarnation = undefined;
       this.#sessionNumber += 1;
       this.#session = this.#newSession();
-    } else if (this.#isToldReachable) {
-      this.#tell({ type: 'session', state: 'suspended' });
+    } else if (this.#isReportedReachable) {
+      this.#emit({ type: 'session', state: 'suspended' });
     }
-    this.#isToldReachable = false;
+    this.#isReportedReachable = false;
   }
 
   /**
@@ -553,7 +553,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     const trusts = this.#guard?.();
     await this.#prepare(session);
     if (trusts !== undefined && !trusts(await this.#recovery.inspect(session))) {
-      this.#tell({ type: 'distrusted' });
+      this.#emit({ type: 'distrusted' });
       return;
     }
     const registered = this.#registered;
@@ -564,24 +564,24 @@ export class ZooKeeperCoordinator implements Coordinator {
         return;
       }
       if (reason !== undefined) {
-        this.#tell({ type: 'superseded', reason });
+        this.#emit({ type: 'superseded', reason });
         return;
       }
       this.#incarnation = incarnation;
-      this.#tell({ type: 'registered', incarnation });
+      this.#emit({ type: 'registered', incarnation });
     }
     if (change !== this.#stateChanges) {
       return;
     }
     this.#isReady = true;
-    this.#isToldReachable = true;
-    this.#tell({ type: 'session', state: 'reachable' });
+    this.#isReportedReachable = true;
+    this.#emit({ type: 'session', state: 'reachable' });
     for (const wake of this.#waiting) {
       wake();
     }
     this.#waiting.clear();
     // After a reconnect, all events are emitted again, also for unchanged values.
-    this.#told.clear();
+    this.#lastEmitted.clear();
     this.#refreshWatches();
   }
 
@@ -632,8 +632,8 @@ export class ZooKeeperCoordinator implements Coordinator {
     result.then((value) => this.#later(() => callback(value)), this.#failed);
   }
 
-  #tell(event: CoordinatorEvent): void {
-    this.#later(() => this.#hear?.(event));
+  #emit(event: CoordinatorEvent): void {
+    this.#later(() => this.#onEvent?.(event));
   }
 
   async #fetch(partition: number, changed?: () => void): Promise<VersionedRecord | undefined> {
@@ -648,14 +648,14 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   #later(happen: () => void): void {
     inOrder(() => {
-      if (this.#hear !== undefined) {
+      if (this.#onEvent !== undefined) {
         happen();
       }
     });
   }
 
   readonly #failed = (error: unknown): void => {
-    if (error instanceof ZooKeeperUnreachable || this.#hear === undefined) {
+    if (error instanceof ZooKeeperUnreachable || this.#onEvent === undefined) {
       return;
     }
     this.#options.onFailure(error instanceof Error ? error : new Error(String(error)));

@@ -249,9 +249,9 @@ test('a replaced process must stop, even while its session lasts', () =>
     const second = start('a');
     await first.join('s');
     await second.register({ storageId: 's', bootSequence: 2, isNew: false });
-    await until('it is told', () => first.told('superseded').length > 0);
-    assert.is(first.told('superseded').length, 1);
-    assert.is(second.told('superseded').length, 0);
+    await until('it is told', () => first.eventsOf('superseded').length > 0);
+    assert.is(first.eventsOf('superseded').length, 1);
+    assert.is(second.eventsOf('superseded').length, 0);
   }));
 
 test('two hundred records can be read and watched', () =>
@@ -332,7 +332,7 @@ async function withSession<T>(
     timeoutMs: 2_000,
     secret,
     heartbeatPath: '/',
-    hear: () => resolve(),
+    onChange: () => resolve(),
   });
   try {
     await promise;

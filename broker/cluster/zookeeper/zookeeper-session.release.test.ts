@@ -280,20 +280,20 @@ test('responses arrive in the order of their requests, of any kind', () =>
 test('a watch fires when a znode is changed or created', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
-    let told = 0;
+    let notifications = 0;
     const changed = () => {
-      told += 1;
+      notifications += 1;
     };
     await session.read(path, changed);
     await session.read(path, changed);
     await set(session, 'one');
-    await rig.until('it is told', () => told > 0);
+    await rig.until('it is told', () => notifications > 0);
     await set(session, 'two');
     await session.exists('/made', changed);
     await session.change([
       { type: 'create', path: '/made', data: Buffer.from('x'), isEphemeral: false },
     ]);
-    await rig.until('the other one is told', () => told === 2);
+    await rig.until('the other one is told', () => notifications === 2);
   }));
 
 test.after(() => zookeeper.end());

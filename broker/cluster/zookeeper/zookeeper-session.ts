@@ -19,7 +19,7 @@ export interface SessionOptions {
   readonly oldSecret?: string;
   /** The znode that is polled to check that ZooKeeper still responds. */
   readonly heartbeatPath: string;
-  hear(news: SessionNews): void;
+  onChange(news: SessionNews): void;
 }
 
 /**
@@ -225,7 +225,7 @@ export class ZooKeeperSession {
     this.#isReachable = isReachable;
     inOrder(() => {
       if (!this.#isOver) {
-        this.#options.hear(isReachable ? 'reachable' : 'suspended');
+        this.#options.onChange(isReachable ? 'reachable' : 'suspended');
       }
     });
   }
@@ -237,7 +237,7 @@ export class ZooKeeperSession {
     this.#stop();
     this.#connection.destroy();
     this.#isReachable = false;
-    inOrder(() => this.#options.hear('expired'));
+    inOrder(() => this.#options.onChange('expired'));
   }
 
   #stop(): void {

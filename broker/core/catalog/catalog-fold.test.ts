@@ -137,7 +137,7 @@ test('a queue removed and created again is another queue, and late changes of th
   assert.is(fold.queues.size, 1);
 });
 
-test('the first of two creations of a name wins, and the id tells the second writer', () => {
+test('the first of two creations of a name wins, and the id shows the second writer that it lost', () => {
   const fold = foldOf(
     { epochStart: {} },
     queue('orders', { owner: 'ada' }),
@@ -460,7 +460,7 @@ test('folds that differ in anything that can be asked have different hashes', ()
   );
 });
 
-test('at most one queue has a name, and every view tells of the same queues', () => {
+test('at most one queue has a name, and every view shows the same queues', () => {
   fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 60 }), (entries) => {
       const fold = foldOf(...entries);

@@ -104,7 +104,7 @@ export function mustBeAllowed(actor: Actor, action: Action, thing?: Thing): void
 export const refusalOf = (...refused: Parameters<typeof may>): BrokerError =>
   new BrokerError('forbidden', { detail: whyRefused(...refused) });
 
-/** Tells why `may` has refused an action. It names the owner only if the actor may see it. */
+/** Explains why `may` has refused an action. It names the owner only if the actor may see it. */
 export function whyRefused(
   actor: Actor,
   action: Action,

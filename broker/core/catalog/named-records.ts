@@ -202,7 +202,7 @@ export class SessionRecords {
     return this.#byId.get(id);
   }
 
-  /** Finds a service token that was removed recently, to tell whose program still uses it. */
+  /** Finds a service token that was removed recently, to find out whose program still uses it. */
   endedToken(id: string): EndedToken | undefined {
     return this.#ended.get(id);
   }

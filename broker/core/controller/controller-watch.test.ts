@@ -38,7 +38,7 @@ test('attempts in a row back off, until there has been a long pause', () => {
   assert.ok(watch.shouldReplace('b', others, 200_500));
 });
 
-test('a slow controller is relieved only by a node that hears it', () => {
+test('a slow controller is relieved only by a node that can reach it', () => {
   const watch = new ControllerWatch();
   watch.disconnected('b', 0);
   assert.not(watch.shouldRelieve('b', 9_000));

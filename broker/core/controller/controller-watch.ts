@@ -43,7 +43,7 @@ export class ControllerWatch {
 
   /**
    * Whether to replace a controller whose store is slow now. Each `true` counts as an attempt. The
-   * store of a controller that is not heard may have healed long ago.
+   * store of an unreachable controller may have healed long ago.
    */
   shouldRelieve(controller: string, now: number): boolean {
     if (this.#lost.has(controller)) {

@@ -154,7 +154,7 @@ test('an even load costs no more moves than it must', () => {
   );
 });
 
-for (const [what, told] of [
+for (const [what, report] of [
   ['whose clock is off', { isClockOff: true }],
   ['whose disk is full', { isFull: true }],
 ] as const) {
@@ -167,7 +167,7 @@ for (const [what, told] of [
       [...world.records.values()].filter(({ record }) => record.replicas.includes('n2')).length;
     const before = replicas();
     for (let round = 0; round < 10; round++) {
-      world.report('n2', told);
+      world.report('n2', report);
       world.catchUp();
       world.round();
     }
@@ -425,7 +425,7 @@ test('the candidate with the longest log is elected', () => {
 });
 
 test('a new controller elects after enough members have reported their logs, or after a timeout', () => {
-  const tell = (heard: number) => {
+  const reportLogs = (reported: number) => {
     const world = bornWorld(['n1', 'n2', 'n3']);
     const [partition, { record }] = [...world.records][0]!;
     // The leader has returned with an older disk, unnoticed.
@@ -434,20 +434,20 @@ test('a new controller elects after enough members have reported their logs, or 
     const led = () =>
       world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
     assert.is(led(), undefined, 'nobody was heard');
-    for (const [index, node] of record.replicas.slice(0, heard).entries()) {
+    for (const [index, node] of record.replicas.slice(0, reported).entries()) {
       world.report(node, { logs: new Map([[partition, { lastEpoch: 1, end: index }]]) });
       if (index === 0) {
         assert.is(led(), undefined, 'one was heard');
       }
     }
-    if (heard < 2) {
+    if (reported < 2) {
       world.now += controllerSettings.logsWithinMs;
     }
     return record.replicas.indexOf(led()!);
   };
-  assert.is(tell(2), 1);
-  assert.is(tell(1), 0);
-  assert.is(tell(0), 0);
+  assert.is(reportLogs(2), 1);
+  assert.is(reportLogs(1), 0);
+  assert.is(reportLogs(0), 0);
 });
 
 test('after a full outage the first node waits for a second member, unless it is the only one', () => {
@@ -467,9 +467,9 @@ test('after a full outage the first node waits for a second member, unless it is
       world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
     const atOnce = led();
     world.report(record.leader!, { logs: new Map([[partition, { lastEpoch: 1, end: 1 }]]) });
-    const whenHeard = led();
+    const whenReported = led();
     world.now += controllerSettings.logsWithinMs;
-    return [atOnce, whenHeard, led()].map((leader) => leader !== undefined);
+    return [atOnce, whenReported, led()].map((leader) => leader !== undefined);
   };
   assert.equal(back(3), [false, false, true]);
   assert.equal(back(1), [true, true, true]);

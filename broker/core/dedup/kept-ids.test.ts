@@ -15,7 +15,7 @@ const ack = { kind: 'ack' } as const;
 const ackWithResult = { ...ack, result: { contentType: '', payload: Uint8Array.of(1) } };
 
 /** The offset of the job of which a send was a duplicate, `stored`, or the code of a refusal. */
-function told(value: ReplyValue | undefined): number | string {
+function outcomeOf(value: ReplyValue | undefined): number | string {
   assert.ok(value?.type === 'published');
   const outcome = value.outcomes[0]!;
   if ('refused' in outcome) {
@@ -42,16 +42,16 @@ test('a send is a duplicate during and after the commit of the ack, and after a 
   leader.settle(grants, ack);
   leader.send(plain);
   leader.store();
-  assert.is(told(leader.response), offset);
+  assert.is(outcomeOf(leader.response), offset);
 
   leader.failOver();
-  assert.is(told(leader.send(plain)), offset);
+  assert.is(outcomeOf(leader.send(plain)), offset);
 
   const hash = leader.fold.hash();
   leader.checkpoint();
   leader.restart();
   assert.is(leader.fold.hash(), hash);
-  assert.is(told(leader.send(plain)), offset);
+  assert.is(outcomeOf(leader.send(plain)), offset);
 });
 
 const cancel = (leader: OneQueueLeader) =>
@@ -69,10 +69,10 @@ for (const [state, end] of Object.entries(otherEnds)) {
   test(`replace stores a job with a kept id, and the id is free when that job is ${state}`, () => {
     const leader = new OneQueueLeader({ ...keeping, ttlMs: 10_000 });
     finishJob(leader);
-    assert.is(told(leader.send(replacing)), 'stored');
+    assert.is(outcomeOf(leader.send(replacing)), 'stored');
 
     end(leader);
-    assert.is(told(leader.send(plain)), 'stored');
+    assert.is(outcomeOf(leader.send(plain)), 'stored');
   });
 }
 
@@ -81,15 +81,15 @@ test('a cancel and a purge leave a kept id, and turning the option off frees it 
   const offset = finishJob(leader);
   cancel(leader);
   purge(leader);
-  assert.is(told(leader.send(plain)), offset);
+  assert.is(outcomeOf(leader.send(plain)), offset);
 
   leader.define({ dedupUntil: 'end' });
   leader.define(keeping);
-  assert.is(told(leader.send(plain)), 'stored');
+  assert.is(outcomeOf(leader.send(plain)), 'stored');
 });
 
 const historyCuts: Record<string, (leader: OneQueueLeader, below: number) => void> = {
-  'a trim': (leader, below) => leader.tell({ type: 'trim', below }),
+  'a trim': (leader, below) => leader.input({ type: 'trim', below }),
   'a snapshot': (leader, below) => {
     leader.partition.log.floor = below;
   },
@@ -100,7 +100,7 @@ for (const [cause, cut] of Object.entries(historyCuts)) {
       const leader = new OneQueueLeader(keeping);
       const offset = finishJob(leader, action);
       cut(leader, offset + lostEntries);
-      return told(leader.send({ ...plain, readsQueue })) === offset;
+      return outcomeOf(leader.send({ ...plain, readsQueue })) === offset;
     };
 
     assert.ok(isKept(0, ack, false));
@@ -119,23 +119,26 @@ test('a kept id is replaced only by those who could replace its job, also after 
   leader.restart();
   assert.is(leader.fold.hash(), hash);
 
-  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
-  assert.is(told(leader.send({ ...replacing, user: 'ann', ownFrom: offset + 1 })), 'forbidden');
-  assert.is(told(leader.send({ ...replacing, user: 'ann' })), 'stored');
+  assert.is(outcomeOf(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
+  assert.is(
+    outcomeOf(leader.send({ ...replacing, user: 'ann', ownFrom: offset + 1 })),
+    'forbidden',
+  );
+  assert.is(outcomeOf(leader.send({ ...replacing, user: 'ann' })), 'stored');
 
   leader.settle(leader.receive(1), ack);
-  assert.is(told(leader.send({ ...plain, replace: 'any', user: 'bob' })), 'stored');
+  assert.is(outcomeOf(leader.send({ ...plain, replace: 'any', user: 'bob' })), 'stored');
 });
 
 test("another user gets a kept id only when its result is gone, and not with the job's message", () => {
   const leader = new OneQueueLeader(keeping);
   const offset = finishJob(leader, ackWithResult, 'ann');
-  leader.tell({ type: 'trim', below: offset + 1 });
-  assert.is(told(leader.send({ ...plain, user: 'bob' })), offset);
-  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
+  leader.input({ type: 'trim', below: offset + 1 });
+  assert.is(outcomeOf(leader.send({ ...plain, user: 'bob' })), offset);
+  assert.is(outcomeOf(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
 
-  leader.tell({ type: 'trim', below: offset + 2 });
-  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'stored');
+  leader.input({ type: 'trim', below: offset + 2 });
+  assert.is(outcomeOf(leader.send({ ...replacing, user: 'bob' })), 'stored');
 });
 
 test('anybody may replace an id that was kept below feature level 11, beside ids with an owner', () => {
@@ -148,8 +151,8 @@ test('anybody may replace an id that was kept below feature level 11, beside ids
   leader.checkpoint();
   leader.restart();
 
-  assert.is(told(leader.send({ ...replacing, user: 'bob' })), 'stored');
-  assert.is(told(leader.send({ ...replacing, dedupId: 'b', user: 'bob' })), 'forbidden');
+  assert.is(outcomeOf(leader.send({ ...replacing, user: 'bob' })), 'stored');
+  assert.is(outcomeOf(leader.send({ ...replacing, dedupId: 'b', user: 'bob' })), 'forbidden');
 });
 
 test('below feature level 11, a block of kept ids has the seven columns that 0.7.0 reads', () => {
@@ -165,7 +168,7 @@ test('a queue remembers an early trim that ended its kept ids, and no other trim
   const cutAfter = (level: number, lostEntries: number, isEarly: boolean) => {
     const leader = new OneQueueLeader({ ...keeping, featureLevel: () => level });
     const below = finishJob(leader, ackWithResult) + lostEntries;
-    leader.tell({ type: 'trim', below, early: isEarly ? early : undefined });
+    leader.input({ type: 'trim', below, early: isEarly ? early : undefined });
     leader.checkpoint();
     leader.restart();
     return leader.group.keptIdsCut?.keptMs;
@@ -180,7 +183,7 @@ test('a queue remembers an early trim that ended its kept ids, and no other trim
 test('kept ids take no place of a job, are measured, and go with their queue', () => {
   const leader = new OneQueueLeader({ ...keeping, maxLength: 1 });
   finishJob(leader);
-  assert.is(told(leader.send({ dedupId: 'b' })), 'stored');
+  assert.is(outcomeOf(leader.send({ dedupId: 'b' })), 'stored');
   leader.settle(leader.receive(1), ack);
   assert.is(leader.group.uniqueIds?.count, 0);
 

@@ -17,7 +17,7 @@ function copy(leader: OneQueueLeader, ...letters: number[]) {
   return leader.request({ type: 'publish', messages, producer: undefined });
 }
 
-function told(leader: OneQueueLeader, request: number): string[] {
+function outcomesOf(leader: OneQueueLeader, request: number): string[] {
   const reply = leader.responses[request];
   assert.ok(reply?.type === 'published');
   const wordOf = (outcome: PublishOutcome) => {
@@ -29,12 +29,12 @@ function told(leader: OneQueueLeader, request: number): string[] {
 
 test('of two returning jobs with one id, the first takes it, and a repeat stores neither', () => {
   const leader = new OneQueueLeader(unique);
-  assert.equal(told(leader, copy(leader, 1, 2)), ['with id', 'without id']);
+  assert.equal(outcomesOf(leader, copy(leader, 1, 2)), ['with id', 'without id']);
 
   leader.settle(leader.receive(2), { kind: 'ack' });
   leader.checkpoint();
   leader.restart();
-  assert.equal(told(leader, copy(leader, 1, 2)), ['duplicate', 'duplicate']);
+  assert.equal(outcomesOf(leader, copy(leader, 1, 2)), ['duplicate', 'duplicate']);
 });
 
 test('a returning job waits for the commit of a cancel that frees its id', () => {
@@ -46,7 +46,7 @@ test('a returning job waits for the commit of a cancel that frees its id', () =>
   leader.store();
   leader.store();
 
-  assert.equal(told(leader, request), ['with id']);
+  assert.equal(outcomesOf(leader, request), ['with id']);
 });
 
 test('a job that still waits is not stored again after a long move has pushed out its key', () => {
@@ -58,7 +58,7 @@ test('a job that still waits is not stored again after a long move has pushed ou
   assert.is(leader.fold.senders.moveKeys.get(`${copyKeyPrefix}0`), undefined);
 
   leader.restart();
-  assert.equal(told(leader, copy(leader, 0, 1)), ['duplicate', 'duplicate']);
+  assert.equal(outcomesOf(leader, copy(leader, 0, 1)), ['duplicate', 'duplicate']);
 });
 
 test.run();

@@ -7,7 +7,7 @@
 //
 // When `queue move` returns the copy to the job's own queue, the leader gives it the id if that is
 // free. Otherwise the copy keeps the id `moved-…` that every moved message has. A repeated move may
-// meet the other case, or a job that has ended, so neither id tells that the copy is stored. Each
+// meet the other case, or a job that has ended, so neither id shows that the copy is stored. Each
 // copy for a unique queue therefore also has an idempotency key.
 //
 // A move out of the queue acks the job, which may then keep its id. The copy knows that job by its

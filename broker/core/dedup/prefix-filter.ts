@@ -31,7 +31,7 @@ function prefixTest(prefix: string): (row: TableRow) => boolean {
 }
 
 /**
- * Tells which jobs of a queue may have a dedup id with a prefix, with one bit for each character.
+ * Finds which jobs of a queue may have a dedup id with a prefix, with one bit for each character.
  * It has false positives, as a Bloom filter does. It is not stored: after a restart, every job is a
  * candidate until its id is learned again.
  */

@@ -132,7 +132,7 @@ function starvationFindings(
   return [{ ...findingOf('priority', ready, sentence, priorityTerm(priority - 1)), priority }];
 }
 
-/** Tells of each culprit how it ranks among the other messages, if the queue uses priorities. */
+/** Reports for each culprit how it ranks among the other messages, if the queue uses priorities. */
 function withRanks(findings: WaitFinding[], sets: Sets, question: WaitQuestion): WaitFinding[] {
   const all = Object.values(sets).flatMap(({ messages }): readonly Compared[] => messages);
   if (!question.usesPriorities && !all.some(priorityOf)) {

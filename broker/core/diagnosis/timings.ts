@@ -38,7 +38,7 @@ const nextMean = (mean: number, runMs: number, count: number): number =>
 /** The timings of one queue or subscription. Times are ms since 1970. */
 export class GroupTimings {
   /** When a consumer last polled, settled or extended. */
-  heardAt = 0;
+  lastSeenAt = 0;
   /** When a job last began or ended. */
   workedAt = 0;
   arrivedAt = 0;
@@ -97,9 +97,9 @@ export class GroupTimings {
     this.returns.add(count, now);
   }
 
-  heard(worker: WorkerIdentity, now: number): void {
-    this.heardAt = now;
-    this.log?.heard(worker, now);
+  recordContact(worker: WorkerIdentity, now: number): void {
+    this.lastSeenAt = now;
+    this.log?.recordContact(worker, now);
   }
 
   /** Counts the start of a message's first attempt. */
@@ -169,7 +169,7 @@ export class Timings {
       this.#logged.set(group, timings);
     }
     timings.workedAt = now;
-    timings.heard(worker, now);
+    timings.recordContact(worker, now);
     return timings;
   }
 

@@ -73,8 +73,8 @@ function drainRateOf({ state, timings, now }: Observed): number | undefined {
 }
 
 export function contactOf({ state, timings = unknown, leaderSince, now }: Observed): Contact {
-  const { heardAt, silentMs, longestRunMs } = timings;
-  const since = Math.max(leaderSince, heardAt);
+  const { lastSeenAt, silentMs, longestRunMs } = timings;
+  const since = Math.max(leaderSince, lastSeenAt);
   return {
     since: now - since >= silentMs && isConnected(state) ? now : since,
     silentMs,

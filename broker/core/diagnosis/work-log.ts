@@ -21,7 +21,7 @@ export type RunningJob = WorkerIdentity & Pick<Lease, 'grantedAt' | 'outlivesNod
 
 interface Worker extends WorkerIdentity {
   /** When the worker last polled, settled or extended. */
-  heardAt: number;
+  lastSeenAt: number;
   /** Whether it held a lease at the last reading. */
   isHolder: boolean;
   /** The last pause between its calls for which it was wrongly missed, or 0. */
@@ -49,7 +49,7 @@ export class WorkLog {
   readonly #series = new ReadingSeries();
   readonly #workers = new Map<string, Worker>();
   /** The workers that were missed within `returnMs`. */
-  readonly #missed = new Map<string, { readonly heardAt: number; readonly missedAt: number }>();
+  readonly #missed = new Map<string, { readonly lastSeenAt: number; readonly missedAt: number }>();
   #lastWorker: Worker | undefined;
 
   constructor(now: number, ready: number) {
@@ -57,10 +57,10 @@ export class WorkLog {
     this.#series.add(this.totals);
   }
 
-  heard(identity: WorkerIdentity, now: number): void {
+  recordContact(identity: WorkerIdentity, now: number): void {
     const worker = this.#find(identity) ?? this.#add(identity, now);
     if (worker !== undefined) {
-      worker.heardAt = now;
+      worker.lastSeenAt = now;
     }
   }
 
@@ -96,12 +96,12 @@ export class WorkLog {
   #running({ leases }: GroupState, now: number): Running {
     const running = { count: 0, ageMs: 0 };
     for (const lease of leases.values()) {
-      const heardAt = lease.outlivesNode ? this.#find(lease)?.heardAt : now;
-      if (heardAt === undefined || lease.grantedAt === undefined) {
+      const lastSeenAt = lease.outlivesNode ? this.#find(lease)?.lastSeenAt : now;
+      if (lastSeenAt === undefined || lease.grantedAt === undefined) {
         continue;
       }
       running.count += 1;
-      running.ageMs += Math.max(0, heardAt - lease.grantedAt);
+      running.ageMs += Math.max(0, lastSeenAt - lease.grantedAt);
     }
     return running;
   }
@@ -116,12 +116,12 @@ export class WorkLog {
       worker.isHolder = false;
     }
     for (const waiter of waiters.values()) {
-      this.heard(waiter, now);
+      this.recordContact(waiter, now);
     }
     for (const lease of leases.values()) {
       // Such a lease ends with its connection, so its holder is there.
       if (!lease.outlivesNode) {
-        this.heard(lease, now);
+        this.recordContact(lease, now);
       }
       const worker = this.#find(lease);
       if (worker !== undefined) {
@@ -129,14 +129,14 @@ export class WorkLog {
       }
     }
 
-    for (const [key, { heardAt, isHolder, pauseMs }] of this.#workers) {
-      if (isHolder || now - heardAt < betweenPollsMs + pauseMs) {
+    for (const [key, { lastSeenAt, isHolder, pauseMs }] of this.#workers) {
+      if (isHolder || now - lastSeenAt < betweenPollsMs + pauseMs) {
         continue;
       }
       this.#workers.delete(key);
       this.#lastWorker = undefined;
-      this.#correctWorkers(-1, heardAt);
-      setNewest(this.#missed, key, { heardAt, missedAt: now }, workersMax);
+      this.#correctWorkers(-1, lastSeenAt);
+      setNewest(this.#missed, key, { lastSeenAt, missedAt: now }, workersMax);
     }
 
     for (const [key, { missedAt }] of this.#missed) {
@@ -167,15 +167,15 @@ export class WorkLog {
     if (this.#workers.size >= workersMax) {
       return undefined;
     }
-    const worker = { user, consumer, process, heardAt: 0, isHolder: false, pauseMs: 0 };
+    const worker = { user, consumer, process, lastSeenAt: 0, isHolder: false, pauseMs: 0 };
     const key = workerKey(worker);
     this.#workers.set(key, worker);
 
     const missed = this.#missed.get(key);
     if (missed !== undefined) {
       this.#missed.delete(key);
-      this.#correctWorkers(1, missed.heardAt);
-      worker.pauseMs = Math.min(returnMs, now - missed.heardAt);
+      this.#correctWorkers(1, missed.lastSeenAt);
+      worker.pauseMs = Math.min(returnMs, now - missed.lastSeenAt);
     }
     return worker;
   }

@@ -51,7 +51,7 @@ test('each entry stays for its hour and goes within five more minutes, at any ra
   }
 });
 
-test('a history that exceeds its size by an eighth is trimmed early, and tells how far back it goes', () => {
+test('a history that exceeds its size by an eighth is trimmed early, and reports how far back it goes', () => {
   const history = createHistory(8_000);
   for (let offset = 0; offset < 9; offset++) {
     history.add(offset, 1_000, start + offset * 1_000);

@@ -87,7 +87,7 @@ export class PartitionLog<F extends Fold = Fold> {
    * steps down.
    */
   leaderEpoch: number;
-  /** Tells the leader epoch of each log entry that is on disk or being written. */
+  /** Gives the leader epoch of each log entry that is on disk or being written. */
   epochs: EpochStarts;
   /** History below this offset may be deleted. Set by trim entries. */
   trimmed = 0;
@@ -462,7 +462,7 @@ export class PartitionLog<F extends Fold = Fold> {
     if (entry.trimmed) {
       this.#trim(entry.trimmed.below ?? 0);
     } else if (entry.epochStart) {
-      // A leader begins its epoch before it has heard another clock, so this date may be wrong.
+      // A leader begins its epoch before it has seen another clock, so this date may be wrong.
       this.writtenAt ||= this.span.newestAt;
       this.span.add(offset, bytes, Math.max(entry.timestamp ?? 0, this.span.newestAt));
     } else {

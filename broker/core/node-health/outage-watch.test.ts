@@ -19,7 +19,7 @@ class World {
   now = 0;
   isPaused: (now: number, node: string) => boolean = never;
   isCut: (now: number, link: string) => boolean = never;
-  /** The nodes of a release that tells nothing about its health. */
+  /** The nodes of a release that reports nothing about its health. */
   older: readonly string[] = [];
   isServing = true;
   /** Whether the nodes are short of CPU during their pauses, and not frozen. */
@@ -27,7 +27,7 @@ class World {
   readonly watches = new Map(names.map((name) => [name, new OutageWatch(name, lookMs, 0)]));
   /** All sicknesses that any node has ever known. */
   readonly accused = new Set<string>();
-  readonly #heard = new Map(names.map((name) => [name, new Map<string, Heartbeat>()]));
+  readonly #heartbeats = new Map(names.map((name) => [name, new Map<string, Heartbeat>()]));
 
   constructor() {
     this.run(60_000);
@@ -57,20 +57,20 @@ class World {
 
   #step(name: string, running: readonly string[]): void {
     const { now } = this;
-    const heard = this.#heard.get(name)!;
+    const received = this.#heartbeats.get(name)!;
     for (const peer of names.filter((other) => other !== name)) {
       const watch = this.watches.get(peer)!;
       const health = { runningMs: watch.runningMs(now), problems: watch.problems(now) };
       const isLinked = running.includes(peer) && !this.isCut(now, [name, peer].sort().join('-'));
-      if (now - (heard.get(peer)?.heardAt ?? now) > silentMs) {
-        heard.delete(peer);
+      if (now - (received.get(peer)?.heardAt ?? now) > silentMs) {
+        received.delete(peer);
       } else if (isLinked) {
-        heard.set(peer, { heardAt: now, ...(!this.older.includes(peer) && { health }) });
+        received.set(peer, { heardAt: now, ...(!this.older.includes(peer) && { health }) });
       }
     }
     this.watches
       .get(name)!
-      .look(heard, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
+      .look(received, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
     for (const problem of this.sicknessesAt(name)) {
       this.accused.add(problem);
     }

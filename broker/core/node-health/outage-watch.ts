@@ -34,7 +34,7 @@ export interface ProcessState {
 
 interface Peer extends Heartbeat {
   /** Whether the peer is still connected. */
-  isHeard: boolean;
+  isSeen: boolean;
   readonly outages: RepeatedOutages;
 }
 
@@ -74,7 +74,7 @@ export class OutageWatch {
    * data.
    */
   look(
-    heard: ReadonlyMap<string, Heartbeat>,
+    heartbeats: ReadonlyMap<string, Heartbeat>,
     { isServing, runnableMs }: ProcessState,
     now: number,
   ): void {
@@ -87,12 +87,12 @@ export class OutageWatch {
     }
     this.#lookedAt = now;
     this.#runnableMs = runnableMs;
-    for (const [name, heartbeat] of heard) {
-      this.#hear(name, heartbeat);
+    for (const [name, heartbeat] of heartbeats) {
+      this.#receiveHeartbeat(name, heartbeat);
     }
     for (const [name, peer] of this.#peers) {
-      peer.isHeard = heard.has(name);
-      if (!peer.isHeard && now - peer.heardAt > forgetMs) {
+      peer.isSeen = heartbeats.has(name);
+      if (!peer.isSeen && now - peer.heardAt > forgetMs) {
         this.#peers.delete(name);
       }
     }
@@ -125,7 +125,7 @@ export class OutageWatch {
    */
   peerProblems(now: number): Map<string, readonly NodeProblem[]> {
     const known = [...this.#peers].filter(
-      ([name, { isHeard }]) => isHeard || this.isIntermittent(name, now),
+      ([name, { isSeen }]) => isSeen || this.isIntermittent(name, now),
     );
     return new Map(known.map(([name, { health }]) => [name, health?.problems ?? []]));
   }
@@ -154,18 +154,18 @@ export class OutageWatch {
    */
   #isSuspect(stallMs: number, busyMs: number): boolean {
     const wasFrozen = stallMs - Math.max(busyMs, this.#lookMs) >= outageMsMin;
-    const peers = [...this.#peers.values()].filter(({ isHeard }) => isHeard);
+    const peers = [...this.#peers.values()].filter(({ isSeen }) => isSeen);
     return (
       wasFrozen ||
       (peers.length > 0 && peers.every(({ health }) => (health?.runningMs ?? 0) > calmMs))
     );
   }
 
-  #hear(name: string, { heardAt, health }: Heartbeat): void {
+  #receiveHeartbeat(name: string, { heardAt, health }: Heartbeat): void {
     const known = this.#peers.get(name);
     const outages = known?.outages ?? new RepeatedOutages();
-    this.#peers.set(name, { heardAt, health, isHeard: true, outages });
-    if (known === undefined || known.isHeard) {
+    this.#peers.set(name, { heardAt, health, isSeen: true, outages });
+    if (known === undefined || known.isSeen) {
       return;
     }
     const bothRanMs = Math.min(heardAt - this.#runningSince, health?.runningMs ?? 0);

@@ -128,7 +128,7 @@ test('a retrying producer has each message in the log once, in order, at the off
   fc.assert(
     fc.property(way, fates, (by, requests) => {
       const leader = new OneQueueLeader();
-      const told: number[] = [];
+      const reported: number[] = [];
       let next = 0;
       for (const [index, { count, kept }] of requests.entries()) {
         const own = by.oneShot ? { ...by, id: `${by.id}${index}` } : by;
@@ -143,10 +143,10 @@ test('a retrying producer has each message in the log once, in order, at the off
           leader.failOver(some);
         }
         publish(leader, own, numbers);
-        told.push(...(offsets(leader) as number[]));
+        reported.push(...(offsets(leader) as number[]));
       }
       const logged = leader.log.flatMap(({ message }, offset) => (message ? [offset] : []));
-      assert.equal(told, logged);
+      assert.equal(reported, logged);
       assert.is(logged.length, next);
     }),
   );

@@ -185,7 +185,7 @@ function play(leader: OneQueueLeader, played: Steps): OneQueueLeader {
     if (typeof step === 'object') {
       leader.send(step);
     } else if (step === 'other entry') {
-      leader.tell({ type: 'trim', below: 0 });
+      leader.input({ type: 'trim', below: 0 });
     } else if (step === 'checkpoint') {
       leader.checkpoint();
     } else if (step === 'restart') {

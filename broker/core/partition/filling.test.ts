@@ -74,7 +74,7 @@ test('a slice that the store refused is retried later, and its messages are adde
   assert.is(groupOf(leader)?.live, 0);
   leader.now += 1_000;
   assert.ok(leader.partition.nextDeadline <= leader.now);
-  leader.tell({ type: 'tick' });
+  leader.input({ type: 'tick' });
   leader.read();
   leader.store();
   assert.equal([groupOf(leader)?.accepted, groupOf(leader)?.fillFrom], [3, undefined]);
@@ -95,7 +95,7 @@ test('a fill skips messages that an uncommitted trim removes', () => {
   const leader = withTopic(2);
   leader.request(applyOne({ type: 'define', definition: subscription }));
   leader.now += 2_000;
-  leader.tell({ type: 'tick' });
+  leader.input({ type: 'tick' });
   // The definition is on the disk and the trim after it is not.
   leader.storeOne();
   leader.read();
@@ -108,14 +108,14 @@ test('a topic is not trimmed while a subscription of its partition is filled', (
   leader.request(applyOne({ type: 'define', definition: subscription }));
   leader.store();
   leader.now += 5_000;
-  leader.tell({ type: 'tick' });
+  leader.input({ type: 'tick' });
   leader.store();
   const trims = () => leader.rows.filter((bytes) => Entry.decode(bytes).topicTrimmed).length;
   assert.is(trims(), 0);
   leader.read();
   leader.store();
   leader.now += 5_000;
-  leader.tell({ type: 'tick' });
+  leader.input({ type: 'tick' });
   leader.store();
   assert.equal([groupOf(leader)?.accepted, trims()], [2, 1]);
 });

@@ -152,11 +152,11 @@ test('a leader grants and extends again as soon as every planned change is given
   leader.ask({ type: 'handOver', change: ofController });
   leader.send({});
 
-  leader.tell({ type: 'cancelHandOver', changes: [ofOperator, { node: 'n3', id: 'earlier' }] });
+  leader.input({ type: 'cancelHandOver', changes: [ofOperator, { node: 'n3', id: 'earlier' }] });
   assert.equal(saidBy(leader.settle(grants, extend)), ['partition_unavailable']);
   assert.is(leader.receive(9).length, 0);
 
-  leader.tell({ type: 'cancelHandOver', changes: [ofController] });
+  leader.input({ type: 'cancelHandOver', changes: [ofController] });
   assert.equal(saidBy(leader.settle(grants, extend)), ['extended']);
   assert.is(leader.receive(9).length, 1);
   assert.equal(leader.group.handOver.handedOver, []);
@@ -165,7 +165,7 @@ test('a leader grants and extends again as soon as every planned change is given
 test('a planned change that is given up leaves the leases of a stop in the log', () => {
   const { leader, grants } = handedOver(1, (before) => {
     before.ask({ type: 'handOver', change: ofController });
-    before.tell({ type: 'cancelHandOver', changes: [ofController] });
+    before.input({ type: 'cancelHandOver', changes: [ofController] });
   });
   assert.is(leader.receive(9).length, 0);
   assert.equal(saidBy(leader.settle(grants, ack)), ['acked']);

@@ -25,7 +25,7 @@ interface Uncommitted {
 
 /**
  * Serves persistent MQTT sessions on a partition's leader: logs their acks and packet ids, detects
- * repeated QoS 2 publishes, and tells nodes which sessions have new messages.
+ * repeated QoS 2 publishes, and reports to nodes which sessions have new messages.
  */
 export class InboxOperations extends PartitionPart {
   readonly #uncommitted = new Map<number, Uncommitted>();

@@ -127,7 +127,7 @@ function throughputOf(leader: LeaderState, group: DeliveryGroup, expiring: numbe
   };
 }
 
-/** Tells how long the group's own rate takes to allow a number of matches. */
+/** Computes how long the group's own rate takes to allow a number of matches. */
 function timeByRate(
   { rateLimits, now }: LeaderState,
   group: DeliveryGroup,

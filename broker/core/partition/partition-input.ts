@@ -471,13 +471,13 @@ export type PartitionEffect = Variants<{
     unknown: ReplyValue;
   };
   /**
-   * Tells live feeds of a committed message. `groups` are the watched queues and subscriptions that
-   * it reached.
+   * Notifies live feeds of a committed message. `groups` are the watched queues and subscriptions
+   * that it reached.
    */
   accepted: { offset: number; entry: IEntry; groups: readonly number[] };
-  /** Tells live feeds that a group which they watch was deleted. */
+  /** Notifies live feeds that a group which they watch was deleted. */
   watchEnded: { group: number };
-  /** Tells the live feeds of these groups and addresses that they may miss messages. */
+  /** Notifies the live feeds of these groups and addresses that they may miss messages. */
   feedGap: { groups: readonly number[]; addresses: readonly string[] };
 }>;
 

@@ -30,7 +30,7 @@ export class PublishTimes {
       }
 
       const earliest = this.#known.get(kept[passed - 1]!) ?? 0;
-      // After the clock was set back, an older message tells nothing.
+      // After the clock was set back, an older message proves nothing.
       return { offset, earliest: earliest > latest ? 0 : earliest, latest };
     });
   }

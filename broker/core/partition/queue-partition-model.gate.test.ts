@@ -102,7 +102,7 @@ type PublishStep = Extract<Step, { kind: 'publish' }>;
 
 interface Held {
   readonly claim: LeaseClaim;
-  /** The deadline that the consumer was told. */
+  /** The deadline that the consumer was given. */
   until: number;
   /** The consumer has settled or released the lease. */
   isOver: boolean;
@@ -188,7 +188,7 @@ class Rig {
     } else if (step.kind === 'limit') {
       this.#limit(QUEUES - 1, step);
     } else if (step.kind === 'cancel' && this.#waiting.length > 0) {
-      this.#leader.tell({
+      this.#leader.input({
         type: 'cancelReceive',
         ...this.#waiting[step.pick % this.#waiting.length]!,
       });

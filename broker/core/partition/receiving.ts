@@ -57,7 +57,7 @@ export class Receiving extends PartitionPart {
     }
 
     const waiter = this.#waiterOf(input);
-    this.leader.timings.of(group.id)?.heard(waiter, this.leader.now);
+    this.leader.timings.of(group.id)?.recordContact(waiter, this.leader.now);
     this.leader.gates
       .get(group.id)
       ?.throughput.asked(waiter.max, dispatcher.waiters.size, this.leader.now);

@@ -6,7 +6,7 @@ import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 const job = { dedupId: 'a', user: 'ann' } as const;
 
 /** The offset of a stored message, `duplicate`, or the code of a refusal. */
-function told(reply: ReplyValue | undefined): number | string {
+function outcomeOf(reply: ReplyValue | undefined): number | string {
   const outcome = reply?.type === 'published' ? reply.outcomes[0]! : { refused: 'no answer' };
   if ('refused' in outcome) {
     return outcome.refused;
@@ -24,7 +24,7 @@ function cancelAs(leader: OneQueueLeader, by: string) {
 
 function withDeadJob(options: ConstructorParameters<typeof OneQueueLeader>[0] = {}) {
   const leader = new OneQueueLeader({ dedupUntil: 'end', ...options });
-  const dead = told(leader.send(job)) as number;
+  const dead = outcomeOf(leader.send(job)) as number;
   leader.reject(leader.receive(1));
   return { leader, dead };
 }
@@ -34,7 +34,7 @@ const repairs: Record<string, (leader: OneQueueLeader, dead: number) => number |
     leader.redrive();
     return dead;
   },
-  corrected: (leader, dead) => told(leader.correct(dead)),
+  corrected: (leader, dead) => outcomeOf(leader.correct(dead)),
 };
 
 for (const [how, repair] of Object.entries(repairs)) {
@@ -43,7 +43,7 @@ for (const [how, repair] of Object.entries(repairs)) {
     const offset = repair(leader, dead);
     leader.checkpoint();
     leader.restart();
-    assert.is(told(leader.send(job)), 'duplicate');
+    assert.is(outcomeOf(leader.send(job)), 'duplicate');
     assert.equal([cancelAs(leader, 'operator'), cancelAs(leader, 'ann')], ['refused', [offset]]);
     assert.is(leader.group.live + leader.group.dead.count, 0);
   });
@@ -55,7 +55,10 @@ for (const [how, repair] of Object.entries(repairs)) {
     const send = leader.responses.length - 1;
     repair(leader, dead);
     leader.store();
-    assert.equal([cancelAs(leader, 'ann'), leader.group.live], [[told(leader.responses[send])], 1]);
+    assert.equal(
+      [cancelAs(leader, 'ann'), leader.group.live],
+      [[outcomeOf(leader.responses[send])], 1],
+    );
   });
 
   test(`a send is a duplicate of a ${how} job whose entry is uncommitted, and is stored if that entry is lost`, () => {
@@ -69,16 +72,16 @@ for (const [how, repair] of Object.entries(repairs)) {
       } else {
         leader.store();
       }
-      assert.is(told(leader.response), isLost ? 'storage_full' : 'duplicate');
+      assert.is(outcomeOf(leader.response), isLost ? 'storage_full' : 'duplicate');
       leader.pass(1_100);
-      assert.is(told(leader.send(job)) === 'duplicate', !isLost);
+      assert.is(outcomeOf(leader.send(job)) === 'duplicate', !isLost);
     }
   });
 }
 
 test('of several dead letters with one id, the newest gets it, and the response counts the others', () => {
   const { leader } = withDeadJob();
-  const newest = told(leader.send(job));
+  const newest = outcomeOf(leader.send(job));
   leader.reject(leader.receive(1));
   assert.equal(leader.redrive(), { type: 'done', count: 2, withoutId: 1 });
   assert.equal(cancelAs(leader, 'ann'), [newest]);
@@ -101,12 +104,15 @@ test('a redrive that reads its ids gets a response when the leader steps down', 
 test('a correction in a full queue drops no other message, and is refused if it needs more space', () => {
   const leader = new OneQueueLeader({ maxLength: 3, maxBytes: 30, dropOldest: true });
   leader.reject(leader.lease(1));
-  const [first, second, third] = [1, 2, 3].map(() => told(leader.send({})) as number);
+  const [first, second, third] = [1, 2, 3].map(() => outcomeOf(leader.send({})) as number);
   assert.equal(
-    [told(leader.correct(leader.deadOffsets[0]!)), told(leader.correct(third!, { size: 11 }))],
+    [
+      outcomeOf(leader.correct(leader.deadOffsets[0]!)),
+      outcomeOf(leader.correct(third!, { size: 11 })),
+    ],
     ['queue_full', 'queue_full'],
   );
-  const corrected = told(leader.correct(third!));
+  const corrected = outcomeOf(leader.correct(third!));
   assert.equal(
     [offsetsOf(leader.receive(9)), leader.group.dead.count],
     [[first, second, corrected], 1],
@@ -116,13 +122,13 @@ test('a correction in a full queue drops no other message, and is refused if it 
 test('a message is corrected once, and not while it is leased', () => {
   const leader = new OneQueueLeader();
   const [leased] = offsetsOf(leader.lease(1));
-  const waiting = told(leader.send({})) as number;
+  const waiting = outcomeOf(leader.send({})) as number;
   leader.slowDown();
   leader.correct(waiting);
   leader.correct(waiting);
   leader.store();
   assert.equal(
-    [told(leader.response), told(leader.correct(leased!)), leader.group.live],
+    [outcomeOf(leader.response), outcomeOf(leader.correct(leased!)), leader.group.live],
     ['message_gone', 'message_gone', 2],
   );
 });
@@ -133,7 +139,7 @@ test("a corrected message keeps the age of its original, and still follows the q
     [0, 1],
   ] as const) {
     const leader = new OneQueueLeader({ ttlMs: 6_000 });
-    const original = told(leader.send({})) as number;
+    const original = outcomeOf(leader.send({})) as number;
     leader.pass(4_000);
     leader.correct(original);
     leader.define({ ttlMs });

@@ -87,9 +87,9 @@ test('a message that is refused for good does not hold up the next request', () 
 
 test('a request waits behind one that was refused for the moment, so the order holds', () => {
   const leader = new OneQueueLeader();
-  leader.tell({ type: 'replicas', areEnough: false });
+  leader.input({ type: 'replicas', areEnough: false });
   assert.is(send(leader, [0])(), 'not_enough_replicas');
-  leader.tell({ type: 'replicas', areEnough: true });
+  leader.input({ type: 'replicas', areEnough: true });
   const second = send(leader, [1]);
   assert.is(second(), 'open');
   assert.equal([send(leader, [0])(), second()], ['new', 'new']);

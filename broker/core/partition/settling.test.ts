@@ -49,7 +49,7 @@ test('a holder who lost the permission does not get the released message through
       user,
     });
   const calls = [wait('u'), wait('other')];
-  leader.tell({ type: 'endLeases', group: 1, user: 'u' });
+  leader.input({ type: 'endLeases', group: 1, user: 'u' });
   const responses = calls.map((id) => leader.responses[id]);
   assert.equal(
     responses.map((response) => response?.type === 'received' && response.grants.length),
@@ -302,11 +302,11 @@ test("a revoked token's lease lasts a minute for another token, and then returns
     outlivesNode: true,
   });
   const [kept, left] = leader.leased;
-  leader.tell({ type: 'endLeases', ...holder, hasOtherToken: true });
+  leader.input({ type: 'endLeases', ...holder, hasOtherToken: true });
   leader.pass(limits.tokenHandOverMs - 1_000);
   assert.equal(leader.receive(9), []);
   leader.settle([kept!], { kind: 'extend', leaseMs: 600_000 });
-  leader.tell({ type: 'endLeases', ...holder, hasOtherToken: true });
+  leader.input({ type: 'endLeases', ...holder, hasOtherToken: true });
   leader.pass(2 * limits.tokenHandOverMs);
   assert.equal(
     leader.receive(9).map(({ lease }) => [lease.offset, lease.attempt]),

@@ -78,7 +78,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     }
 
     if (lease.settling === undefined) {
-      timings.heard(lease, leader.now);
+      timings.recordContact(lease, leader.now);
       if (!needsNoEntry(item)) {
         timings.finished(lease, item.action.kind === 'ack', leader.now);
         timeMatch(leader, dispatcher, lease);
@@ -145,7 +145,7 @@ function actOnEnding(
   lease: Lease,
   dispatcher: GroupDispatcher,
 ): SettleOutcome {
-  // A revoked lease is valid until the commit. Only then can its holder be told the reason.
+  // A revoked lease is valid until the commit. Only then can its holder learn the reason.
   if (lease.settling!.isStillRunning && item.action.kind === 'extend') {
     return extend(leader, lease, item.action);
   }

@@ -7,7 +7,7 @@ import { PartitionPart } from './partition-part.ts';
 
 const nobody = new Map<number, never>();
 
-/** Tells the leader's timings when messages become ready, and gives queries access to them. */
+/** Notifies the leader's timings when messages become ready, and gives queries access to them. */
 export class Timekeeping extends PartitionPart {
   of(group: number): GroupTimings | undefined {
     return this.leader.timings.of(group);
@@ -39,7 +39,7 @@ export class Timekeeping extends PartitionPart {
       const timings = this.of(id);
       const worker = timings && watchers.workersOf(id)[0];
       if (worker) {
-        timings.heard(worker, now);
+        timings.recordContact(worker, now);
       }
     }
 

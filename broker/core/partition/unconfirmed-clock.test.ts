@@ -10,7 +10,7 @@ const farMs = 900_000;
 
 /**
  * The ways in which a new leader can be in doubt. `aheadMs` is how far its `now` is ahead of the
- * true time. A leader that has heard nobody has infinite doubt.
+ * true time. A leader that has seen no other clock has infinite doubt.
  */
 const doubts = [
   { name: 'hears a clock that is ahead', aheadMs: farMs, doubtMs: farMs },

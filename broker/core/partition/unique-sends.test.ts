@@ -15,7 +15,7 @@ const ack = { kind: 'ack' } as const;
 const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 
 /** The offset of each stored message, `duplicate of N`, or the code of a refusal. */
-function told(value: ReplyValue | undefined): (number | string)[] {
+function outcomesOf(value: ReplyValue | undefined): (number | string)[] {
   assert.is(value?.type, 'published');
   return (value?.type === 'published' ? value.outcomes : []).map((outcome) => {
     if ('refused' in outcome) {
@@ -30,16 +30,16 @@ function told(value: ReplyValue | undefined): (number | string)[] {
 
 test('an id is held while its message waits, runs and retries, whatever the window, and is free after the ack', () => {
   const leader = uniqueQueue({ dedupWindowMs: 0 });
-  const [first, again] = told(leader.send(plain, plain));
+  const [first, again] = outcomesOf(leader.send(plain, plain));
   assert.is(again, `duplicate of ${first}`);
   leader.pass(2 * limits.dedupWindowMsMax);
   leader.checkpoint();
   leader.restart();
   leader.settle(leader.receive(1), nack);
   const grants = leader.receive(1);
-  assert.equal(told(leader.send(plain)), [again]);
+  assert.equal(outcomesOf(leader.send(plain)), [again]);
   leader.settle(grants, ack);
-  assert.type(told(leader.send(plain))[0], 'number');
+  assert.type(outcomesOf(leader.send(plain))[0], 'number');
 });
 
 const ends: Record<string, (leader: OneQueueLeader) => void> = {
@@ -53,7 +53,7 @@ for (const [what, end] of Object.entries(ends)) {
     const leader = uniqueQueue({ ttlMs: 10_000 });
     leader.send(plain);
     end(leader);
-    assert.type(told(leader.send(plain))[0], 'number');
+    assert.type(outcomesOf(leader.send(plain))[0], 'number');
     assert.is(leader.group.uniqueIds?.count, 1);
   });
 }
@@ -65,7 +65,7 @@ test('a replacement is one entry, and drops a ready, delayed, retrying or uncomm
   const before = leader.log.length;
   leader.send(replacing);
   leader.send({ ...replacing, dueAt: leader.now + 100 });
-  const last = told(leader.send(replacing, replacing)).at(-1);
+  const last = outcomesOf(leader.send(replacing, replacing)).at(-1);
   assert.equal(
     [leader.log.length - before, leader.group.droppedTotal, leader.group.live],
     [4, 4, 1],
@@ -76,10 +76,10 @@ test('a replacement is one entry, and drops a ready, delayed, retrying or uncomm
 
 test('the newest replacement of a leased message runs after that message has ended, also with the next leader', () => {
   const leader = uniqueQueue({ ordered: 'key' });
-  const [first] = told(leader.send(plain));
+  const [first] = outcomesOf(leader.send(plain));
   leader.receive(1);
-  const [, last] = told(leader.send(replacing, replacing));
-  assert.equal(told(leader.send(plain)), [`duplicate of ${last}`]);
+  const [, last] = outcomesOf(leader.send(replacing, replacing));
+  assert.equal(outcomesOf(leader.send(plain)), [`duplicate of ${last}`]);
   leader.ask({ type: 'retry', group: 1, offsets: undefined, delayed: true, by: 'u' });
   assert.equal(leader.receive(9), []);
   leader.checkpoint();
@@ -105,7 +105,7 @@ for (const [what, fail] of Object.entries(failures)) {
     const leader = uniqueQueue({ retryDelayMs: 3_600_000, leaseMs: 1_000 });
     leader.send(plain);
     const grants = leader.receive(1);
-    const next = told(leader.send(replacing));
+    const next = outcomesOf(leader.send(replacing));
     fail(leader, grants);
     leader.pass(100);
     assert.equal([offsetsOf(leader.receive(9)), leader.group.live], [next, 1]);
@@ -137,7 +137,7 @@ for (const [when, fail] of Object.entries(obstacles)) {
     const leader = uniqueQueue({ retryDelayMs: 3_600_000 });
     leader.send(plain);
     const grants = leader.receive(1);
-    const next = told(leader.send(replacing));
+    const next = outcomesOf(leader.send(replacing));
     fail(leader, grants);
     leader.pass(100);
     assert.equal([offsetsOf(leader.receive(9)), leader.group.live], [next, 1]);
@@ -158,7 +158,7 @@ test('a replacement that arrives while the failure is uncommitted does not wait 
 
 test('a job that returns while its replacement expires is kept', () => {
   const leader = uniqueQueue({ leaseMs: 60_000 });
-  const first = told(leader.send(plain));
+  const first = outcomesOf(leader.send(plain));
   const grants = leader.receive(1);
   leader.send({ ...replacing, ttlMs: 100 });
   leader.slowDown();
@@ -171,22 +171,22 @@ test('a job that returns while its replacement expires is kept', () => {
 test('a job whose retry would come too late loses its id to the next send, also after a restart', () => {
   for (const restarts of [false, true]) {
     const leader = uniqueQueue({ ttlMs: 8_000, retryDelayMs: 3_600_000, deadOnExpiry: true });
-    const [first] = told(leader.send(plain));
+    const [first] = outcomesOf(leader.send(plain));
     leader.settle(leader.receive(1), nack);
     if (restarts) {
       leader.restart();
     }
-    const second = told(leader.send(plain));
+    const second = outcomesOf(leader.send(plain));
     assert.equal([leader.deadOffsets, offsetsOf(leader.receive(9))], [[first], second]);
   }
 });
 
 test('a job keeps its id if the time to live was raised before the next send', () => {
   const leader = uniqueQueue({ ttlMs: 8_000, retryDelayMs: 60_000 });
-  const [first] = told(leader.send(plain));
+  const [first] = outcomesOf(leader.send(plain));
   leader.settle(leader.receive(1), nack);
   leader.define({ dedupUntil: 'end', ttlMs: 70_000 });
-  assert.equal(told(leader.send(plain)), [`duplicate of ${first}`]);
+  assert.equal(outcomesOf(leader.send(plain)), [`duplicate of ${first}`]);
 });
 
 test('a cancel gets a response while replacements keep coming, and drops the job that was sent before it', () => {
@@ -207,7 +207,7 @@ test('a cancel gets a response while replacements keep coming, and drops the job
     leader.storeOne();
     leader.slowDown();
   }
-  const jobs = told(leader.responses[before]).map((offset) => ({ offset, wasLeased: false }));
+  const jobs = outcomesOf(leader.responses[before]).map((offset) => ({ offset, wasLeased: false }));
   assert.equal(leader.responses[cancel], { type: 'cancelled', jobs });
   leader.store();
   assert.is(leader.group.live, 1);
@@ -220,7 +220,7 @@ test('a send that follows an uncommitted cancel is stored', () => {
   leader.request({ type: 'cancel', group: 1, dedupId: 'a', by: '', ownFrom: undefined });
   leader.send(plain);
   leader.store();
-  assert.equal(told(leader.response), offsetsOf(leader.receive(9)));
+  assert.equal(outcomesOf(leader.response), offsetsOf(leader.receive(9)));
 });
 
 const retries: Record<string, (leader: OneQueueLeader) => void> = {
@@ -250,22 +250,22 @@ for (const [what, fail] of Object.entries(retries)) {
 test("a replacement of another user's message needs permission, and a queue with a window refuses any", () => {
   const leader = uniqueQueue();
   assert.is(
-    told(leader.send({ ...plain, user: 'ana' }, { ...replacing, user: 'bob' }))[1],
+    outcomesOf(leader.send({ ...plain, user: 'ana' }, { ...replacing, user: 'bob' }))[1],
     'forbidden',
   );
   leader.checkpoint();
   leader.restart();
-  assert.equal(told(leader.send({ ...replacing, user: 'bob' })), ['forbidden']);
+  assert.equal(outcomesOf(leader.send({ ...replacing, user: 'bob' })), ['forbidden']);
   leader.send({ ...replacing, user: 'ana' }, { ...plain, replace: 'any', user: 'bob' });
   assert.is(leader.group.droppedTotal, 2);
-  assert.equal(told(new OneQueueLeader().send(replacing)), ['invalid_options']);
+  assert.equal(outcomesOf(new OneQueueLeader().send(replacing)), ['invalid_options']);
 });
 
 test('a retried replacement leaves a later send alone, whether its first try was stored or not', () => {
   const leader = uniqueQueue();
   const send = (sequence: number) => {
     const messages = [{ message: { stream: 1, dedupId: 'a' }, sequence, replace: 'own' as const }];
-    return told(
+    return outcomesOf(
       leader.ask({
         type: 'publish',
         messages,
@@ -282,7 +282,7 @@ test('a retried replacement leaves a later send alone, whether its first try was
 
 test('a message is withheld while its replacement is uncommitted, and delivered if that is not stored', () => {
   const leader = uniqueQueue();
-  const [first] = told(leader.send(plain, {}));
+  const [first] = outcomesOf(leader.send(plain, {}));
   leader.slowDown();
   leader.send(replacing);
   assert.equal(offsetsOf(leader.receive(9)), [Number(first) + 1]);
@@ -296,7 +296,7 @@ test('a leader that cannot commit calls no send a duplicate, because the message
   leader.slowDown();
   assert.is(leader.send(plain), undefined);
   leader.failOver();
-  assert.equal(told(leader.response), ['partition_unavailable']);
+  assert.equal(outcomesOf(leader.response), ['partition_unavailable']);
 });
 
 test('a full table refuses a new id, keeps the old ones, and allows their replacement', () => {
@@ -304,8 +304,8 @@ test('a full table refuses a new id, keeps the old ones, and allows their replac
   Object.assign(limits, { uniqueIdsMax: 1 });
   try {
     const leader = uniqueQueue();
-    const [first] = told(leader.send(plain));
-    const [refused, old, replaced] = told(leader.send({ dedupId: 'b' }, plain, replacing));
+    const [first] = outcomesOf(leader.send(plain));
+    const [refused, old, replaced] = outcomesOf(leader.send({ dedupId: 'b' }, plain, replacing));
     assert.equal(
       [refused, old, typeof replaced],
       ['limit_reached', `duplicate of ${first}`, 'number'],
@@ -322,7 +322,10 @@ test('thousands of ids survive a checkpoint, and a purge removes their blocks', 
   leader.settle(leader.receive(500), ack);
   leader.checkpoint();
   leader.restart();
-  assert.is(told(leader.send(...messages)).filter((one) => typeof one === 'number').length, 500);
+  assert.is(
+    outcomesOf(leader.send(...messages)).filter((one) => typeof one === 'number').length,
+    500,
+  );
   leader.ask({ type: 'purge', group: 1, scope: 'all', by: 'u' });
   leader.checkpoint();
   leader.restart();

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { CutOffWatch } from './cut-off-watch.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** The surroundings of n1. With `peerEnd`, it has just heard n2, whose catalog ends there. */
+/** The connectivity view of n1. With `peerEnd`, it has just seen n2, whose catalog ends there. */
 function around(now: number, peerEnd?: number, more: Partial<Surroundings> = {}): Surroundings {
   const peer = {
     heardAt: now,

@@ -1,4 +1,4 @@
-import { isHeardByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
+import { isSeenByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
 
 /**
  * A node is cut off when its last proof of contact is older than this. It bounds the age of a
@@ -20,7 +20,7 @@ const askAfterMs = 2_000;
 
 /**
  * The reason why a node has no proof of contact.
- * - `noPeer`: it cannot both hear and call any peer.
+ * - `noPeer`: it cannot both receive from and call any peer.
  * - `noCatalog`: the catalog's leader is out of reach, and may be committing entries.
  * - `behind`: a peer has more of the catalog.
  */
@@ -113,10 +113,10 @@ export class CutOffWatch {
   }
 
   #catchUp({ peers, catalogEnd }: Surroundings, now: number): void {
-    const heard = [...peers.values()];
+    const seen = [...peers.values()];
     const newest = {
-      at: Math.max(...heard.filter(({ isCallable }) => isCallable).map(({ heardAt }) => heardAt)),
-      catalogEnd: Math.max(...heard.map(({ reach }) => reach?.catalogEnd ?? 0)),
+      at: Math.max(...seen.filter(({ isCallable }) => isCallable).map(({ heardAt }) => heardAt)),
+      catalogEnd: Math.max(...seen.map(({ reach }) => reach?.catalogEnd ?? 0)),
     };
     // A busy catalog is always a little ahead at some peer. So a target stays until it is reached,
     // or too old to help.
@@ -140,8 +140,8 @@ export class CutOffWatch {
 }
 
 /**
- * Whether the node hears no peer, and has a second sign that the fault is its own. One silent peer
- * may just be down.
+ * Whether the node receives from no peer, and has a second sign that the problem is its own. One
+ * silent peer may just be down.
  */
 function isLeftBehind(around: Surroundings): boolean {
   return outsidePeers(around).length === 0 && (around.others.length > 1 || around.isSessionOver);
@@ -151,26 +151,24 @@ function obstacleIn(around: Surroundings): Obstacle | undefined {
   if (!outsidePeers(around).some(({ isCallable }) => isCallable)) {
     return 'noPeer';
   }
-  return mayCommitUnheard(around) ? 'noCatalog' : undefined;
+  return mayCommitUnseen(around) ? 'noCatalog' : undefined;
 }
 
 /**
  * Whether the catalog's leader has enough replicas to commit entries of which neither this node nor
- * its peers hear.
+ * its peers learn.
  */
-function mayCommitUnheard(around: Surroundings): boolean {
+function mayCommitUnseen(around: Surroundings): boolean {
   const { catalog, others, peers, overdue } = around;
-  // An older peer does not say which nodes it hears.
+  // An older peer does not say which nodes it sees.
   if (
     catalog?.leader === undefined ||
     [...peers.values()].some(({ reach }) => reach === undefined)
   ) {
     return false;
   }
-  const isHeard = (node: string) => peers.has(node) && !overdue?.includes(node);
-  const isUnheard = (node: string) =>
-    others.includes(node) && !isHeard(node) && !isHeardByPeer(around, node);
-  return (
-    isUnheard(catalog.leader) && catalog.replicas.filter(isUnheard).length >= catalog.minInSync
-  );
+  const isSeen = (node: string) => peers.has(node) && !overdue?.includes(node);
+  const isUnseen = (node: string) =>
+    others.includes(node) && !isSeen(node) && !isSeenByPeer(around, node);
+  return isUnseen(catalog.leader) && catalog.replicas.filter(isUnseen).length >= catalog.minInSync;
 }

@@ -1,4 +1,4 @@
-import { isHeardByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
+import { isSeenByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
 
 /**
  * A link counts as broken after this time. Until then, the peer may be starting, or others may not
@@ -21,33 +21,33 @@ export type MayShrink = 'all' | 'catalog' | 'none';
  * (docs/internals/replication.md, rules 41 and 42).
  */
 export class LinkWatch {
-  /** The peers that are known to run, and that this node cannot hear or cannot call. */
+  /** The peers that are known to run, and that this node cannot receive from or cannot call. */
   broken: readonly string[] = [];
   /** The nodes that should not lead, because some node that serves clients cannot reach them. */
   mustNotLead: ReadonlySet<string> = new Set();
   mayShrink: MayShrink = 'all';
-  /** Peer → since when only other nodes hear it. */
+  /** Peer → since when only other nodes receive its heartbeats. */
   #bridgedSince = new Map<string, number>();
   #hadPeerAt = Number.NEGATIVE_INFINITY;
 
   /** `timerFactor` lengthens the waits for other nodes. */
   look(around: Surroundings, now: number, timerFactor = 1): void {
     const { self, others, peers } = around;
-    const bridged = others.filter((node) => !peers.has(node) && isHeardByPeer(around, node));
+    const bridged = others.filter((node) => !peers.has(node) && isSeenByPeer(around, node));
     this.#bridgedSince = new Map(
       bridged.map((node) => [node, this.#bridgedSince.get(node) ?? now]),
     );
-    const unheard = bridged.filter(
+    const unseen = bridged.filter(
       (node) => now - this.#bridgedSince.get(node)! >= brokenAfterMs * timerFactor,
     );
     const uncallable = [...peers].filter(([, { isCallable }]) => !isCallable).map(([node]) => node);
     // A node that cannot call the controller gets its complaint there through its peers.
     const uncallableForPeers = [...peers.values()].flatMap(({ reach }) => reach?.uncallable ?? []);
-    this.broken = [...unheard, ...uncallable];
+    this.broken = [...unseen, ...uncallable];
     this.mustNotLead = new Set([
       ...this.broken,
       ...uncallableForPeers,
-      ...(unheard.length > 0 ? [self] : []),
+      ...(unseen.length > 0 ? [self] : []),
     ]);
     this.mayShrink = this.#mayShrink(around, now, timerFactor);
   }

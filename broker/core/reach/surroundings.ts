@@ -6,12 +6,12 @@ export interface PeerReach {
   readonly catalogEnd: number;
   /** The peers whose heartbeats the node gets. */
   readonly heard: readonly string[];
-  /** The peers that the node hears, but cannot call. */
+  /** The peers that the node receives from, but cannot call. */
   readonly uncallable: readonly string[];
 }
 
 /** A peer whose heartbeats arrive. */
-export interface HeardPeer {
+export interface LivePeer {
   /** The time of its last heartbeat, by the monotonic clock. */
   readonly heardAt: number;
   /** Whether calls to the peer get responses. They use another connection than the heartbeats. */
@@ -30,7 +30,7 @@ export interface Surroundings {
    * together with it.
    */
   readonly zoneMates?: readonly string[];
-  readonly peers: ReadonlyMap<string, HeardPeer>;
+  readonly peers: ReadonlyMap<string, LivePeer>;
   /** The silent peers that are still connected only because this node is starved of CPU. */
   readonly overdue?: readonly string[];
   /** The last known leader and replicas of the catalog. */
@@ -41,8 +41,8 @@ export interface Surroundings {
   readonly isSessionOver: boolean;
 }
 
-/** Whether one of this node's peers says that it hears `node`. */
-export function isHeardByPeer({ peers }: Surroundings, node: string): boolean {
+/** Whether one of this node's peers says that it receives from `node`. */
+export function isSeenByPeer({ peers }: Surroundings, node: string): boolean {
   return [...peers.values()].some(({ reach }) => reach?.heard.includes(node));
 }
 
@@ -65,7 +65,7 @@ export function ownsCatalog({ self, catalog }: Surroundings): boolean {
 }
 
 /**
- * The heard peers that show contact with the cluster: all but the zone mates
+ * The live peers that show contact with the cluster: all but the zone mates
  * (docs/internals/replication.md, rule 45).
  */
 export function outsidePeers({ peers, zoneMates = [] }: Surroundings) {

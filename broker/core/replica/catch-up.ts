@@ -53,7 +53,7 @@ export class CatchUp {
   neededFrom(isConnected: boolean): number | undefined {
     const { now, log, settings } = this.#context;
     if (this.#keptUntil === undefined) {
-      // A follower that this leader has not heard yet may be fetching an earlier leader's snapshot.
+      // A follower that this leader has not seen yet may be fetching an earlier leader's snapshot.
       const isAwaited = isConnected && now - this.#gainedAt < settings.catchUpStallMs;
       return isAwaited ? (this.#position ?? log.floor) : undefined;
     }

@@ -41,36 +41,36 @@ class Leader {
     for (let index = 0; index < count; index++) {
       log.span.add(log.writeEnd + index, 100, 1);
     }
-    rig.tell({ type: 'append', batch: batch(log.writeEnd, 1, count) });
+    rig.input({ type: 'append', batch: batch(log.writeEnd, 1, count) });
     rig.disk();
-    rig.hear('b', ackFrom('b', log.writeEnd));
+    rig.receive('b', ackFrom('b', log.writeEnd));
   }
 
   pass(ms: number) {
     this.rig.now += ms;
-    this.rig.hear('b', ackFrom('b', this.log.writeEnd));
+    this.rig.receive('b', ackFrom('b', this.log.writeEnd));
     return this.rig.pass(0);
   }
 
   /** Lets `c` acknowledge the log up to `end`. */
   copied(end: number) {
-    this.rig.hear('c', ackFrom('c', end));
+    this.rig.receive('c', ackFrom('c', end));
     return this.pass(0);
   }
 
   hello(end = 0) {
     const starts = end > 0 ? [{ leaderEpoch: 1, startOffset: 0 }] : [];
-    return sent(this.rig.hear('c', helloFrom('c', { end, starts })));
+    return sent(this.rig.receive('c', helloFrom('c', { end, starts })));
   }
 
   snapshot(changes: Partial<SnapshotProgress> = {}): void {
     const sizes = { end: 1_000, estimatedBytes: 50_000, readBytes: 0 };
     const progress = { stage: 'sending', beganAt: 0, ...sizes, ...changes } as const;
-    this.rig.tell({ type: 'snapshot', to: 'c', progress });
+    this.rig.input({ type: 'snapshot', to: 'c', progress });
   }
 }
 
-test('a leader keeps its log for a replica that it has not heard, if it is connected and for five minutes', () => {
+test('a leader keeps its log for a replica that it has not seen, if it is connected and for five minutes', () => {
   const leader = new Leader();
   const unknown = { remainingBytes: undefined, totalBytes: undefined };
   assert.equal(leader.catchUps.progress, [{ node: 'c', ...unknown, stalledMs: 5_000 }]);
@@ -123,7 +123,7 @@ for (const [traffic, expected] of [
     for (let minutes = 1; minutes <= 6; minutes++) {
       leader.append(traffic);
       // The follower is silent in between, as behind a long message on a slow link.
-      leader.rig.tell({ type: 'disconnected', node: 'c' });
+      leader.rig.input({ type: 'disconnected', node: 'c' });
       leader.pass(minute);
       leader.hello(10 * minutes);
       leader.copied(10 * minutes);
@@ -137,7 +137,7 @@ test('a follower that was given up while it was down gets five minutes again whe
   const leader = new Leader();
   leader.hello();
   leader.copied(10);
-  leader.rig.tell({ type: 'disconnected', node: 'c' });
+  leader.rig.input({ type: 'disconnected', node: 'c' });
   leader.append(500);
   leader.pass(6 * minute);
   assert.is(leader.neededFrom, nothing);
@@ -176,16 +176,16 @@ test('the pause between snapshots grows up to five minutes, and ends when commit
   }
 
   failAfterTwoMinutes();
-  leader.rig.tell({ type: 'disconnected', node: 'b' });
+  leader.rig.input({ type: 'disconnected', node: 'b' });
   assert.equal(leader.hello(), offer);
 });
 
 test('a follower waits half a second after a snapshot that failed', () => {
   const rig = new ReplicaRig('c');
   const { attempt } = helloIn(rig.read());
-  rig.hear('a', { type: 'tooFarBehind', attempt, leaderEpoch: 1, differsFrom: 0 });
+  rig.receive('a', { type: 'tooFarBehind', attempt, leaderEpoch: 1, differsFrom: 0 });
 
-  assert.equal(sent(rig.tell({ type: 'installed', log: logOf(emptyLog) })), []);
+  assert.equal(sent(rig.input({ type: 'installed', log: logOf(emptyLog) })), []);
   assert.equal(sent(rig.pass(501)), [['a', 'hello']]);
 });
 

@@ -9,7 +9,7 @@ const starts = [{ leaderEpoch: 1, startOffset: 0 }];
 function restoredLeader(members = ['a', 'b']): ReplicaRig {
   const rig = new ReplicaRig('a', { floor: 0, end: 3, highWatermark: 3, leaderEpoch: 1, starts });
   rig.read({ leaderEpoch: 2, inSync: members.map(member), minInSync: members.length });
-  rig.tell({ type: 'append', batch: batch(3, 2) });
+  rig.input({ type: 'append', batch: batch(3, 2) });
   rig.disk();
   return rig;
 }
@@ -29,7 +29,7 @@ const divergedAt = ({ machine }: ReplicaRig) =>
 
 test('a leader gives up its store if any follower has committed entries that it lacks', () => {
   for (const node of ['b', 'c']) {
-    assert.equal(restoredLeader().hear(node, helloOf(node, { committed: 4 })), [
+    assert.equal(restoredLeader().receive(node, helloOf(node, { committed: 4 })), [
       {
         type: 'rotateStorage',
         reason: `this store has gone back: it lacks committed entries that ${node} has`,
@@ -40,7 +40,7 @@ test('a leader gives up its store if any follower has committed entries that it 
 
 test('a member whose further entries are not known to be committed is told to truncate', () => {
   for (const known of [{ committed: 3 }, {}]) {
-    const effects = restoredLeader().hear('b', helloOf('b', known));
+    const effects = restoredLeader().receive('b', helloOf('b', known));
     assert.equal(sent(effects), [['b', 'matched']]);
     assert.is(of(effects, 'read').length, 1);
   }
@@ -48,16 +48,16 @@ test('a member whose further entries are not known to be committed is told to tr
 
 test('a replica that has diverged from a committed log is reported, and gets no entries', () => {
   const rig = restoredLeader(['a']);
-  const effects = rig.hear('c', helloOf('c', { committed: 8 }));
+  const effects = rig.receive('c', helloOf('c', { committed: 8 }));
   assert.equal(
     effects.map(({ type }) => type),
     ['send'],
   );
   assert.equal(divergedAt(rig), ['c']);
-  assert.equal(sent(rig.tell({ type: 'append', batch: batch(4, 2) })), []);
+  assert.equal(sent(rig.input({ type: 'append', batch: batch(4, 2) })), []);
 });
 
-test('a leader tells where two logs differ only once it has committed an entry of its own', () => {
+test('a leader reports where two logs differ only once it has committed an entry of its own', () => {
   const reportedBy = (rig: ReplicaRig) => {
     showRetired(rig);
     return rig.machine.leading!.catchUps.progress.find(({ node }) => node === 'c')!.divergedFrom;
@@ -70,16 +70,16 @@ test('a leader tells where two logs differ only once it has committed an entry o
 test('a member takes over with entries that only a retired replica knows to be committed', () => {
   const rig = restoredLeader();
   showRetired(rig);
-  assert.is(of(rig.hear('b', helloOf('b', { committed: 3 })), 'rotateStorage').length, 1);
+  assert.is(of(rig.receive('b', helloOf('b', { committed: 3 })), 'rotateStorage').length, 1);
 });
 
 test('a leader that has committed since keeps its store, whoever has the other log', () => {
   const rig = restoredLeader();
-  rig.hear('b', helloOf('b', { end: 3, committed: 3 }));
-  rig.hear('b', ackFrom('b', 4, 2));
+  rig.receive('b', helloOf('b', { end: 3, committed: 3 }));
+  rig.receive('b', ackFrom('b', 4, 2));
 
   for (const node of ['b', 'c']) {
-    assert.equal(sent(rig.hear(node, helloOf(node, { committed: 8 }))), [[node, 'matched']]);
+    assert.equal(sent(rig.receive(node, helloOf(node, { committed: 8 }))), [[node, 'matched']]);
   }
   assert.is(rig.machine.role, 'leader');
   assert.equal(divergedAt(rig).sort(), ['b', 'c']);
@@ -89,8 +89,8 @@ test('no replica joins while a member with the lost entries may still take over'
   const proposals = (rig: ReplicaRig) => {
     rig.read({ ...rig.machine.leading!.view.record, replicas: ['a', 'b', 'c', 'd'] });
     showRetired(rig);
-    rig.hear('d', helloOf('d', { end: 3 }));
-    rig.hear('d', ackFrom('d', 4, 2));
+    rig.receive('d', helloOf('d', { end: 3 }));
+    rig.receive('d', ackFrom('d', 4, 2));
     return of(rig.pass(1), 'propose').length;
   };
 
@@ -100,12 +100,12 @@ test('no replica joins while a member with the lost entries may still take over'
 
 test('a replica no longer counts as diverged once it is replaced, or its node is down', () => {
   const rig = restoredLeader(['a']);
-  rig.hear('b', helloOf('b', { committed: 8 }));
-  rig.hear('c', helloOf('c', { committed: 8 }));
+  rig.receive('b', helloOf('b', { committed: 8 }));
+  rig.receive('c', helloOf('c', { committed: 8 }));
 
-  rig.hear('b', helloFrom('b', { storageId: 'renewed', committed: 0 }));
+  rig.receive('b', helloFrom('b', { storageId: 'renewed', committed: 0 }));
   assert.equal(divergedAt(rig), ['c']);
-  rig.tell({ type: 'disconnected', node: 'c' });
+  rig.input({ type: 'disconnected', node: 'c' });
   assert.equal(divergedAt(rig), []);
 });
 

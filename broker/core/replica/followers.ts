@@ -18,7 +18,7 @@ export interface FollowerState extends Member {
   /** When the leader sent the oldest message that this follower has not responded to. */
   pendingSince: number | undefined;
   /** The time and the commit position of the last message sent to this follower. */
-  told: { readonly at: number; readonly highWatermark: number };
+  lastSent: { readonly at: number; readonly highWatermark: number };
   /** When the follower last had every entry. */
   caughtUpAt: number;
   /** The appends that are sent and not yet acknowledged. */
@@ -28,7 +28,7 @@ export interface FollowerState extends Member {
   windowBytes: number;
   /** Whether nothing is sent until the follower's next handshake, as after a broken connection. */
   isGone: boolean;
-  /** The free space of the follower's store, if it tells that. */
+  /** The free space of the follower's store, if it reports that. */
   freeBytes: number | undefined;
 }
 
@@ -129,7 +129,7 @@ export class Followers {
       acked: known?.acked,
       caughtUpAt: known?.caughtUpAt ?? this.#startedAt,
       pendingSince: now,
-      told: { at: now, highWatermark: 0 },
+      lastSent: { at: now, highWatermark: 0 },
       next: end,
       isGone: false,
       freeBytes,
@@ -186,7 +186,7 @@ export class Followers {
    * Marks a follower as responsive and returns its state. Undefined if it made no handshake with
    * this storage id.
    */
-  heard(from: string, storageId: string): FollowerState | undefined {
+  recordResponse(from: string, storageId: string): FollowerState | undefined {
     const peer = this.#peers.get(from);
     if (peer === undefined) {
       return undefined;
@@ -345,11 +345,13 @@ export class Followers {
    * Whether a heartbeat can be skipped: the follower has every entry and knows that all are
    * committed.
    */
-  #isResting({ isGone, acked, pendingSince, told }: FollowerState): boolean {
+  #isResting({ isGone, acked, pendingSince, lastSent }: FollowerState): boolean {
     const { log, now, settings } = this.#context;
     const isDone =
-      acked === log.writeEnd && told.highWatermark === log.writeEnd && pendingSince === undefined;
-    return !isGone && isDone && now - told.at < settings.restingMs;
+      acked === log.writeEnd &&
+      lastSent.highWatermark === log.writeEnd &&
+      pendingSince === undefined;
+    return !isGone && isDone && now - lastSent.at < settings.restingMs;
   }
 
   /**
@@ -417,7 +419,7 @@ export class Followers {
     }
 
     this.sentEnd = Math.max(this.sentEnd, peer.next);
-    peer.told = { at: now, highWatermark };
+    peer.lastSent = { at: now, highWatermark };
     peer.pendingSince ??= now;
 
     const append = { leaderEpoch, base, previousEpoch, batches, highWatermark };

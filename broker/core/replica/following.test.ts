@@ -14,7 +14,7 @@ test('a follower acknowledges and commits only entries that are on its disk', ()
     batches: [batch(2)],
     highWatermark: 3,
   };
-  const effects = rig.hear('a', { type: 'append', append });
+  const effects = rig.receive('a', { type: 'append', append });
   assert.equal(
     effects.map(({ type }) => type),
     ['write'],
@@ -29,7 +29,7 @@ test('a follower refuses entries that do not continue its log, and says hello ag
     { leaderEpoch: 1, base: 3, previousEpoch: 1, batches: [batch(3)], highWatermark: 0 },
     { leaderEpoch: 1, base: 2, previousEpoch: 0, batches: [batch(2)], highWatermark: 0 },
   ]) {
-    const effects = followingRig(2).hear('a', { type: 'append', append });
+    const effects = followingRig(2).receive('a', { type: 'append', append });
     assert.equal(of(effects, 'write'), []);
     assert.equal(sent(effects), [['a', 'hello']]);
   }
@@ -46,7 +46,7 @@ test('a follower truncates entries that the leader lacks, and acknowledges only 
   const rig = new ReplicaRig('b', stored);
   const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
   rig.disk();
-  const effects = rig.hear('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
+  const effects = rig.receive('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
   assert.equal(of(effects, 'write')[0]!.write, { type: 'truncate', end: 3 });
   assert.equal(sent(effects), []);
   assert.equal(of(rig.disk(), 'send')[0]!.message, ackFrom('b', 3, 2));
@@ -62,7 +62,7 @@ test('a follower stops rather than truncate committed entries', () => {
   };
   const rig = new ReplicaRig('b', stored);
   const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
-  const effects = rig.hear('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
+  const effects = rig.receive('c', { type: 'matched', attempt, leaderEpoch: 2, end: 3 });
   assert.equal(
     effects.map(({ type }) => type),
     ['diverged'],
@@ -85,7 +85,7 @@ function afterRestart(
   rig.machine.log.committedBefore = 4;
   const { attempt } = helloIn(rig.read({ leader: 'c', leaderEpoch: 2 }));
   rig.disk();
-  return rig.hear('c', { ...response, attempt, leaderEpoch: 2 });
+  return rig.receive('c', { ...response, attempt, leaderEpoch: 2 });
 }
 
 const refusedCut = [
@@ -115,13 +115,13 @@ test('a diverged follower takes no entries, and resumes under a leader that has 
     const { attempt, committed } = helloIn(rig.read({ leader: from, leaderEpoch }));
     assert.is(committed, 4);
     rig.disk();
-    return rig.hear(from, { type: 'matched', attempt, leaderEpoch, end });
+    return rig.receive(from, { type: 'matched', attempt, leaderEpoch, end });
   };
 
   respond('c', 2, 3);
   const append = { leaderEpoch: 2, base: 3, previousEpoch: 1, highWatermark: 0 };
   assert.equal(
-    rig.hear('c', { type: 'append', append: { ...append, batches: [batch(3, 2)] } }),
+    rig.receive('c', { type: 'append', append: { ...append, batches: [batch(3, 2)] } }),
     [],
   );
   assert.ok(rig.machine.hasDiverged);
@@ -140,7 +140,7 @@ test('a follower with uncommitted entries soon notices that its leader sends not
     highWatermark: 1,
   };
   const busy = followingRig(1);
-  busy.hear('a', { type: 'append', append });
+  busy.receive('a', { type: 'append', append });
   busy.disk();
   assert.equal(sent(busy.pass(suspectMs)), []);
   assert.equal(sent(busy.pass(1)), [['a', 'hello']]);
@@ -163,11 +163,11 @@ test('a follower does not repeat its hello while earlier entries delay the respo
     return { type: 'append', append };
   };
   for (let offset = 1; offset < 8; offset++) {
-    assert.equal(rig.hear('a', late(offset)), []);
+    assert.equal(rig.receive('a', late(offset)), []);
     assert.equal(sent(rig.pass(400)), []);
   }
-  rig.hear('a', { type: 'matched', attempt, leaderEpoch: 1, end: 1 });
-  assert.is(of(rig.hear('a', late(1)), 'write').length, 1, 'it goes on');
+  rig.receive('a', { type: 'matched', attempt, leaderEpoch: 1, end: 1 });
+  assert.is(of(rig.receive('a', late(1)), 'write').length, 1, 'it goes on');
 });
 
 test.run();

@@ -31,7 +31,7 @@ export class Following {
    */
   #attempt = '';
   #helloAt = Number.NEGATIVE_INFINITY;
-  #heardAt = Number.NEGATIVE_INFINITY;
+  #leaderSeenAt = Number.NEGATIVE_INFINITY;
   /**
    * When entries last arrived from the leader. Its response to a handshake may be queued behind
    * them.
@@ -42,7 +42,7 @@ export class Following {
    * (docs/internals/replication.md, rule 15).
    */
   #committed = 0;
-  /** The partition's size when the last snapshot began, if the leader told it. */
+  /** The partition's size when the last snapshot began, if the leader reported it. */
   #partitionBytes: number | undefined;
   #cancelled: CancelledSnapshot | undefined;
 
@@ -104,7 +104,7 @@ export class Following {
     if (node !== this.#leader || this.#stage === 'detached') {
       return;
     }
-    this.#heardAt = this.#context.now;
+    this.#leaderSeenAt = this.#context.now;
     this.#helloAt = this.#context.now;
   }
 
@@ -115,7 +115,8 @@ export class Following {
     }
 
     const isTimedOut =
-      this.#stage === 'streaming' && now - this.#heardAt > settings.suspectMs + this.#mayRestMs;
+      this.#stage === 'streaming' &&
+      now - this.#leaderSeenAt > settings.suspectMs + this.#mayRestMs;
 
     const heldUpUntil = Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax);
     const waitsSince = Math.max(this.#helloAt, heldUpUntil);
@@ -220,7 +221,7 @@ export class Following {
       return;
     }
 
-    this.#heardAt = this.#context.now;
+    this.#leaderSeenAt = this.#context.now;
     if (append.base > log.writeEnd || !this.#fits(append)) {
       this.#sayHello();
       return;
@@ -228,7 +229,9 @@ export class Following {
     this.#take(append);
   }
 
-  /** Tells the leader how far the log is synced. Called after each write and each heartbeat. */
+  /**
+   * Reports to the leader how far the log is synced. Called after each write and each heartbeat.
+   */
   acknowledge(): void {
     const { log, self, incarnation, freeBytes } = this.#context;
     if (this.#stage !== 'streaming' || this.#leader === undefined) {
@@ -302,7 +305,7 @@ export class Following {
     this.#cancelled = undefined;
     this.#stage = 'streaming';
     this.#committed = 0;
-    this.#heardAt = this.#context.now;
+    this.#leaderSeenAt = this.#context.now;
     this.acknowledge();
   }
 

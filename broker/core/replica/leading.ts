@@ -164,8 +164,11 @@ export class Leading {
     return plan;
   }
 
-  heard(from: string, message: Extract<PeerMessage, { type: 'acked' | 'confirmed' }>): void {
-    const peer = this.followers.heard(from, message.storageId);
+  handleResponse(
+    from: string,
+    message: Extract<PeerMessage, { type: 'acked' | 'confirmed' }>,
+  ): void {
+    const peer = this.followers.recordResponse(from, message.storageId);
     if (peer === undefined) {
       return;
     }

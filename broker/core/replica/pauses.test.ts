@@ -28,7 +28,7 @@ class Leader extends ReplicaRig {
     Object.assign(this.machine.log.fold, { retainedBytes: retainedMiB * MiB });
     this.read({ inSync: members.map(member) });
     for (const node of members.slice(1)) {
-      this.hear(node, helloFrom(node));
+      this.receive(node, helloFrom(node));
     }
   }
 
@@ -38,31 +38,31 @@ class Leader extends ReplicaRig {
     for (let index = 0; index < count; index++) {
       log.span.add(log.writeEnd + index, MiB, 1);
     }
-    this.tell({ type: 'append', batch: batch(log.writeEnd, 1, count) });
+    this.input({ type: 'append', batch: batch(log.writeEnd, 1, count) });
     this.disk();
     for (const node of followers) {
-      this.hear(node, ackFrom(node, log.writeEnd));
+      this.receive(node, ackFrom(node, log.writeEnd));
     }
     return this;
   }
 
   /** Lets a follower acknowledge, with its free space, and returns the effects of the next tick. */
   acknowledge(node: string, freeMiB: number, end = this.machine.log.writeEnd): ReplicaEffect[] {
-    this.hear(node, { ...ackFrom(node, end), freeBytes: freeMiB * MiB });
+    this.receive(node, { ...ackFrom(node, end), freeBytes: freeMiB * MiB });
     return this.pass(1);
   }
 
   /** Lets time pass, in which `b` stays responsive. */
   wait(ms: number): void {
     this.now += ms;
-    this.hear('b', ackFrom('b', this.machine.log.writeEnd));
+    this.receive('b', ackFrom('b', this.machine.log.writeEnd));
   }
 
   /** Lets `c` say hello with its first entry, and returns the types of the responses to it. */
   greet(freeMiB: number, storedMiB = 0, changes: Partial<Hello> = {}): string[] {
     const storedBytes = storedMiB * MiB;
     const space = { freeBytes: freeMiB * MiB, storedBytes, freedBytes: storedBytes };
-    const effects = this.hear('c', helloFrom('c', { end: 1, starts, ...space, ...changes }));
+    const effects = this.receive('c', helloFrom('c', { end: 1, starts, ...space, ...changes }));
     this.round = roundIn(effects) ?? this.round;
     return sent(effects).flatMap(([to, type]) => (to === 'c' ? [type!] : []));
   }
@@ -72,7 +72,7 @@ class Leader extends ReplicaRig {
 
   confirm(node = 'b', round = this.round): ReplicaEffect[] {
     const { storageId } = member(node);
-    return this.hear(node, { type: 'confirmed', leaderEpoch: 1, round, storageId });
+    return this.receive(node, { type: 'confirmed', leaderEpoch: 1, round, storageId });
   }
 
   get paused(): string[] {
@@ -89,47 +89,47 @@ function roundIn(effects: readonly ReplicaEffect[]): number | undefined {
 const proposedIn = (effects: readonly ReplicaEffect[]) =>
   of(effects, 'propose')[0]?.proposal.record.inSync.map(({ node }) => node);
 
-test('a follower tells its free space and its size, once it knows them', () => {
+test('a follower reports its free space and its size, once it knows them', () => {
   const rig = followingRig(1);
   Object.assign(rig.machine.log.fold, { retainedBytes: 7 });
-  assert.not.ok('freeBytes' in helloIn(rig.tell({ type: 'connected', node: 'a' })));
+  assert.not.ok('freeBytes' in helloIn(rig.input({ type: 'connected', node: 'a' })));
 
-  rig.tell({ type: 'space', freeBytes: 5 });
-  const { attempt, ...hello } = helloIn(rig.tell({ type: 'connected', node: 'a' }));
+  rig.input({ type: 'space', freeBytes: 5 });
+  const { attempt, ...hello } = helloIn(rig.input({ type: 'connected', node: 'a' }));
   assert.equal([hello.freeBytes, hello.storedBytes, hello.freedBytes], [5, 7, 7]);
 
-  const effects = rig.hear('a', { type: 'matched', attempt, leaderEpoch: 1, end: 1 });
+  const effects = rig.receive('a', { type: 'matched', attempt, leaderEpoch: 1, end: 1 });
   assert.equal(of(effects, 'send')[0]!.message, { ...ackFrom('b', 1), freeBytes: 5 });
 });
 
-test('a follower with a binary log tells that a deletion would free nothing', () => {
+test('a follower with a binary log reports that a deletion would free nothing', () => {
   const rig = followingRig(1);
   Object.assign(rig.machine.log.fold, { retainedBytes: 7 });
-  rig.tell({ type: 'space', freeBytes: 5, deletionFreesSpace: false });
+  rig.input({ type: 'space', freeBytes: 5, deletionFreesSpace: false });
 
-  const { storedBytes, freedBytes } = helloIn(rig.tell({ type: 'connected', node: 'a' }));
+  const { storedBytes, freedBytes } = helloIn(rig.input({ type: 'connected', node: 'a' }));
   assert.equal([storedBytes, freedBytes], [7, 0]);
 });
 
-test('a follower tells every leader of its cancelled snapshot, until it copies the log again', () => {
+test('a follower notifies every leader of its cancelled snapshot, until it copies the log again', () => {
   const rig = followingRig(1);
-  const greet = () => helloIn(rig.tell({ type: 'connected', node: 'a' }));
-  rig.tell({ type: 'space', freeBytes: 5 });
+  const greet = () => helloIn(rig.input({ type: 'connected', node: 'a' }));
+  rig.input({ type: 'space', freeBytes: 5 });
   const snapshot = { attempt: greet().attempt, leaderEpoch: 1, differsFrom: 0, partitionBytes: 9 };
-  rig.hear('a', { type: 'tooFarBehind', ...snapshot });
-  rig.tell({ type: 'installed', log: logOf(emptyLog), cancelledFreeBytes: 4 });
+  rig.receive('a', { type: 'tooFarBehind', ...snapshot });
+  rig.input({ type: 'installed', log: logOf(emptyLog), cancelledFreeBytes: 4 });
 
   const { attempt, cancelled } = helloIn(rig.read({ leaderEpoch: 2 }));
   assert.equal(cancelled, { freeBytes: 4, partitionBytes: 9 });
 
-  rig.hear('a', { type: 'matched', attempt, leaderEpoch: 2, end: 0 });
+  rig.receive('a', { type: 'matched', attempt, leaderEpoch: 2, end: 0 });
   assert.is(greet().cancelled, undefined);
 });
 
 test('a restarted follower that gets no response applies what it knows to be committed', () => {
   const rig = new ReplicaRig('b', { floor: 0, end: 5, highWatermark: 0, leaderEpoch: 1, starts });
   rig.machine.log.committedBefore = 4;
-  rig.tell({ type: 'space', freeBytes: 0 });
+  rig.input({ type: 'space', freeBytes: 0 });
   rig.read();
   assert.equal(of(rig.pass(helloMs + 1), 'commit'), [{ type: 'commit', highWatermark: 4 }]);
 });
@@ -141,15 +141,15 @@ test('a spare member below the minimum gets entries until it has left the set, a
   const effects = rig.acknowledge('c', 63);
   assert.equal(proposedIn(effects), ['a', 'b']);
   rig.pass(1);
-  assert.equal(sent(rig.tell({ type: 'append', batch: batch(1) })), [
+  assert.equal(sent(rig.input({ type: 'append', batch: batch(1) })), [
     ['b', 'append'],
     ['c', 'append'],
   ]);
 
   const { nonce } = of(effects, 'propose')[0]!.proposal.record;
-  rig.tell({ type: 'proposed', nonce, outcome: 'done' });
+  rig.input({ type: 'proposed', nonce, outcome: 'done' });
   assert.is(proposedIn(rig.pass(1)), undefined);
-  assert.equal(sent(rig.tell({ type: 'append', batch: batch(2) })), [['b', 'append']]);
+  assert.equal(sent(rig.input({ type: 'append', batch: batch(2) })), [['b', 'append']]);
   assert.equal(rig.paused, ['c']);
 });
 
@@ -159,21 +159,21 @@ test('of two members below the minimum, the one with more space stays', () => {
     [20, 10, 'b'],
   ] as const) {
     const rig = new Leader(['a', 'b', 'c']).commit(1, ['b', 'c']);
-    rig.hear('b', { ...ackFrom('b', 1), freeBytes: b * MiB });
+    rig.receive('b', { ...ackFrom('b', 1), freeBytes: b * MiB });
     assert.equal(proposedIn(rig.acknowledge('c', c)), ['a', staying]);
   }
 });
 
 test('a member below the minimum stays, and gets a response, if the other one has failed', () => {
   const rig = new Leader(['a', 'b', 'c']).commit(1, ['b', 'c']);
-  rig.hear('c', { ...ackFrom('c', 1), freeBytes: 0 });
-  assert.equal(proposedIn(rig.tell({ type: 'disconnected', node: 'b' })), ['a', 'c']);
+  rig.receive('c', { ...ackFrom('c', 1), freeBytes: 0 });
+  assert.equal(proposedIn(rig.input({ type: 'disconnected', node: 'b' })), ['a', 'c']);
   assert.equal(rig.greet(0, 50), ['matched']);
 });
 
 test('a slow replica with free space replaces a member below the minimum', () => {
   const rig = new Leader(['a', 'b']).commit(1);
-  rig.tell({ type: 'slowNodes', nodes: new Set(['c']), slowest: new Set() });
+  rig.input({ type: 'slowNodes', nodes: new Set(['c']), slowest: new Set() });
   rig.greet(500);
   assert.is(proposedIn(rig.acknowledge('c', 500)), undefined);
   assert.equal(proposedIn(rig.acknowledge('b', 10)), ['a', 'b', 'c']);
@@ -215,9 +215,9 @@ test('a paused replica that has moved away is no longer reported', () => {
   assert.equal(rig.paused, []);
 });
 
-test('a follower of an older release, which tells no space, is never paused', () => {
+test('a follower of an older release, which reports no space, is never paused', () => {
   const rig = new Leader(['a', 'b'], 100).commit(101);
-  assert.equal(sent(rig.hear('c', helloFrom('c', { end: 1, starts }))), [['c', 'matched']]);
+  assert.equal(sent(rig.receive('c', helloFrom('c', { end: 1, starts }))), [['c', 'matched']]);
   rig.pass(1);
   assert.equal(rig.paused, []);
 });
@@ -226,7 +226,7 @@ test('a follower that the partition needs may go down to half the minimum, and j
   const rig = new Leader(['a', 'b'], 20).commit(21);
   assert.equal(rig.greet(53), []);
 
-  rig.tell({ type: 'disconnected', node: 'b' });
+  rig.input({ type: 'disconnected', node: 'b' });
   assert.equal(rig.greet(51), []);
   assert.equal(rig.greet(53), ['matched']);
   assert.equal(proposedIn(rig.acknowledge('c', 33)), ['a', 'c']);
@@ -236,7 +236,7 @@ test('a needed follower that lacks almost nothing joins on a disk without a free
   const rig = new Leader(['a', 'b']).commit(1);
   assert.equal(rig.greet(0), []);
 
-  rig.tell({ type: 'disconnected', node: 'b' });
+  rig.input({ type: 'disconnected', node: 'b' });
   assert.equal(rig.greet(0), ['matched']);
 });
 
@@ -267,7 +267,7 @@ test('each replacement needs its own confirm round', () => {
 
 test('a confirm round that began before the hello allows no replacement', () => {
   const rig = afterPurge();
-  const earlier = roundIn(rig.tell({ type: 'confirm', id: 1 }))!;
+  const earlier = roundIn(rig.input({ type: 'confirm', id: 1 }))!;
   rig.greet(60, 40);
   const next = roundIn(rig.confirm('b', earlier))!;
   assert.equal(rig.greet(60, 40), []);
@@ -288,7 +288,7 @@ test("the coordinator's proof of leadership allows no replacement", () => {
   const rig = afterPurge();
   rig.greet(60, 40);
   const { check } = of(rig.pass(confirmMs), 'checkVersion')[0]!;
-  rig.tell({ type: 'versionChecked', check, isCurrent: true });
+  rig.input({ type: 'versionChecked', check, isCurrent: true });
   assert.equal(rig.greet(60, 40), []);
 });
 
@@ -296,13 +296,13 @@ test('no replica is replaced only to shrink it after a member has failed', () =>
   const rig = afterPurge(['a', 'b'], 20);
   rig.greet(0, 40, { freedBytes: 0 });
   rig.confirm();
-  rig.tell({ type: 'disconnected', node: 'b' });
+  rig.input({ type: 'disconnected', node: 'b' });
   assert.equal(rig.greet(0, 40, { freedBytes: 0 }), []);
 });
 
 test('a partition that cannot commit gets a snapshot that fits, without a second member', () => {
   const outcome = (rig: Leader, freeMiB: number) => {
-    rig.tell({ type: 'disconnected', node: 'b' });
+    rig.input({ type: 'disconnected', node: 'b' });
     return rig.greet(freeMiB, 40);
   };
 
@@ -377,9 +377,9 @@ test('the old replica counts as free space only if its deletion frees that', () 
 
 test('the replica of a follower of 0.8.0 counts as free space only below the floor', () => {
   const outcome = (rig: Leader) => {
-    rig.tell({ type: 'disconnected', node: 'b' });
+    rig.input({ type: 'disconnected', node: 'b' });
     const space = { freeBytes: 40 * MiB, storedBytes: 40 * MiB };
-    return sent(rig.hear('c', helloFrom('c', { end: 1, starts, ...space })));
+    return sent(rig.receive('c', helloFrom('c', { end: 1, starts, ...space })));
   };
 
   assert.equal(outcome(afterPurge(['a', 'b'], 8)), [['c', 'tooFarBehind']]);
@@ -413,12 +413,12 @@ test('a cancelled snapshot is tried again when all backlogs together have halved
 test('a cancelled snapshot is tried once more each time that the partition cannot commit', () => {
   const rig = belowFloor();
   for (let outage = 0; outage < 2; outage++) {
-    rig.tell({ type: 'disconnected', node: 'b' });
+    rig.input({ type: 'disconnected', node: 'b' });
     assert.equal(rig.greet(200, 0, { cancelled }), ['tooFarBehind']);
     rig.pass(1);
     assert.equal(rig.greet(200, 0, { cancelled }), []);
 
-    rig.hear('b', helloFrom('b', { end: 101, starts }));
+    rig.receive('b', helloFrom('b', { end: 101, starts }));
     rig.pass(1);
   }
 });

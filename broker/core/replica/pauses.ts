@@ -221,7 +221,7 @@ export class Pauses {
 }
 
 /**
- * The space that the deletion of a follower's replica frees. A follower of 0.8.0 does not tell
+ * The space that the deletion of a follower's replica frees. A follower of 0.8.0 does not report
  * whether it has a binary log. So its replica counts only if it needs a snapshot anyway.
  */
 function freedBytesOf({ freedBytes, storedBytes = 0 }: Hello, isBelowFloor: boolean): number {

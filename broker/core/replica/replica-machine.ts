@@ -293,7 +293,7 @@ export class ReplicaMachine {
       case 'acked':
       case 'confirmed':
         if (message.leaderEpoch === this.#context.log.leaderEpoch) {
-          this.leading?.heard(from, message);
+          this.leading?.handleResponse(from, message);
         }
         return;
       case 'append':

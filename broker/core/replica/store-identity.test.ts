@@ -60,7 +60,7 @@ test('an older copy is detected by its process names, however often it was opene
   assert.match(reasonForNewStorageId(copy, registered({ boot: 'fourth' }))!, /fourth.*older copy/);
 });
 
-test('a store whose process ended before it heard that it had registered keeps its storage id', () => {
+test('a store whose process ended before it learned that it had registered keeps its storage id', () => {
   const same = store({ bootSequence: 5, boots: ['third', 'fourth', 'this'] });
   assert.is(reasonForNewStorageId(same, registered({ boot: 'fourth' })), undefined);
 });

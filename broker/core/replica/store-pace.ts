@@ -1,6 +1,6 @@
 import { backoffMs } from '../backoff.ts';
 
-/** The speed of a node's store, as the node tells it in each heartbeat. */
+/** The latency of a node's store, as the node reports it in each heartbeat. */
 export interface StoreLatency {
   /** The time that a synced write takes now. It grows without end while the store hangs. */
   readonly syncMs: number;
@@ -26,7 +26,7 @@ export interface FinishedSync extends Sync {
 /** The facts about a store that counts as slow. */
 export interface SlowStore {
   readonly syncMs: number;
-  /** The usual time at the other nodes. Undefined while none is heard. */
+  /** The usual time at the other nodes. Undefined while none has reported. */
   readonly othersMs: number | undefined;
   /** The time since the store was found slow. */
   readonly forMs: number;

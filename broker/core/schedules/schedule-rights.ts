@@ -35,7 +35,7 @@ export function mayUseSchedule(
   return action !== 'alter' && queue !== undefined && may(actor, action, queue);
 }
 
-/** Tells why `mayUseSchedule` has refused an action. */
+/** Explains why `mayUseSchedule` has refused an action. */
 export function whyScheduleRefused(
   catalog: CatalogFold,
   actor: Actor,

@@ -109,8 +109,8 @@ test('every route says what it does, who may call it, and what it returns, error
         name,
       );
       assert.ok(statuses.includes('400') && statuses.includes('500'), name);
-      for (const [status, { description: told, content }] of Object.entries(responses)) {
-        assert.is.not(told, 'Default Response', name);
+      for (const [status, { description: text, content }] of Object.entries(responses)) {
+        assert.is.not(text, 'Default Response', name);
         assert.ok(status === '204' || content !== undefined, `${name} ${status}`);
       }
     }

@@ -165,7 +165,7 @@ export function reportFailure(
 
 /**
  * Turns all errors into responses. Call it before routes are added. `afterFailure` follows the
- * response, whose timing must not tell what the node knows about a user.
+ * response, whose timing must not reveal what the node knows about a user.
  */
 export function handleErrors(
   app: FastifyInstance,

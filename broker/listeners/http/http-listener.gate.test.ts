@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../../tui/client/test/with-clock.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
-import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
+import { noopMetrics } from '../../test/rig/unheard-metrics.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   accessToken,
@@ -24,7 +24,7 @@ const context = (router: RouterScript): ListenerContext => ({
   auth: { verify: () => alice, onSessionEnd: () => () => {} } as never,
   log: silent as never,
   version: '0.0.0-test',
-  metrics: unheardMetrics,
+  metrics: noopMetrics,
   insecure: false,
 });
 

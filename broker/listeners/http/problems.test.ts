@@ -316,7 +316,7 @@ test('no body is read for an unknown path or method', () =>
     assert.is((await call('POST', '/v1/messages', options)).body.code, 'unauthenticated');
   }));
 
-test('a path tells which methods it takes', () =>
+test('a path reports which methods it takes', () =>
   withHttpEdge({}, async ({ call }) => {
     const { headers } = await call('PATCH', '/v1/queues');
     assert.is(headers.allow, 'GET, HEAD, POST');

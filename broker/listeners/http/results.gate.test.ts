@@ -159,7 +159,7 @@ for (const [name, [end, cause]] of Object.entries(endings)) {
   }
 }
 
-test('a nack does not end the wait, and a deleted queue still tells the result', () =>
+test('a nack does not end the wait, and a deleted queue still returns the result', () =>
   withJobs(async (queue) => {
     const id = await queue.send();
     const { response } = await queue.waitFor([id]);

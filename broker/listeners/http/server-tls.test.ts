@@ -7,7 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
-import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
+import { noopMetrics } from '../../test/rig/unheard-metrics.ts';
 import { alice, scriptedRouter } from '../../test/rig/with-http-edge.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from '../listener.ts';
 import { httpsListener } from './http-listener.ts';
@@ -18,7 +18,7 @@ const context = (tls: TlsFiles | undefined): ListenerContext => ({
   auth: { verify: () => alice, onSessionEnd: () => () => {} } as never,
   log: silent as never,
   version: '0.0.0-test',
-  metrics: unheardMetrics,
+  metrics: noopMetrics,
   insecure: false,
   tls,
 });

@@ -52,7 +52,7 @@ const waiting = (client: Chasqui) =>
 const queue = { queue: 'q' };
 const longPoll = '{"waitMs":60000}';
 
-test('a busy client moves to the socket, unless it is told to stay with REST', () =>
+test('a busy client moves to the socket, unless it is configured to stay with REST', () =>
   withQueue(async ({ address, token }, plain) => {
     await using client = await connect({ nodes: address, token });
     await untilOnSocket(client, 'q');

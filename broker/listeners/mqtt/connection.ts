@@ -110,7 +110,7 @@ export class MqttConnection {
    */
   #deferred: { readonly packets: PacketReader[]; bytes: number } | undefined;
   #silenceMs: number = mqttLimits.connectMs;
-  #heardAt: number;
+  #lastSeenAt: number;
   #packetBeganAt: number;
   #batch: Uint8Array[] = [];
   #batchBytes = 0;
@@ -129,8 +129,8 @@ export class MqttConnection {
     this.peer = peer;
     this.#context = context;
     this.handler = handler;
-    this.#heardAt = context.steady();
-    this.#packetBeganAt = this.#heardAt;
+    this.#lastSeenAt = context.steady();
+    this.#packetBeganAt = this.#lastSeenAt;
     const onLeft = () => {
       this.#hasPeerLeft = true;
       this.#readPackets();
@@ -166,7 +166,7 @@ export class MqttConnection {
 
   /** Whether the client has sent anything after `time`. Without keep alive, it need not. */
   wasAliveAfter(time: number): boolean {
-    return this.#heardAt > time || this.#silenceMs === Number.POSITIVE_INFINITY;
+    return this.#lastSeenAt > time || this.#silenceMs === Number.POSITIVE_INFINITY;
   }
 
   /** Sends a successful CONNACK. */
@@ -184,8 +184,8 @@ export class MqttConnection {
     this.#holds += 1;
     const resume = () => {
       this.#holds -= 1;
-      this.#heardAt = this.#context.steady();
-      this.#packetBeganAt = this.#heardAt;
+      this.#lastSeenAt = this.#context.steady();
+      this.#packetBeganAt = this.#lastSeenAt;
       this.#readPackets();
     };
     work.then(resume, (error) => this.close(error));
@@ -270,13 +270,17 @@ export class MqttConnection {
       this.close(new MqttError('quotaExceeded', `The client does not read. ${shortText}`));
     }
     if (this.#holds > 0) {
-      if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) {
+      if (
+        this.#hasPeerLeft &&
+        this.isAccepted &&
+        now - this.#lastSeenAt > mqttLimits.afterCloseMs
+      ) {
         this.#cutOff();
       }
       return;
     }
     const packetMs = this.isAccepted ? mqttLimits.packetMs : mqttLimits.connectMs;
-    if (now - this.#heardAt > this.#silenceMs) {
+    if (now - this.#lastSeenAt > this.#silenceMs) {
       this.close(
         new MqttError(
           'keepAliveTimeout',
@@ -293,7 +297,7 @@ export class MqttConnection {
     }
   }
 
-  /** Closes the connection, and tells the client the `cause` as far as its MQTT version allows. */
+  /** Closes the connection, and sends the client the `cause` as far as its MQTT version allows. */
   close(cause?: unknown): void {
     if (this.isClosed) {
       return;
@@ -399,9 +403,9 @@ export class MqttConnection {
       return;
     }
     this.#context.counts.bytes.in += chunk.length;
-    this.#heardAt = this.#context.steady();
+    this.#lastSeenAt = this.#context.steady();
     if (this.#splitter.bufferedBytes === 0) {
-      this.#packetBeganAt = this.#heardAt;
+      this.#packetBeganAt = this.#lastSeenAt;
     }
     this.#splitter.push(chunk);
     this.#readPackets();
@@ -465,7 +469,7 @@ export class MqttConnection {
       return undefined;
     }
     this.#context.counts.packets.in += 1;
-    this.#packetBeganAt = this.#heardAt;
+    this.#packetBeganAt = this.#lastSeenAt;
     return packet;
   }
 

@@ -1,4 +1,4 @@
-// Tells the node's `DeviceWatch` about the logins of MQTT clients.
+// Notifies the node's `DeviceWatch` about the logins of MQTT clients.
 import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
 import { oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -12,7 +12,7 @@ import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
 export interface ContractNode {
   readonly network: PeerNetwork;
-  readonly heard: string[];
+  readonly received: string[];
   handleCall: PeerEnd['answer'];
   snapshot: PeerEnd['snapshot'];
 }
@@ -54,15 +54,15 @@ async function settled(cluster: ContractCluster, promise: Promise<unknown>): Pro
   return outcome.value;
 }
 
-function assertUnreachable(error: unknown, wasHeard: boolean): void {
+function assertUnreachable(error: unknown, mayHaveArrived: boolean): void {
   assert.instance(error, PeerUnreachable);
-  assert.is((error as PeerUnreachable).wasHeard, wasHeard);
+  assert.is((error as PeerUnreachable).mayHaveArrived, mayHaveArrived);
 }
 
 const connected = (cluster: ContractCluster) =>
   cluster.until(
     'both are connected',
-    () => cluster.a.heard.includes('connected b') && cluster.b.heard.includes('connected a'),
+    () => cluster.a.received.includes('connected b') && cluster.b.received.includes('connected a'),
   );
 
 async function taken(
@@ -126,9 +126,9 @@ function testStream(promise: PromiseTest): void {
       b.network.send('a', 7, { type: 'confirm', leaderEpoch: 2, round: 3 });
       await cluster.until(
         'the last one is there',
-        () => b.heard.includes('a 499 fenced') && a.heard.includes('b 7 confirm'),
+        () => b.received.includes('a 499 fenced') && a.received.includes('b 7 confirm'),
       );
-      const numbers = b.heard
+      const numbers = b.received
         .filter((line) => line.startsWith('a '))
         .map((line) => Number(line.split(' ')[1]));
       assert.equal(
@@ -148,7 +148,7 @@ function testStream(promise: PromiseTest): void {
       const { a } = cluster;
       await connected(cluster);
       await cluster.kill();
-      await cluster.until('a knows', () => a.heard.includes('disconnected b'));
+      await cluster.until('a knows', () => a.received.includes('disconnected b'));
       a.network.send('b', 1, { type: 'fenced', leaderEpoch: 1 });
     },
   );
@@ -248,7 +248,7 @@ function testCallsWithoutResponse(promise: PromiseTest): void {
   promise('a call to a node that is gone was not heard', async (cluster) => {
     await connected(cluster);
     await cluster.kill();
-    await cluster.until('a knows', () => cluster.a.heard.includes('disconnected b'));
+    await cluster.until('a knows', () => cluster.a.received.includes('disconnected b'));
     assertUnreachable(await settled(cluster, cluster.a.network.call('b', question)), false);
   });
 

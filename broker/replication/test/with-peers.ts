@@ -8,7 +8,7 @@ import { GrpcPeerNetwork, type GrpcPeerOptions } from '../grpc-peer-network.ts';
 export interface TestPeer {
   readonly network: GrpcPeerNetwork;
   /** Received events, such as `connected b`, `disconnected b` and `b 3 fenced`. */
-  readonly heard: string[];
+  readonly received: string[];
   readonly logged: {
     readonly level: string;
     readonly message: string;
@@ -52,20 +52,20 @@ export async function startPeer(
     throw error;
   });
   proxy.target = new URL(`http://${network.listening}`);
-  const heard: string[] = [];
+  const received: string[] = [];
   const peer: TestPeer = {
     network,
-    heard,
+    received,
     logged,
     proxy,
-    receive: (from, partition, { type }) => void heard.push(`${from} ${partition} ${type}`),
+    receive: (from, partition, { type }) => void received.push(`${from} ${partition} ${type}`),
     handleCall: () => Promise.resolve(0),
     snapshot: async function* () {},
   };
   network.open({
     receive: (...message) => peer.receive(...message),
-    connected: (other) => heard.push(`connected ${other}`),
-    disconnected: (other) => heard.push(`disconnected ${other}`),
+    connected: (other) => received.push(`connected ${other}`),
+    disconnected: (other) => received.push(`disconnected ${other}`),
     answer: (...asked) => peer.handleCall(...asked),
     snapshot: (partition, follower) => peer.snapshot(partition, follower),
   });

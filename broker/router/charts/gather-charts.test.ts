@@ -120,7 +120,7 @@ scenario(
 );
 
 scenario(
-  'a lease that runs out at the last try is told in words',
+  'a lease that runs out at the last try is described in words',
   async ({ router, clock, send, leases }) => {
     await router.createQueue(ann, 'q', { maxAttempts: 1 });
     await send(1);

@@ -41,7 +41,7 @@ export interface ClusterView {
   readonly featureLevel?: number;
   readonly nodes: readonly {
     readonly name: string;
-    /** The node's last known URL for clients. Empty if it never told one. */
+    /** The node's last known URL for clients. Empty if it never reported one. */
     readonly address: string;
     /** The node's last known `--advertise`. */
     readonly advertised?: string;
@@ -95,8 +95,8 @@ export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksRepli
   /** The name of the node that leads the partition. Empty while it has no leader. */
   readonly leader: string;
   /**
-   * For each replica, the number of entries missing on its disk. Undefined if the leader has not
-   * heard from it.
+   * For each replica, the number of entries missing on its disk. Undefined if the leader has had no
+   * response from it.
    */
   readonly lag: readonly (number | undefined)[];
   /** The progress of the replicas outside the in-sync set, if the leader reports it. */

@@ -188,7 +188,7 @@ for (const [workers, outlivesNode] of [
   ['connected', false],
   ['silent', true],
 ] as const) {
-  scenario(`${workers} workers that all hang are only told to restart`, {}, async (q) => {
+  scenario(`${workers} workers that all hang only get the advice to restart`, {}, async (q) => {
     await hangAll(q, { outlivesNode });
     for (const query of [{}, { recorded: true }, { compare: false }]) {
       for (const line of (await q.advice(query)).split('\n')) {

@@ -130,7 +130,7 @@ test('a look that knows less keeps the finding, and a fresh comparison falls bac
   withQueue(async (q, { runtime, router }) => {
     await flood(q);
     const runner = runtime.queueRunners.find(({ log }) => log.fold.incidents.groups.size > 0)!;
-    runner.tell({ type: 'trim', below: runner.log.highWatermark });
+    runner.notify({ type: 'trim', below: runner.log.highWatermark });
     await q.work(80);
 
     const [late] = await q.why();
@@ -367,18 +367,18 @@ test('a late queue in which nothing moves writes ever more seldom', () =>
 
 test('a write that lacks replicas is skipped, and made up for later', () =>
   withQueue(async (q, rig) => {
-    const tellAll = (areEnough: boolean) => {
+    const notifyAll = (areEnough: boolean) => {
       for (const runner of rig.runtime.queueRunners) {
-        runner.tell({ type: 'replicas', areEnough });
+        runner.notify({ type: 'replicas', areEnough });
       }
     };
     await rig.router.updateQueue(ann, 'q', { lateAfterMs: 1_000 });
     await q.send(1);
 
-    tellAll(false);
+    notifyAll(false);
     await q.pass(5_000);
     assert.is(stored(rig).length, 0);
-    tellAll(true);
+    notifyAll(true);
     await q.pass(5_000);
     assert.is((await q.incidents())[0]!.sentence, 'Late by up to 10s: no consumers.');
   }));

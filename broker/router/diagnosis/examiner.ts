@@ -229,7 +229,7 @@ export class Examiner {
     const parts = byId.get(record.id) ?? [];
     const judged = { record, parts, reasons: reasonsOf(survey, examinerActor, record, parts) };
 
-    // A group in which nothing moves has nothing new to tell, so an idle node stops writing.
+    // A group in which nothing moves has nothing new to report, so an idle node stops writing.
     const state = stateOf(judged);
     const isCured = metricOf(look.kind, survey.health(record, parts)) === undefined;
     if (survey.missing.size > 0 || state === look.state || (isCured && incident.findings)) {

@@ -161,7 +161,7 @@ async function withRecordedCauses(
   const recorded = new Map(findingsIn(incident)!.causes!.map((cause) => [cause.id, cause]));
   const examinedAt = instantOf(incident.examinedAt);
 
-  // A record proves nothing about a retry at this moment, so the recent attempts must tell that.
+  // A record proves nothing about a retry at this moment, so the recent attempts must show that.
   const attempts = counted && (await askForAttempts(survey, judged.record));
   const withRecovery = (cause: FailureCause, reason: Reason): FailureCause => {
     if (!attempts || !recorded.has(cause.id)) {

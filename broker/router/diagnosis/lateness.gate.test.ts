@@ -170,7 +170,7 @@ scenario(
 );
 
 scenario(
-  'a late queue without consumers is only told to start them',
+  'a late queue without consumers only gets the advice to start them',
   { lateAfterMs: 1_000 },
   async (rig) => {
     await rig.send(3);

@@ -111,12 +111,16 @@ scenario('urgent jobs that starve the others are named, and not postponed', {}, 
   assert.is(incident!.summary, 'jobs of priority 3 went first, and a flood with project wonka');
 });
 
-scenario('a priority is named without a change, and without a telling field', {}, async (q) => {
-  await q.work(30, usual, { count: 4, priority: 3 });
-  const { kinds, says } = await q.verdict();
-  assert.equal(kinds, ['priority']);
-  assert.match(says, /They take 9\d% of the workers' time\.$/);
-});
+scenario(
+  'a priority is named without a change, and without a distinguishing field',
+  {},
+  async (q) => {
+    await q.work(30, usual, { count: 4, priority: 3 });
+    const { kinds, says } = await q.verdict();
+    assert.equal(kinds, ['priority']);
+    assert.match(says, /They take 9\d% of the workers' time\.$/);
+  },
+);
 
 scenario('several priorities that starve a third are named together', {}, async (q) => {
   await q.work(30, usual, { count: 2, priority: 9 }, { count: 2, priority: 5 });

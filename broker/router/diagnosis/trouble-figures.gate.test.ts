@@ -47,15 +47,15 @@ test('trouble that is no incident has its cause too', () =>
 
 test('a queue is late although its record cannot be stored, and the record keeps the beginning', () =>
   withQueue(async (q, rig) => {
-    const tellAll = (areEnough: boolean) =>
-      rig.runtime.queueRunners.map((runner) => runner.tell({ type: 'replicas', areEnough }));
+    const notifyAll = (areEnough: boolean) =>
+      rig.runtime.queueRunners.map((runner) => runner.notify({ type: 'replicas', areEnough }));
     const sentAt = rig.runtime.now;
     await q.send(1);
-    tellAll(false);
+    notifyAll(false);
     await q.pass(65_000);
     assert.equal(await troubleOf(rig), [true, 'not_enough_copies', 'no_consumers']);
 
-    tellAll(true);
+    notifyAll(true);
     await q.pass(600_000);
     assert.is(Date.parse((await q.incidents())[0]!.since), sentAt + 60_000);
   }));

@@ -251,7 +251,7 @@ test('a full disk is reported as a refusal, also if no subscription gets the mes
   withRuntime(async ({ runtime, router }) => {
     await router.topics.create(ana, 'shop', {});
     for (const runner of runtime.queueRunners) {
-      runner.tell({ type: 'room', freeBytes: 0 });
+      runner.notify({ type: 'room', freeBytes: 0 });
     }
     assert.is(await publish({ router }, ana, 'shop/1'), 'storage_full');
     assert.is(

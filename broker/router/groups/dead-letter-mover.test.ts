@@ -410,7 +410,7 @@ test('letters that are sent again pass a full quota, so that the moves of the pa
   );
 });
 
-test('the history waits for a full target that lacks letters, and the operator is told', async () => {
+test('the history waits for a full target that lacks letters, and the operator is notified', async () => {
   const storage = await withOlderTarget({ maxLength: 1 });
   const maintenance = { history: { bytes: 1, ms: 1 }, checkpointEntries: 1 };
   await withRuntime(
@@ -418,11 +418,11 @@ test('the history waits for a full target that lacks letters, and the operator i
       await send(rig, 'd');
       await kill(rig);
       await obstacleIs(rig, 'queue_full');
-      const told = rig.runtime.events
+      const reported = rig.runtime.events
         .since()
         .events.filter(({ code }) => code === 'moved_letters_wait');
       assert.equal(
-        told.map(({ facts }) => facts),
+        reported.map(({ facts }) => facts),
         [{ name: 'failed', reason: 'queue_full' }],
       );
     },

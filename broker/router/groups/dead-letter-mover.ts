@@ -275,7 +275,7 @@ async function moveAgain(
     if (refusal === undefined) {
       continue;
     }
-    // Partitions begin to serve one by one. Another event tells of one that stays away.
+    // Partitions begin to serve one by one. Another event reports one that stays unavailable.
     const isNews =
       refusal.reason !== movesAgain.reason && refusal.reason !== 'partition_unavailable';
     if (isNews) {

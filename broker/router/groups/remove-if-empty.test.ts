@@ -168,7 +168,7 @@ test('repeating a deletion that got no response does not wait for the seal to en
     assert.is(await refusalOf(rig.router.getQueue(ann, 'orders')), 'queue_not_found');
   }));
 
-test('a queue that is altered during a delete-if-empty stays, and the caller is told to retry', () =>
+test('a queue that is altered during a delete-if-empty stays, and the caller is asked to retry', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     const overtaken = withRemovals(rig, async (append) => {

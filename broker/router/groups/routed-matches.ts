@@ -271,7 +271,7 @@ async function gatherPostponement(
   return { ...counts, ...earlier, rule };
 }
 
-/** The fields of a group's view that tell of postponement. They leave out the search. */
+/** The fields of a group's view that describe postponement. They leave out the search. */
 export function postponedIn(
   parts: readonly GroupPart[],
 ): Pick<GroupView, 'postponed' | 'postponedEarlier' | 'runnable' | 'postponeRule'> {

@@ -6,7 +6,7 @@ import { conditionsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { CatalogService, Target } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
-/** The limits of the search that tells whether a partition has matches. */
+/** The limits of the search that finds out whether a partition has matches. */
 const firstMatches = { rows: 200, looks: 10_000, bytes: 8 * 1024 * 1024 };
 
 /** The rule that each partition of a group gets. Rejects with `upgrade_needed`. */
@@ -44,7 +44,7 @@ async function countSharing(target: Target, searches: readonly string[]): Promis
   return found.filter(Boolean).length || target.ports.length;
 }
 
-/** Whether a partition has ready or postponed matches, or too many messages to tell. */
+/** Whether a partition has ready or postponed matches, or too many messages to find out. */
 async function mayHaveMatches(port: PartitionPort, group: number, searches: readonly string[]) {
   // In the other order, a match that a rule postpones between the two queries would be missed.
   for (const state of ['ready', 'postponed'] as const) {

@@ -109,7 +109,7 @@ scenario(
       /^full: Full: [\d,]+ of 1,024 bytes, so new messages are refused/,
     );
     for (const runner of runtime.queueRunners) {
-      runner.tell({ type: 'room', freeBytes: 0 });
+      runner.notify({ type: 'room', freeBytes: 0 });
     }
     assert.is((await why('q'))[0], 'full: Full disk: new messages are refused.');
   },
@@ -455,7 +455,7 @@ scenario(
   },
 );
 
-test('why tells of forgotten dedup ids until their window has ended, and only for their queue', () =>
+test('why reports forgotten dedup ids until their window has ended, and only for their queue', () =>
   withRuntime(async (rig) => {
     const { queue, why, names, ack } = tools(rig);
     for (const name of ['a', 'busy']) {

@@ -35,7 +35,7 @@ const steps = fc.array(
 );
 
 /** The `oldestAt` that lists report for the queue and the subscription. */
-async function told({ router }: RuntimeRig): Promise<(number | undefined)[]> {
+async function oldestTimes({ router }: RuntimeRig): Promise<(number | undefined)[]> {
   const { items: queues } = await router.listQueues(ann, wish);
   const { items: subscriptions } = await router.subscriptions.list(ann, wish);
   return [...queues, ...subscriptions].map(({ oldestAt }) => oldestAt);
@@ -131,7 +131,7 @@ test('a list with `oldest` reports the oldest message, however earlier ones ende
             await oldestOf(router.queues, 'orders'),
             await oldestOf(router.subscriptions, 'all'),
           ];
-          assert.equal(await told(rig), expected, step);
+          assert.equal(await oldestTimes(rig), expected, step);
         }
       }),
     ),

@@ -37,7 +37,7 @@ async function receive({ router }: RuntimeRig): Promise<Delivery> {
  * The events of a message, each as its type, its time since the first message, and its other
  * fields.
  */
-async function told({ router }: RuntimeRig, id: string, since: number) {
+async function eventLines({ router }: RuntimeRig, id: string, since: number) {
   const [place] = (await router.messageStatus(ann, id, { history: true })).groups;
   const events = place!.events!.map(({ at, type, ...rest }) => {
     const said = Object.entries(rest).filter(([, value]) => value !== undefined);
@@ -52,7 +52,7 @@ test('the history of a message lists each delivery with its user and reason', ()
     await router.createQueue(ann, 'orders', { maxAttempts: 3 });
     const since = clock.now();
     const id = await send(rig);
-    assert.equal(await told(rig, id, since), { events: [], isShort: false, state: 'ready' });
+    assert.equal(await eventLines(rig, id, since), { events: [], isShort: false, state: 'ready' });
     clock.tick(1_000);
     const nack = { lease: (await receive(rig)).lease, delayMs: 2_000, error: 'no stock' };
     await router.queues.settle(bob, 'orders', { ...nothing, nack: [nack] });
@@ -61,7 +61,7 @@ test('the history of a message lists each delivery with its user and reason', ()
       1_000,
       { by: 'bob', attempts: 1, reason: 'nacked', error: 'no stock', dueAt: since + 3_000 },
     ];
-    assert.equal(await told(rig, id, since), {
+    assert.equal(await eventLines(rig, id, since), {
       events: [first],
       isShort: false,
       state: 'scheduled',
@@ -71,7 +71,7 @@ test('the history of a message lists each delivery with its user and reason', ()
     await router.queues.settle(bob, 'orders', { ...nothing, reject });
     const due = ['due', 3_000, {}];
     const dead = ['dead', 3_000, { by: 'bob', attempts: 2, reason: 'rejected', error: 'broken' }];
-    assert.equal((await told(rig, id, since)).events, [first, due, dead]);
+    assert.equal((await eventLines(rig, id, since)).events, [first, due, dead]);
     await router.queues.redrive(ann, 'orders', [id]);
     clock.tick(500);
     await router.queues.settle(bob, 'orders', { ...nothing, ack: [(await receive(rig)).lease] });
@@ -79,7 +79,7 @@ test('the history of a message lists each delivery with its user and reason', ()
       ['redriven', 3_000, { by: 'ann' }],
       ['acked', 3_500, { by: 'bob' }],
     ];
-    assert.equal(await told(rig, id, since), {
+    assert.equal(await eventLines(rig, id, since), {
       events: [first, due, dead, ...rest],
       isShort: false,
       state: 'acked',
@@ -108,10 +108,10 @@ test('a purge appears in the history of dropped messages, not of messages acked 
     const waiting = await send(rig);
     await router.queues.settle(bob, 'orders', { ...nothing, ack: [(await receive(rig)).lease] });
     await router.queues.purge(ann, 'orders', 'all');
-    assert.equal((await told(rig, waiting, since)).events, [
+    assert.equal((await eventLines(rig, waiting, since)).events, [
       ['dropped', 0, { by: 'ann', reason: 'purged' }],
     ]);
-    assert.equal((await told(rig, acked, since)).events, [['acked', 0, { by: 'bob' }]]);
+    assert.equal((await eventLines(rig, acked, since)).events, [['acked', 0, { by: 'bob' }]]);
   }));
 
 test('after a seek back, the history has both deliveries', () =>
@@ -137,14 +137,14 @@ test('after a seek back, the history has both deliveries', () =>
     clock.tick(1_000);
     await router.subscriptions.seek(ann, 'all', 'earliest');
     await ack();
-    assert.equal((await told(rig, id, since)).events, [
+    assert.equal((await eventLines(rig, id, since)).events, [
       ['acked', 0, { by: 'bob' }],
       ['again', 1_000, {}],
       ['acked', 1_000, { by: 'bob' }],
     ]);
     await router.subscriptions.seek(ann, 'all', 'earliest');
     await router.subscriptions.seek(ann, 'all', 'latest');
-    assert.equal((await told(rig, id, since)).events.slice(3), [
+    assert.equal((await eventLines(rig, id, since)).events.slice(3), [
       ['again', 1_000, {}],
       ['dropped', 1_000, { by: 'ann', reason: 'seek' }],
     ]);
@@ -170,7 +170,11 @@ test('a dead letter with pruned history is not reported as dropped by a purge of
       }
       await router.queues.purge(ann, 'orders', 'waiting');
       const dead = ['dead', 0, { by: 'bob', attempts: 1, reason: 'rejected', error: 'broken' }];
-      assert.equal(await told(rig, id, since), { events: [dead], isShort: true, state: 'dead' });
+      assert.equal(await eventLines(rig, id, since), {
+        events: [dead],
+        isShort: true,
+        state: 'dead',
+      });
     },
     { maintenance },
   );
@@ -188,7 +192,11 @@ test('a history that is too long to scan is marked incomplete, and still has the
     }
     await router.queues.settle(bob, 'orders', { ...nothing, reject: [{ lease, reason: 'late' }] });
     const dead = ['dead', 0, { by: 'bob', attempts: 1, reason: 'rejected', error: 'late' }];
-    assert.equal(await told(rig, id, since), { events: [dead], isShort: true, state: 'dead' });
+    assert.equal(await eventLines(rig, id, since), {
+      events: [dead],
+      isShort: true,
+      state: 'dead',
+    });
   }));
 
 test.run();

@@ -50,7 +50,8 @@ export const isSameAccount = (state: CatalogFold, sent: SentMessage): boolean =>
   isSentBy(state, { user: sent.sender, admin: false }, sent);
 
 /**
- * Tells each message that may replace only its user's jobs where the jobs of that account begin.
+ * For each message that may replace only its user's jobs, sets where the jobs of that account
+ * begin.
  */
 export async function limitReplacing(
   { state, runtime }: CatalogService,

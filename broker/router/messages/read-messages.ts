@@ -162,7 +162,7 @@ export async function readOwnPart(
   }
   const { filter, isAllowed } = narrowedFilter(actor, topic, levels);
   if (!isAllowed && query.search !== undefined) {
-    // The length of a page would tell whether the messages of others match.
+    // The length of a page would reveal whether the messages of others match.
     throw new BrokerError('forbidden', {
       detail: 'A search needs a filter that one of your grants covers.',
     });

@@ -31,7 +31,8 @@ function resultGone({ shortHistoryMs }: EndReport) {
 }
 
 /**
- * Tells how messages of queues have ended, with their results. If none has ended, it waits for one.
+ * Reports how messages of queues have ended, with their results. If none has ended, it waits for
+ * one.
  */
 export async function readEnds(
   catalog: CatalogService,
@@ -65,7 +66,9 @@ export async function readEnds(
   return shownTo(catalog, actor, partition, signal.aborted ? [] : reports);
 }
 
-/** Tells how one job has ended, without waiting. The end of a moved dead letter names its copy. */
+/**
+ * Reports how one job has ended, without waiting. The end of a moved dead letter names its copy.
+ */
 export async function readEndOfJob(
   catalog: CatalogService,
   actor: Actor,

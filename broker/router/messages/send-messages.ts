@@ -322,7 +322,7 @@ function splitByPartition(
   return [...batches.values()];
 }
 
-/** Tells the leader what the sender may do with an earlier job that has the same dedup id. */
+/** Informs the leader what the sender may do with an earlier job that has the same dedup id. */
 function withPermissions(
   item: PublishMessage,
   { replace, readsQueue }: MessageDestination,

@@ -63,7 +63,7 @@ export class ClientLog {
 
   /**
    * Records an MQTT connect in the catalog. First publishes the will of the previous connection, if
-   * it is due. `wasRecorded` tells whether the catalog has had this connect, even if it has ended
+   * it is due. `wasRecorded` says whether the catalog has had this connect, even if it has ended
    * since.
    */
   async attach(connection: Connect, wasRecorded: () => boolean): Promise<ClientRecord> {

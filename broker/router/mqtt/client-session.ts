@@ -135,7 +135,7 @@ export class ClientSession {
 
   /**
    * Forgets an incoming QoS 2 packet id, at PUBREL. Without the partition of its message, all
-   * partitions are told.
+   * partitions are notified.
    */
   async release(packetId: number, partition?: number): Promise<void> {
     if (!this.isPersistent) {
@@ -184,7 +184,7 @@ export class ClientSession {
   }
 
   /**
-   * Tells the MQTT listener, once, to close this connection. `by` is the address of a client that
+   * Asks the MQTT listener, once, to close this connection. `by` is the address of a client that
    * took over.
    */
   end(why: SessionEndReason, by = ''): void {

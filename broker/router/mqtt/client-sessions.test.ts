@@ -191,7 +191,7 @@ test('with the setting, a session keeps QoS 0 only while its client is connected
     const after = await subscribed(rig, ['home']);
     await publish(rig, ['home=here'], { qos: 0 });
     assert.equal([await linesOf(before), await linesOf(after)], [['home=here'], ['home=here']]);
-    // The inbox is not told, as when a node dies.
+    // The inbox is not notified, as when a node dies.
     await after.detach({ sendWill: false });
     await rig.runtime.definitions.catchUp();
     await publish(rig, ['home=away'], { qos: 0 });

@@ -96,7 +96,7 @@ test('messages wait while replicas are missing, unless their publisher has gone'
   withRuntime(async (rig) => {
     await publish(rig, ['home=1']);
     const runner = await runnerOf(rig, 'home');
-    runner.tell({ type: 'replicas', areEnough: false });
+    runner.notify({ type: 'replicas', areEnough: false });
     let abandoned: unknown;
     const message = { name: 'home', payload: Buffer.from('gone'), qos: 1, retain: false } as const;
     rig.router.mqttTopics.publish(ann, [message], AbortSignal.abort()).then(([result]) => {
@@ -105,7 +105,7 @@ test('messages wait while replicas are missing, unless their publisher has gone'
     const waiting = publish(rig, ['home=2']);
     await passUntil(rig, 'one message is given up', () => abandoned, 100);
     assert.match(JSON.stringify(abandoned), 'outcome_unknown');
-    runner.tell({ type: 'replicas', areEnough: true });
+    runner.notify({ type: 'replicas', areEnough: true });
     await passUntil(
       rig,
       'the other is stored',

@@ -21,7 +21,7 @@ export class SessionSweeper {
   #sweepAt = 0;
 
   /**
-   * Creates the periodic cleanup of MQTT sessions. `isInUse` tells whether a connection of this
+   * Creates the periodic cleanup of MQTT sessions. `isInUse` returns whether a connection of this
    * process holds a session, or is just connecting or disconnecting.
    */
   constructor(log: ClientLog, isInUse: (record: ClientRecord) => boolean) {

@@ -32,8 +32,8 @@ export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
 
 /**
  * Counts the stored bytes and the MQTT connections of users. While a user has a quota of bytes,
- * each node asks all partitions for their sums, and tells the partitions that it leads whose quota
- * is full.
+ * each node asks all partitions for their sums, and informs the partitions that it leads whose
+ * quota is full.
  */
 export class UserQuotas {
   readonly #catalog: CatalogService;
@@ -222,7 +222,7 @@ export class UserQuotas {
         continue;
       }
       this.#informed.add(runner.machine);
-      runner.tell({ type: 'overQuota', overQuota });
+      runner.notify({ type: 'overQuota', overQuota });
     }
   }
 }

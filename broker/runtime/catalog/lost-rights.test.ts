@@ -38,7 +38,7 @@ async function withHolder(
   const runner = {
     machine,
     isServing: true,
-    tell: ({ type: _, ...holder }: { type: string } & LeaseHolder) => ended.push(holder),
+    notify: ({ type: _, ...holder }: { type: string } & LeaseHolder) => ended.push(holder),
   };
   let missed: IEntry | BrokerError | undefined;
   const catchUp = async () => {

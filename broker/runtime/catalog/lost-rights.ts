@@ -61,7 +61,7 @@ export class LeaseRevoker {
       if (maySettle(this.#catalog, holder) || !runner.isServing) {
         continue;
       }
-      runner.tell({
+      runner.notify({
         type: 'endLeases',
         ...holder,
         hasOtherToken: hasOtherToken(this.#catalog, holder),

@@ -43,8 +43,8 @@ export class UnusedTopics {
   }
 
   /**
-   * Deletes an auto-created topic unless it is in use, and tells whether it did. `leader` must know
-   * the topic.
+   * Deletes an auto-created topic unless it is in use, and returns whether it did. `leader` must
+   * know the topic.
    */
   async remove(topic: TopicRecord, leader: Pick<QueueRunner, 'request'>): Promise<boolean> {
     const { id, catalogOffset: ifDefinedAt } = topic;

@@ -66,17 +66,17 @@ test('dropped messages free their memory and are counted for readers that missed
 
 test('each waiting poll is woken once, by the next message or the end', () => {
   const feed = newFeed();
-  const heard: string[] = [];
-  feed.onMore(() => heard.push('first'));
-  feed.onMore(() => heard.push('second'));
+  const received: string[] = [];
+  feed.onMore(() => received.push('first'));
+  feed.onMore(() => received.push('second'));
   feed.add(entry(0));
   feed.add(entry(1));
-  const stop = feed.onMore(() => heard.push('third'));
+  const stop = feed.onMore(() => received.push('third'));
   stop();
   assert.is(feed.waiting, 0);
-  feed.onMore(() => heard.push('fourth'));
+  feed.onMore(() => received.push('fourth'));
   feed.finish();
-  assert.equal(heard, ['first', 'second', 'fourth']);
+  assert.equal(received, ['first', 'second', 'fourth']);
 });
 
 test.run();

@@ -16,11 +16,11 @@ const filter = (text: string): FeedSubject => ({
 
 function rig() {
   const clock = new TestClock();
-  const told: string[] = [];
+  const notified: string[] = [];
   const budget = new Budget('feeds', limits.feedsBytesMax);
   const openFeeds = new Budget('openFeeds', 4 * 1024 * 1024);
   const hub = new FeedHub(clock, { openFeeds, feeds: budget }, ({ what, on }) =>
-    told.push(`${on ? 'watch' : 'leave'} ${what}`),
+    notified.push(`${on ? 'watch' : 'leave'} ${what}`),
   );
   let offset = 0;
   /** Accepts a message for a queue (by number) or for a topic address. */
@@ -38,7 +38,7 @@ function rig() {
       groups,
     });
   };
-  return { clock, told, hub, budget, accept };
+  return { clock, notified, hub, budget, accept };
 }
 
 const count = (feed: FeedBuffer) => feed.read(0).entries.length;
@@ -64,13 +64,13 @@ test('readers of the same subject share a feed', () => {
 });
 
 test('partitions report messages only while a feed wants them', () => {
-  const { hub, told } = rig();
+  const { hub, notified } = rig();
   for (const subject of [queue(1), queue(1), filter('a/#'), filter('#')]) {
     hub.open('ann', subject);
   }
-  assert.equal(told, ['watch 1', 'watch addresses']);
+  assert.equal(notified, ['watch 1', 'watch addresses']);
   hub.closeAll();
-  assert.equal(told.slice(2), ['leave 1', 'leave addresses']);
+  assert.equal(notified.slice(2), ['leave 1', 'leave addresses']);
 });
 
 test('each feed gets what it looks at, and nothing else', () => {

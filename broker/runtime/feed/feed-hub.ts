@@ -21,7 +21,7 @@ const bytesOf = ({ name }: FeedSubject): number => 1_000 + filterBytes(name);
  */
 export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;
-  readonly #tellPartitions: (input: InputOf<'watch'>) => void;
+  readonly #notifyPartitions: (input: InputOf<'watch'>) => void;
   /** Open feeds by id. */
   readonly #feeds = new Map<string, FeedBuffer>();
   readonly #byGroup = new Map<number, FeedBuffer>();
@@ -34,12 +34,12 @@ export class FeedHub {
   constructor(
     clock: Pick<Clock, 'steady'>,
     memory: { readonly openFeeds: Budget; readonly feeds: Budget },
-    tellPartitions: (input: InputOf<'watch'>) => void,
+    notifyPartitions: (input: InputOf<'watch'>) => void,
   ) {
     this.#clock = clock;
     this.#budget = memory.openFeeds;
     this.#messages = new BufferedMessages(memory.feeds);
-    this.#tellPartitions = tellPartitions;
+    this.#notifyPartitions = notifyPartitions;
   }
 
   /** The number of open feeds. */
@@ -150,14 +150,14 @@ export class FeedHub {
 
   #watchGroup(group: number, feed: FeedBuffer): void {
     this.#byGroup.set(group, feed);
-    this.#tellPartitions({ type: 'watch', what: group, on: true });
+    this.#notifyPartitions({ type: 'watch', what: group, on: true });
   }
 
   #watchFilter(levels: Levels, feed: FeedBuffer): void {
     this.#byFilter.set(formatLevels(levels), feed);
     this.#filters.add(levels, feed);
     if (this.#filters.size === 1) {
-      this.#tellPartitions({ type: 'watch', what: 'addresses', on: true });
+      this.#notifyPartitions({ type: 'watch', what: 'addresses', on: true });
     }
   }
 
@@ -171,11 +171,11 @@ export class FeedHub {
       this.#byFilter.delete(formatLevels(subject.levels));
       this.#filters.remove(subject.levels, feed);
       if (this.#filters.size === 0) {
-        this.#tellPartitions({ type: 'watch', what: 'addresses', on: false });
+        this.#notifyPartitions({ type: 'watch', what: 'addresses', on: false });
       }
     } else {
       this.#byGroup.delete(subject.group);
-      this.#tellPartitions({ type: 'watch', what: subject.group, on: false });
+      this.#notifyPartitions({ type: 'watch', what: subject.group, on: false });
     }
     feed.wake();
   }

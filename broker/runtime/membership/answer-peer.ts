@@ -168,7 +168,7 @@ async function request(
   const { group } = input;
   let cancel = () => {};
   const value = await runner.request(input, (id) => {
-    cancel = () => runner.tell({ type: 'cancelReceive', id, group });
+    cancel = () => runner.notify({ type: 'cancelReceive', id, group });
     signal.addEventListener('abort', cancel, { once: true });
   });
   signal.removeEventListener('abort', cancel);

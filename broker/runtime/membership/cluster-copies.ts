@@ -13,12 +13,12 @@ import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 export class ReplicationFactor {
   /** A single node keeps these values. */
   settings: ReplicationSettings = { copies: 1, minInSync: 1 };
-  #isHeard = false;
+  #hasUpdate = false;
 
   /** Takes the settings from an event of the coordinator. */
-  heard({ copies, minInSync }: ReplicationSettings): void {
+  update({ copies, minInSync }: ReplicationSettings): void {
     this.settings = { copies, minInSync };
-    this.#isHeard = true;
+    this.#hasUpdate = true;
   }
 
   /**
@@ -26,8 +26,8 @@ export class ReplicationFactor {
    * be newer.
    */
   joined(settings: ReplicationSettings): void {
-    if (!this.#isHeard) {
-      this.heard(settings);
+    if (!this.#hasUpdate) {
+      this.update(settings);
     }
   }
 

@@ -39,14 +39,15 @@ export class Leaders {
   }
 
   /**
-   * The number of a partition's revivals that this process has heard of. When it rises, the offsets
-   * that the process remembers may name other entries. Every other way back restarts the node.
+   * The number of a partition's revivals that this process has learned of. When it rises, the
+   * offsets that the process remembers may name other entries. Every other way back restarts the
+   * node.
    */
   revivals(partition: number): number {
     return this.#revivals.get(partition) ?? 0;
   }
 
-  heard(partition: number, versioned: VersionedRecord): void {
+  learn(partition: number, versioned: VersionedRecord): void {
     const known = this.#records.get(partition);
     if (
       known !== undefined &&
@@ -73,7 +74,7 @@ export class Leaders {
     this.#askedAt.set(partition, this.#now());
     this.#coordinator.read(partition, false, (versioned) => {
       if (versioned !== undefined) {
-        this.heard(partition, versioned);
+        this.learn(partition, versioned);
       }
     });
   }

@@ -113,11 +113,11 @@ test('a store keeps its id if its process died before the response to its regist
   const storage = new MemoryStorageAdapter();
   const registry = new Registry();
   await register(storage, registry);
-  const unheard = await openOnly(storage);
-  assert.is(registry.register({ ...unheard, isNew: false }), undefined);
+  const unregistered = await openOnly(storage);
+  assert.is(registry.register({ ...unregistered, isNew: false }), undefined);
   await openOnly(storage);
   await register(storage, registry);
-  assert.is(registry.registered!.storageId, unheard.storageId);
+  assert.is(registry.registered!.storageId, unregistered.storageId);
 });
 
 test('a store forgets earlier processes once the node has registered', async () => {
@@ -166,7 +166,7 @@ test('a replica is opened once, even for concurrent callers', async () => {
     forgetOlderBoots: async () => {},
   };
   let hosted = 0;
-  const runner = { tellReplica: () => {} };
+  const runner = { notifyReplica: () => {} };
   const coordinator = {
     open: () => {},
     register: (
@@ -190,7 +190,7 @@ test('a replica is opened once, even for concurrent callers', async () => {
       host: async () => {
         hosted += 1;
       },
-      tell: () => {},
+      notify: () => {},
     },
     after: () => () => {},
   } as unknown as MembershipOptions);

@@ -360,7 +360,7 @@ export class Membership {
     this.#wereConnected.add(node);
     this.peerInfo.connected(node);
     this.#controller?.connected(node);
-    this.#options.hosted.tell({ type: 'connected', node });
+    this.#options.hosted.notify({ type: 'connected', node });
   }
 
   disconnected(node: string): void {
@@ -369,7 +369,7 @@ export class Membership {
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
     this.reach.look();
-    this.#options.hosted.tell({ type: 'disconnected', node });
+    this.#options.hosted.notify({ type: 'disconnected', node });
     // Elections wait for reports, so report soon. The short delay lets a peer reconnect first.
     this.#reportedAt = Math.min(this.#reportedAt, now - reportMs + reconnectMs);
   }
@@ -618,7 +618,7 @@ export class Membership {
     const settings = options?.controller;
     // Across one broken link, the two nodes would take the role from each other for ever.
     const mayReplace = (controller: string) =>
-      !this.reach.isCutOff && !this.reach.isHeardByPeer(controller);
+      !this.reach.isCutOff && !this.reach.isSeenByPeer(controller);
     const featureLevel = () => hosted.catalog.log.fold.featureLevel;
     const { coordinator } = this;
     this.#controller = new ControllerDriver({
@@ -631,8 +631,8 @@ export class Membership {
     });
     const now = clock.steady();
     this.#controller.registered(this.#incarnation, now);
-    this.#controller.hear({ type: 'nodes', nodes: this.#nodes, absent: this.#absent }, now);
-    this.#controller.hear({ type: 'controller', seat: this.#seat }, now);
+    this.#controller.handleEvent({ type: 'nodes', nodes: this.#nodes, absent: this.#absent }, now);
+    this.#controller.handleEvent({ type: 'controller', seat: this.#seat }, now);
   }
 
   #read(partition: number): Promise<VersionedRecord | undefined> {
@@ -645,23 +645,23 @@ export class Membership {
     const { hosted, onFailure } = this.#options;
     const now = this.#options.clock.steady();
     this.#newsAt = now;
-    this.#controller?.hear(event, now);
-    this.admission?.hear(event);
+    this.#controller?.handleEvent(event, now);
+    this.admission?.handleEvent(event);
     switch (event.type) {
       case 'record': {
         const { partition, versioned } = event;
-        this.leaders.heard(partition, versioned);
-        hosted.runnerOf(partition)?.tellReplica({ type: 'record', versioned, isCurrent: false });
+        this.leaders.learn(partition, versioned);
+        hosted.runnerOf(partition)?.notifyReplica({ type: 'record', versioned, isCurrent: false });
         break;
       }
       case 'session':
         this.isReachable = event.state === 'reachable';
         this.isSessionOver = event.state === 'expired';
-        hosted.tell({ type: 'coordinator', isReachable: event.state === 'reachable' });
+        hosted.notify({ type: 'coordinator', isReachable: event.state === 'reachable' });
         break;
       case 'registered':
         this.#incarnation = event.incarnation;
-        hosted.tell({ type: 'registered', incarnation: event.incarnation });
+        hosted.notify({ type: 'registered', incarnation: event.incarnation });
         break;
       case 'superseded':
         // Before the store is stamped, a coordinator that has lost the registration looks like
@@ -673,7 +673,7 @@ export class Membership {
         );
         break;
       case 'cluster':
-        this.replication.heard(event.cluster);
+        this.replication.update(event.cluster);
         break;
       case 'placement':
         if (this.#cluster !== undefined) {

@@ -72,7 +72,10 @@ export interface NodeDescription extends NodeAbout {
    * out.
    */
   readonly isCutOff?: boolean;
-  /** The registered peers that the node cannot hear or call. Releases before 0.4.0 leave it out. */
+  /**
+   * The registered peers that the node cannot receive heartbeats from, or cannot call. Releases
+   * before 0.4.0 leave it out.
+   */
   readonly unreachable?: readonly string[];
   /** The memory budgets that refuse calls. Releases before 0.4.0 leave it out. */
   readonly usedUpBudgets?: readonly string[];

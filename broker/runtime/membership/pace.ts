@@ -21,7 +21,7 @@ const isSameSet = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolea
   one.size === other.size && [...one].every((node) => other.has(node));
 
 interface SpeedMonitorDependencies extends Pick<NodeBasics, 'name' | 'cluster'> {
-  readonly hosted: Pick<HostedPartitions, 'fetching' | 'tellSlowNodes' | 'setTimerFactor'>;
+  readonly hosted: Pick<HostedPartitions, 'fetching' | 'notifySlowNodes' | 'setTimerFactor'>;
   /** Returns the CPU time of the process. Without it, the node never counts as starved. */
   readonly cpuMs?: (() => number) | undefined;
   readonly syncs: SyncTimer;
@@ -40,7 +40,7 @@ interface SpeedMonitorDependencies extends Pick<NodeBasics, 'name' | 'cluster'> 
  */
 export class SpeedMonitor {
   /**
-   * The slow nodes, this one included. A peer that is not heard keeps its last verdict, so a new
+   * The slow nodes, this one included. A silent peer keeps its last verdict, so a new
    * link changes nothing.
    */
   slowNodes: ReadonlySet<string> = new Set();
@@ -54,7 +54,7 @@ export class SpeedMonitor {
   }
 
   /** The facts for this node's next heartbeat. Undefined before the first write. */
-  get told(): StoreLatency | undefined {
+  get forHeartbeat(): StoreLatency | undefined {
     const sync = this.#tools.syncs.typical;
     return sync && { syncMs: Math.ceil(sync.ms), isSlow: this.#watch.isSlow };
   }
@@ -80,8 +80,8 @@ export class SpeedMonitor {
         all.set(node, pace);
       }
     }
-    const { told } = this;
-    return told === undefined ? all : all.set(name, told);
+    const { forHeartbeat } = this;
+    return forHeartbeat === undefined ? all : all.set(name, forHeartbeat);
   }
 
   /** Judges this node's CPU anew, and adapts the failure timers. Call it at each tick. */
@@ -101,7 +101,7 @@ export class SpeedMonitor {
     }
   }
 
-  /** Judges this node's store anew, and tells the replicas when the slow nodes have changed. */
+  /** Judges this node's store anew, and notifies the replicas when the slow nodes have changed. */
   look(now: number): void {
     const { name, cluster, syncs, hosted } = this.#tools;
     if (cluster === undefined) {
@@ -134,11 +134,11 @@ export class SpeedMonitor {
 
   #updateSlowNodes(
     all: ReadonlyMap<string, StoreLatency>,
-    heard: ReadonlyMap<string, unknown>,
+    reported: ReadonlyMap<string, unknown>,
   ): void {
     const before = this.slowNodes;
     const isSlow = (node: string) =>
-      all.get(node)?.isSlow ?? (!heard.has(node) && before.has(node));
+      all.get(node)?.isSlow ?? (!reported.has(node) && before.has(node));
     const slow = new Set([...this.#tools.nodes().keys()].filter(isSlow));
     const slowest = slowestOf(all);
     if (isSameSet(slow, before) && isSameSet(slowest, this.#slowest)) {
@@ -147,7 +147,7 @@ export class SpeedMonitor {
 
     this.slowNodes = slow;
     this.#slowest = slowest;
-    this.#tools.hosted.tellSlowNodes(slow, slowest);
+    this.#tools.hosted.notifySlowNodes(slow, slowest);
   }
 
   #testWrite(): void {

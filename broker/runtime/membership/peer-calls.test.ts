@@ -27,7 +27,7 @@ function callsOfOneNode() {
     },
   });
   const elect = (leader: string) =>
-    leaders.heard(1, { version: 1, record: { leader } as PartitionRecord });
+    leaders.learn(1, { version: 1, record: { leader } as PartitionRecord });
   return { calls, leaders, node, elect, isServing };
 }
 
@@ -63,9 +63,9 @@ test('a partition that nobody leads in time is not available', async () => {
 test('a call that has waited across a revival does not reach the revived partition', async () => {
   const { calls, leaders, node } = callsOfOneNode();
   node.isServing = true;
-  leaders.heard(1, { version: 1, record: { leaderEpoch: 3 } as PartitionRecord });
+  leaders.learn(1, { version: 1, record: { leaderEpoch: 3 } as PartitionRecord });
   const response = calls.askLeader(1, call).catch(({ code }) => code);
-  leaders.heard(1, {
+  leaders.learn(1, {
     version: 2,
     record: { leader: 'a', leaderEpoch: 1_000_001 } as PartitionRecord,
   });

@@ -18,7 +18,7 @@ import type { NodeDescription } from './node-description.ts';
 const handOverMs = 1_000;
 /** Timeout for a status request to another node. After it, that node counts as down. */
 const describeMs = 1_000;
-/** How long a stopping node waits for its peers to hear of the stop. */
+/** How long a stopping node waits for its peers to learn of the stop. */
 const announceMs = 500;
 /** How long a call waits for a partition to get a leader. */
 const leaderWaitMs = 500;
@@ -84,14 +84,14 @@ export class PeerCalls {
       if (!(error instanceof PeerUnreachable)) {
         throw error;
       }
-      throw new BrokerError(error.wasHeard ? 'outcome_unknown' : 'partition_unavailable');
+      throw new BrokerError(error.mayHaveArrived ? 'outcome_unknown' : 'partition_unavailable');
     }
   }
 
   /**
    * Makes a planned leader change. Asks the leader to write its leases to the log, and calls
    * `propose` when it has, or after a timeout. The leader pauses its deliveries for the change, so
-   * it is told at once if the proposal fails.
+   * it is notified at once if the proposal fails.
    */
   async handOver(
     leader: string,
@@ -111,13 +111,13 @@ export class PeerCalls {
   }
 
   /**
-   * Tells the other nodes that this one stops on purpose. Resolves when they have heard it, or
-   * after a timeout.
+   * Notifies the other nodes that this one stops on purpose. Resolves when they have received that,
+   * or after a timeout.
    */
   async announceStop(nodes: Iterable<string>): Promise<void> {
     const others = [...nodes].filter((node) => node !== this.#tools.name);
-    const told = Promise.allSettled(others.map((node) => this.ask(node, { type: 'stopping' })));
-    await withinTime(this.#tools.after, announceMs, told);
+    const notified = Promise.allSettled(others.map((node) => this.ask(node, { type: 'stopping' })));
+    await withinTime(this.#tools.after, announceMs, notified);
   }
 
   /**
@@ -147,8 +147,8 @@ export class PeerCalls {
     if (this.#mayAsk(partition)) {
       return leaders.of(partition)!;
     }
-    await withinTime<void>(this.#tools.after, leaderWaitMs, (hear) => {
-      const stopListening = leaders.onChange(partition, () => this.#mayAsk(partition) && hear());
+    await withinTime<void>(this.#tools.after, leaderWaitMs, (resolve) => {
+      const stopListening = leaders.onChange(partition, () => this.#mayAsk(partition) && resolve());
       leaders.refresh(partition);
       return stopListening;
     });

@@ -7,7 +7,7 @@ import { CutOffWatch, cutOffMs } from '../../core/reach/cut-off-watch.ts';
 import { LinkWatch } from '../../core/reach/link-watch.ts';
 import {
   bridgeTo,
-  isHeardByPeer,
+  isSeenByPeer,
   type PeerReach,
   type Surroundings,
 } from '../../core/reach/surroundings.ts';
@@ -51,7 +51,7 @@ export class Reach {
   readonly #watch = new CutOffWatch();
   readonly #listeners = new Set<() => void>();
   #stage: 'idle' | 'starting' | 'watching' = 'idle';
-  /** The peers that were heard at the last `look`. */
+  /** The peers that were seen at the last `check`. */
   #peers: Surroundings['peers'] = new Map();
   #askedAt = Number.NEGATIVE_INFINITY;
   /** When the current cut was reported. */
@@ -76,7 +76,7 @@ export class Reach {
   }
 
   /** The facts for this node's next heartbeat. */
-  get told(): PeerReach {
+  get forHeartbeat(): PeerReach {
     const overdue = this.#overdue;
     const heard = [...this.#peers.keys()].filter((node) => !overdue.includes(node));
     const uncallable = heard.filter((node) => !this.#peers.get(node)!.isCallable);
@@ -101,20 +101,20 @@ export class Reach {
     return this.#links.broken;
   }
 
-  /** The registered peers that this node cannot hear or cannot call. They may also be down. */
+  /** The registered peers that this node cannot see or cannot call. They may also be down. */
   unreachable(): string[] {
     const { others, peers } = this.#around;
     return others.filter((node) => !peers.get(node)?.isCallable).sort();
   }
 
-  /** Whether the network may be the reason why this node does not hear `node`. */
+  /** Whether the network may be the reason why this node does not see `node`. */
   mayBlameNetworkFor(node: string): boolean {
-    return this.#watch.doubtsItself(this.#tools.clock.steady()) || this.isHeardByPeer(node);
+    return this.#watch.doubtsItself(this.#tools.clock.steady()) || this.isSeenByPeer(node);
   }
 
-  /** Whether one of this node's peers hears `node`, which is therefore running. */
-  isHeardByPeer(node: string): boolean {
-    return isHeardByPeer(this.#around, node);
+  /** Whether one of this node's peers sees `node`, which is therefore running. */
+  isSeenByPeer(node: string): boolean {
+    return isSeenByPeer(this.#around, node);
   }
 
   /** A peer that can call `node`, if this node's own link to it is broken. */
@@ -201,7 +201,7 @@ export class Reach {
     };
   }
 
-  /** The peers for which a starved node still waits, but which it must not claim to hear. */
+  /** The peers for which a starved node still waits, but which it must not claim to see. */
   get #overdue(): string[] {
     const { membership, clock } = this.#tools;
     if (!membership.speed.cpu.isStarved) {
@@ -236,7 +236,7 @@ export class Reach {
     this.#askedAt = now;
     coordinator.read(catalogPartition, true, (versioned) => {
       if (versioned !== undefined) {
-        leaders.heard(catalogPartition, versioned);
+        leaders.learn(catalogPartition, versioned);
       }
       this.#watch.coordinatorResponded(this.#around, now);
     });

@@ -66,7 +66,7 @@ export class ReplicaOpener {
 
     const opening: Promise<void>[] = [];
     for (const [partition, versioned] of records ?? []) {
-      leaders.heard(partition, versioned);
+      leaders.learn(partition, versioned);
       if (!namesNode(versioned.record, name)) {
         continue;
       }
@@ -102,7 +102,7 @@ export class ReplicaOpener {
   async #read(partition: number): Promise<VersionedRecord | undefined> {
     const versioned = await this.#tools.read(partition);
     if (versioned !== undefined) {
-      this.#tools.leaders.heard(partition, versioned);
+      this.#tools.leaders.learn(partition, versioned);
     }
     return versioned;
   }
@@ -135,14 +135,14 @@ export class ReplicaOpener {
       runner.log.committedBefore = store?.committed(state) ?? 0;
     }
     // The new runner has missed the earlier events, so it gets the current state.
-    runner.tellReplica({ type: 'registered', incarnation: registration().incarnation });
+    runner.notifyReplica({ type: 'registered', incarnation: registration().incarnation });
     for (const node of connected) {
-      runner.tellReplica({ type: 'connected', node });
+      runner.notifyReplica({ type: 'connected', node });
     }
     watch(partition);
     const known = leaders.record(partition);
     if (known !== undefined) {
-      runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
+      runner.notifyReplica({ type: 'record', versioned: known, isCurrent: false });
     }
   }
 }

@@ -4,7 +4,7 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import { withRuntime } from '../test/with-runtime.ts';
 import { adoptedRecords, storedCluster } from './stored-cluster.ts';
 
-test('a store tells which cluster it belongs to, with a checkpoint and without one; an empty one belongs to none', async () => {
+test('a store records which cluster it belongs to, with a checkpoint and without one; an empty one belongs to none', async () => {
   const storage = new MemoryStorageAdapter();
   assert.is(await withStore(storage, storedCluster), undefined);
   await withRuntime(async () => {}, { storage });

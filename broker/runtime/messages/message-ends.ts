@@ -57,7 +57,7 @@ type Missing = { readonly offset: number; readonly origin?: undefined; readonly 
 type Asked = AwaitedMessage | Missing;
 
 /**
- * Tells how messages of queues have ended, with their results. If none has ended, it first waits
+ * Reports how messages of queues have ended, with their results. If none has ended, it first waits
  * for one.
  */
 export async function messageEnds(

@@ -19,13 +19,13 @@ test('a settled interval ends waiting messages, but not returned ones inside it'
 test('a purge ends only messages in its scope, and none whose state is unknown', () => {
   const purged = (scope: number) => ({ purged: { group: 1, scope } });
   const { PURGE_ALL, PURGE_DEAD, PURGE_WAITING } = PurgeScope;
-  const told = (scope: number) =>
+  const reported = (scope: number) =>
     ([undefined, event('dead'), event('acked'), 'unknown'] as const).map((before) =>
       typeOf(purged(scope), before),
     );
-  assert.equal(told(PURGE_WAITING), ['dropped', undefined, undefined, undefined]);
-  assert.equal(told(PURGE_DEAD), [undefined, 'dropped', undefined, undefined]);
-  assert.equal(told(PURGE_ALL), ['dropped', 'dropped', undefined, undefined]);
+  assert.equal(reported(PURGE_WAITING), ['dropped', undefined, undefined, undefined]);
+  assert.equal(reported(PURGE_DEAD), [undefined, 'dropped', undefined, undefined]);
+  assert.equal(reported(PURGE_ALL), ['dropped', 'dropped', undefined, undefined]);
 });
 
 test.run();

@@ -28,7 +28,7 @@ interface Place {
 }
 
 /**
- * Tells what a log entry did to one message of a group, such as an ack, if anything. `before` is
+ * Reports what a log entry did to one message of a group, such as an ack, if anything. `before` is
  * the message's previous event, or `unknown` if that was pruned.
  */
 export function eventOf(

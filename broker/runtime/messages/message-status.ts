@@ -59,8 +59,8 @@ export async function messageStatus(
     if (!history) {
       return { bytes, groups: states };
     }
-    const told = await messageHistory(source, searches, offset);
-    return { bytes, groups: states.map((state, index) => ({ ...state, ...told[index]! })) };
+    const histories = await messageHistory(source, searches, offset);
+    return { bytes, groups: states.map((state, index) => ({ ...state, ...histories[index]! })) };
   }
   const gone = {
     kind: 'queue',
@@ -74,7 +74,7 @@ export async function messageStatus(
 
 /**
  * The state of a finished message that is older than the history. Only the entry that ended it
- * still tells that.
+ * still shows that.
  */
 async function statusFromLog(
   source: QuerySource,
@@ -92,7 +92,7 @@ async function statusFromLog(
   if (end === undefined) {
     throw new BrokerError('message_gone');
   }
-  const [told] = history
+  const [reported] = history
     ? await messageHistory(source, [beginHistory(source, queue, offset)], offset)
     : [];
   return {
@@ -101,7 +101,7 @@ async function statusFromLog(
     state: end.state,
     reason: end.reason,
     attempts: 0,
-    ...told,
+    ...reported,
   };
 }
 

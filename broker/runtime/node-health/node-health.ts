@@ -44,7 +44,7 @@ export class NodeHealth {
   readonly #store = new StoreWatch();
   /** The functions that end the waits of `unlessStoreHangs`. */
   readonly #readers = new Set<(nothing: undefined) => void>();
-  /** The problems that this node has found in itself, and tells its peers. */
+  /** The problems that this node has found in itself, and reports to its peers. */
   #own: readonly NodeProblem[] = [];
   #byNode: ReadonlyMap<string, readonly NodeProblem[]> = new Map();
 
@@ -64,7 +64,7 @@ export class NodeHealth {
   }
 
   /** The facts for this node's next heartbeat. */
-  get told(): PeerHealth {
+  get forHeartbeat(): PeerHealth {
     return { runningMs: this.#outages.runningMs(this.#tools.clock.steady()), problems: this.#own };
   }
 
@@ -132,9 +132,9 @@ export class NodeHealth {
     this.#outages.look(cluster?.network.vitals ?? new Map(), state, now);
     this.#own = this.#findOwnProblems(now);
     const reported = [[name, this.#own] as const, ...this.#outages.peerProblems(now)];
-    const nodes = reported.map(([node, told]) => ({
+    const nodes = reported.map(([node, report]) => ({
       name: node,
-      problems: [...told, ...this.#clockProblems(node)],
+      problems: [...report, ...this.#clockProblems(node)],
     }));
     this.#byNode = new Map(nodes.map((node) => [node.name, node.problems]));
     this.sicknesses = sicknessesOf(nodes);

@@ -12,13 +12,13 @@ const heldMax = 256;
  * log and one commit.
  */
 export class GatheredSends {
-  readonly #tell: (input: InputOf<'publishAll'>) => void;
+  readonly #notify: (input: InputOf<'publishAll'>) => void;
   readonly #held: Publish[] = [];
   /** Whether the latest request was a send. */
   #wasSend = false;
 
-  constructor(tell: (input: InputOf<'publishAll'>) => void) {
-    this.#tell = tell;
+  constructor(notify: (input: InputOf<'publishAll'>) => void) {
+    this.#notify = notify;
   }
 
   /**
@@ -50,7 +50,7 @@ export class GatheredSends {
   passOn(): void {
     const requests = this.forget();
     if (requests.length > 0) {
-      this.#tell({ type: 'publishAll', requests });
+      this.#notify({ type: 'publishAll', requests });
     }
   }
 

@@ -139,13 +139,13 @@ export class HostedPartitions {
     this.#runners.set(partition, runner);
     await runner.recover(state, identity);
 
-    this.#tellMayShrink(runner);
-    runner.tellReplica(this.#slowNodes);
-    runner.tellReplica(this.#settings);
+    this.#notifyMayShrink(runner);
+    runner.notifyReplica(this.#slowNodes);
+    runner.notifyReplica(this.#settings);
 
     if (partition !== catalogPartition) {
       const { freeBytes, deletionFreesSpace } = this.#space;
-      runner.tellReplica({ type: 'space', freeBytes, deletionFreesSpace });
+      runner.notifyReplica({ type: 'space', freeBytes, deletionFreesSpace });
       this.data.push(runner as QueueRunner);
       this.data.sort((a, b) => a.partition - b.partition);
     }
@@ -168,9 +168,9 @@ export class HostedPartitions {
     this.closed.redelivered += runner.redelivered.total;
   }
 
-  tell(input: ReplicaInput): void {
+  notify(input: ReplicaInput): void {
     for (const runner of this.all) {
-      runner.tellReplica(input);
+      runner.notifyReplica(input);
     }
   }
 
@@ -178,13 +178,13 @@ export class HostedPartitions {
   setTimerFactor(factor: number): void {
     const settings = forSlowResponses(this.#tools.replicaSettings, factor);
     this.#settings = { type: 'settings', settings };
-    this.tell(this.#settings);
+    this.notify(this.#settings);
   }
 
   /** Sets the nodes that leaders should not wait for. */
-  tellSlowNodes(nodes: ReadonlySet<string>, slowest: ReadonlySet<string>): void {
+  notifySlowNodes(nodes: ReadonlySet<string>, slowest: ReadonlySet<string>): void {
     this.#slowNodes = { type: 'slowNodes', nodes, slowest };
-    this.tell(this.#slowNodes);
+    this.notify(this.#slowNodes);
   }
 
   /** Sets the partitions whose leaders may remove failed replicas from the in-sync set. */
@@ -194,14 +194,14 @@ export class HostedPartitions {
     }
     this.#mayShrink = mayShrink;
     for (const runner of this.all) {
-      this.#tellMayShrink(runner);
+      this.#notifyMayShrink(runner);
     }
   }
 
-  #tellMayShrink(runner: CatalogRunner | QueueRunner): void {
+  #notifyMayShrink(runner: CatalogRunner | QueueRunner): void {
     const mayShrink =
       this.#mayShrink === 'all' || (this.#mayShrink === 'catalog' && runner === this.catalog);
-    runner.tellReplica({ type: 'mayShrink', mayShrink });
+    runner.notifyReplica({ type: 'mayShrink', mayShrink });
   }
 
   /** Runs `work` while no log is checkpointed or pruned. */

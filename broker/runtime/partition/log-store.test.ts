@@ -13,7 +13,7 @@ async function following(entries: readonly IEntry[] = []): Promise<RunnerRig> {
   const rig = await RunnerRig.open(entries);
   await rig.record({ leader: 'b', leaderIncarnation: 'b-1' });
   const { attempt } = rig.lastSent('hello');
-  await rig.hear('b', { type: 'matched', attempt, leaderEpoch: 1, end: rig.log.logEnd });
+  await rig.receive('b', { type: 'matched', attempt, leaderEpoch: 1, end: rig.log.logEnd });
   return rig;
 }
 
@@ -30,7 +30,7 @@ function append(
     batches,
     highWatermark,
   };
-  return rig.hear('b', { type: 'append', append });
+  return rig.receive('b', { type: 'append', append });
 }
 
 test('a follower folds up to the commit position of its leader, and no further', async () => {
@@ -82,7 +82,7 @@ test('entries whose truncation failed on a full disk are part of the log again',
   rig.runner.receive('b', { type: 'matched', attempt, leaderEpoch: 2, end: 1 });
   const batches = [batchOf(1, 2, [begin])];
   const append = { leaderEpoch: 2, base: 1, previousEpoch: 1, batches, highWatermark: 1 };
-  await rig.hear('b', { type: 'append', append });
+  await rig.receive('b', { type: 'append', append });
   rig.storage.isFull = false;
   await rig.record({ leaderEpoch: 3 });
   await rig.meetB(3);
@@ -110,9 +110,9 @@ test('a replay that a snapshot interrupts does not report missing entries', asyn
   const read = Promise.withResolvers<never[]>();
   rig.storage.read = () => read.promise;
   await append(rig, [batchOf(3, 1, [other])], 3);
-  rig.runner.tellReplica({ type: 'connected', node: 'b' });
+  rig.runner.notifyReplica({ type: 'connected', node: 'b' });
   const { attempt } = rig.lastSent('hello');
-  await rig.hear('b', { type: 'tooFarBehind', differsFrom: 0, attempt, leaderEpoch: 1 });
+  await rig.receive('b', { type: 'tooFarBehind', differsFrom: 0, attempt, leaderEpoch: 1 });
   assert.is(rig.installing.length, 1);
   read.resolve([]);
   await settled();
@@ -122,9 +122,9 @@ test('a replay that a snapshot interrupts does not report missing entries', asyn
 test('writes wait while a snapshot is installed, and are performed afterwards', async () => {
   const rig = await following([begin, other]);
   const storedEpoch = async () => (await rig.storage.readState(partition))!.currentEpoch;
-  rig.runner.tellReplica({ type: 'connected', node: 'b' });
+  rig.runner.notifyReplica({ type: 'connected', node: 'b' });
   const { attempt } = rig.lastSent('hello');
-  await rig.hear('b', { type: 'tooFarBehind', differsFrom: 0, attempt, leaderEpoch: 1 });
+  await rig.receive('b', { type: 'tooFarBehind', differsFrom: 0, attempt, leaderEpoch: 1 });
   assert.is(rig.installing.length, 1);
   await rig.record({ leader: 'c', leaderIncarnation: 'c-1', leaderEpoch: 2 });
   assert.is(await storedEpoch(), 1);
@@ -144,8 +144,8 @@ test('a follower whose disk refused the new epoch acknowledges nothing until tha
   rig.storage.isFull = true;
   await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
   rig.storage.isFull = false;
-  rig.runner.tellReplica({ type: 'connected', node: 'b' });
-  await rig.hear('b', {
+  rig.runner.notifyReplica({ type: 'connected', node: 'b' });
+  await rig.receive('b', {
     type: 'matched',
     attempt: rig.lastSent('hello').attempt,
     leaderEpoch: 2,

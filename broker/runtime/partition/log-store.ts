@@ -44,8 +44,8 @@ export class LogStore {
   #held: Write[] | undefined;
 
   /**
-   * Sets up the disk I/O of a partition's log. `owner` is the partition. It is told the outcome of
-   * each write, and must pass that on to this object.
+   * Sets up the disk I/O of a partition's log. `owner` is the partition. It is notified of the
+   * outcome of each write, and must pass that on to this object.
    */
   constructor(owner: JournalOwner, tools: StoreTools) {
     this.#partition = owner.partition;

@@ -80,16 +80,16 @@ function sendDuringWrite(rig: RunnerRig) {
   const { runner, machine } = rig;
   machine.effects.push({ type: 'append', batch: rig.entryAtEnd() });
   void runner.request(sendOf(1));
-  machine.heard.length = 0;
+  machine.received.length = 0;
   return [runner.request(sendOf(2)), runner.request(sendOf(3))];
 }
 
 test('small sends that arrive during a write share one step after it', async () => {
   const rig = await leading();
   sendDuringWrite(rig);
-  assert.equal(rig.machine.heard, []);
+  assert.equal(rig.machine.received, []);
   await settled();
-  assert.equal(rig.machine.heard, [
+  assert.equal(rig.machine.received, [
     { type: 'publishAll', requests: [2, 3].map((id) => ({ ...(sendOf(id) as object), id })) },
   ]);
 });
@@ -100,7 +100,7 @@ test('a large send or another request does not overtake the small sends that wai
     sendDuringWrite(rig);
     void rig.runner.request(next);
     assert.equal(
-      rig.machine.heard.map(({ type }) => type),
+      rig.machine.received.map(({ type }) => type),
       ['publishAll', (next as { type: string }).type],
     );
   }
@@ -115,7 +115,7 @@ test('sends that wait for a write are refused when the leader steps down, and ne
   }
   await rig.lead(3);
   void rig.runner.request({ type: 'ask' } as never);
-  assert.not(rig.machine.heard.some(({ type }) => type === 'publishAll'));
+  assert.not(rig.machine.received.some(({ type }) => type === 'publishAll'));
 });
 
 test('a stopping node refuses new requests, and waits for open ones except long polls', async () => {
@@ -133,7 +133,7 @@ test('a stopping node refuses new requests, and waits for open ones except long 
     refused: 'partition_unavailable',
   });
   machine.effects.push({ type: 'reply', id: settle, value: { type: 'settled', outcomes: [] } });
-  runner.tell({ type: 'committed', end: runner.log.highWatermark });
+  runner.notify({ type: 'committed', end: runner.log.highWatermark });
   assert.equal(await asked, { type: 'settled', outcomes: [] });
   assert.not(runner.owesResponses);
   runner.retire('shutting_down');
@@ -201,7 +201,7 @@ test('the result of a read is not passed to the machine of a later epoch', async
     { type: 'rows', group: 7, offsets: [0], inOrder: false, reader: 'dispatcher' },
     { type: 'readLog', ...place },
   );
-  rig.runner.tell({ type: 'tick' });
+  rig.runner.notify({ type: 'tick' });
   const before = rig.machine;
   await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
   assert.not(rig.runner.isServing);
@@ -209,7 +209,7 @@ test('the result of a read is not passed to the machine of a later epoch', async
   assert.is.not(rig.machine, before);
   letGo();
   await settled();
-  const read = rig.machine.heard.filter(({ type }) => type === 'rowsRead' || type === 'logRead');
+  const read = rig.machine.received.filter(({ type }) => type === 'rowsRead' || type === 'logRead');
   assert.equal(read, []);
 });
 
@@ -223,20 +223,20 @@ test('the result of a read is passed to the machine that asked for it', async ()
     inOrder: false,
     reader: 'dispatcher',
   });
-  rig.runner.tell({ type: 'tick' });
+  rig.runner.notify({ type: 'tick' });
   letGo();
   await settled();
-  assert.equal(rig.machine.heard.at(-1)!.type, 'rowsRead');
+  assert.equal(rig.machine.received.at(-1)!.type, 'rowsRead');
 });
 
-test('the machine is told when members are missing, and when they are back', async () => {
+test('the machine is notified when members are missing, and when they are back', async () => {
   const rig = await leading();
-  const told = () => rig.machine.heard.filter(({ type }) => type === 'replicas');
+  const notifications = () => rig.machine.received.filter(({ type }) => type === 'replicas');
   rig.pass(replicaSettings.suspectMs + 1);
-  assert.equal(told(), [{ type: 'replicas', areEnough: false }]);
+  assert.equal(notifications(), [{ type: 'replicas', areEnough: false }]);
   await rig.acked(rig.log.logEnd, 1);
   rig.pass(replicaSettings.heartbeatMs);
-  assert.equal(told().at(-1), { type: 'replicas', areEnough: true });
+  assert.equal(notifications().at(-1), { type: 'replicas', areEnough: true });
 });
 
 test('when commits stall, a send gets outcome_unknown and a long poll goes on', async () => {

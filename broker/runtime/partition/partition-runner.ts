@@ -68,7 +68,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readonly #store: LogStore;
   readonly #heldPubacks: HeldPubacks;
   readonly #requests = new OpenRequests();
-  readonly #gathered = new GatheredSends((input) => this.tell(input as I));
+  readonly #gathered = new GatheredSends((input) => this.notify(input as I));
   readonly #confirms = new BusyMap<number, (isLeader: boolean) => void>();
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
@@ -201,7 +201,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       }
 
       this.#gathered.passOn();
-      this.tell({ ...input, id } as I);
+      this.notify({ ...input, id } as I);
       this.#heldPubacks.releaseFor(input);
     });
   }
@@ -209,11 +209,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   /**
    * Passes an input to the leader's state machine. Ignored unless this node serves the partition.
    */
-  tell(input: I | CommonInput): void {
+  notify(input: I | CommonInput): void {
     this.#toMachine(input);
   }
 
-  tellReplica(input: ReplicaInput): void {
+  notifyReplica(input: ReplicaInput): void {
     if (!this.#isClosed && this.isRecovered) {
       this.#toReplica(input);
     }
@@ -226,7 +226,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (message.type === 'append' && !message.append.batches.every(isIntact)) {
       return;
     }
-    this.tellReplica({ type: 'peer', from, message });
+    this.notifyReplica({ type: 'peer', from, message });
   }
 
   /**
@@ -236,7 +236,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   confirm(callback: (isLeader: boolean) => void, logEnd?: number): void {
     const id = this.#nextConfirm++;
     this.#confirms.set(id, callback);
-    this.tellReplica({ type: 'confirm', id, logEnd });
+    this.notifyReplica({ type: 'confirm', id, logEnd });
   }
 
   /**
@@ -246,7 +246,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readRecord(done?: () => void): void {
     this.#tools.coordinator().read(this.partition, true, (versioned) => {
       if (versioned !== undefined) {
-        this.tellReplica({ type: 'record', versioned, isCurrent: true });
+        this.notifyReplica({ type: 'record', versioned, isCurrent: true });
       }
       done?.();
     });
@@ -255,7 +255,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   /** Called by the journal when the oldest pending write is synced. */
   written(): void {
     this.#store.written();
-    this.tellReplica({ type: 'written' });
+    this.notifyReplica({ type: 'written' });
 
     const hasFollowers = this.leading?.followers.isEmpty === false;
     this.#store.trimRecent(this.log.durableEnd, hasFollowers);
@@ -265,7 +265,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   /** Called by the journal when a full disk has refused all pending writes. */
   notWritten(): void {
     this.#store.notWritten();
-    this.tellReplica({ type: 'notWritten' });
+    this.notifyReplica({ type: 'notWritten' });
     this.#gathered.passOn();
     this.#tools.onFull();
   }
@@ -282,7 +282,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       clock.setBy !== this.#clockSetBy || clock.doubtMs !== this.#clockDoubtMs;
     const isDue = machine !== undefined && (hasClockChanged || machine.nextDeadline <= clock.now());
     if (isDue) {
-      this.tell({ type: 'tick' });
+      this.notify({ type: 'tick' });
     }
 
     this.#requests.decide(log, now);
@@ -308,7 +308,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     }
 
     this.#replicaTickedAt = now;
-    this.tellReplica({ type: 'tick' });
+    this.notifyReplica({ type: 'tick' });
 
     const { leading } = this;
     if (!this.isServing || leading === undefined) {
@@ -317,7 +317,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
     const areEnough = !leading.lacksReplicas;
     if (areEnough !== this.#hasEnoughReplicas) {
-      this.tell({ type: 'replicas', areEnough });
+      this.notify({ type: 'replicas', areEnough });
     }
     this.#hasEnoughReplicas = areEnough;
 
@@ -479,7 +479,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   #append(appended: AppendedEntries): void {
     const batch = { ...appended, crcs: appended.entries.map((entry) => crc32(entry)) };
     this.#tools.cache.add(this.partition, batch.baseOffset, batch.entries);
-    this.tellReplica({ type: 'append', batch });
+    this.notifyReplica({ type: 'append', batch });
   }
 
   /**
@@ -512,7 +512,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   #read(effect: ReadEffect): void {
     const cached = readCached(this.#tools.cache, this.partition, effect);
     if (cached !== undefined) {
-      this.tell(cached as I);
+      this.notify(cached as I);
       return;
     }
 
@@ -526,7 +526,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       if (result.type === 'rowsRead') {
         this.share(result.rows);
       }
-      this.tell(result as I);
+      this.notify(result as I);
     }).catch((error) => {
       if (this.#refusal === undefined) {
         this.#tools.onFailure(error);
@@ -560,7 +560,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       case 'read': {
         const { to, from, until } = effect;
         const onRead = (batches: RowBatch[]) =>
-          this.tellReplica({ type: 'rowsRead', to, from, batches });
+          this.notifyReplica({ type: 'rowsRead', to, from, batches });
         this.#store.read(from, until, onRead).catch(this.#failed);
         return;
       }
@@ -593,11 +593,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const coordinator = this.#tools.coordinator();
     if (effect.type === 'propose') {
       coordinator.propose(this.partition, effect.proposal, (outcome) =>
-        this.tellReplica({ type: 'proposed', nonce: effect.proposal.record.nonce, outcome }),
+        this.notifyReplica({ type: 'proposed', nonce: effect.proposal.record.nonce, outcome }),
       );
     } else if (effect.type === 'checkVersion') {
       coordinator.checkVersion(this.partition, effect.version, (isCurrent) =>
-        this.tellReplica({ type: 'versionChecked', check: effect.check, isCurrent }),
+        this.notifyReplica({ type: 'versionChecked', check: effect.check, isCurrent }),
       );
     } else {
       this.readRecord();
@@ -652,7 +652,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
     if (this.isServing) {
       this.#isCommitting = true;
-      this.tell({ type: 'committed', end: log.committed });
+      this.notify({ type: 'committed', end: log.committed });
       this.#isCommitting = false;
       return;
     }
@@ -674,7 +674,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.machine = this.#factory.newMachine(this.log);
     this.#perform(this.machine.becomeLeader(clock.now(), clock.doubtMs));
     for (const input of this.#factory.firstInputs?.() ?? []) {
-      this.tell(input);
+      this.notify(input);
     }
   }
 
@@ -707,7 +707,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (this.isServing) {
       this.#heldPubacks.forget();
       this.#store.evictFrom(from);
-      this.tell({ type: 'notStored', from, code: 'storage_full' });
+      this.notify({ type: 'notStored', from, code: 'storage_full' });
       return;
     }
 
@@ -736,7 +736,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
 
     const { cancelledFreeBytes } = installed ?? {};
-    this.tellReplica({ type: 'installed', log: this.log, cancelledFreeBytes });
+    this.notifyReplica({ type: 'installed', log: this.log, cancelledFreeBytes });
     this.#store.resume(this.log);
     this.#tools.onChange(this.partition);
   }

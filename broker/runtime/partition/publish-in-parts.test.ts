@@ -97,7 +97,8 @@ test('the parts after a temporary refusal get the same refusal, so they neither 
   for (const decidedBelow of [0, undefined]) {
     const leader = new OneQueueLeader();
     let parts = 0;
-    const lackReplicasOnce = () => void leader.tell({ type: 'replicas', areEnough: ++parts !== 1 });
+    const lackReplicasOnce = () =>
+      void leader.input({ type: 'replicas', areEnough: ++parts !== 1 });
     const outcomes = await publishTo(leader, [0, 1, 2], decidedBelow, lackReplicasOnce);
     assert.equal(outcomes, ['stored', 'not_enough_replicas', 'not_enough_replicas']);
   }

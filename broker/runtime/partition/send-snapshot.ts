@@ -32,7 +32,7 @@ export async function* sendSnapshot(
   const report = (change: Partial<SnapshotProgress>) => {
     if (follower !== undefined && progress.stage === 'sending') {
       progress = { ...progress, ...change };
-      runner.tellReplica({ type: 'snapshot', to: follower, progress });
+      runner.notifyReplica({ type: 'snapshot', to: follower, progress });
     }
   };
   const onRead = (bytes: number) => report({ readBytes: progress.readBytes + bytes });

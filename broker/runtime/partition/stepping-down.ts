@@ -60,10 +60,10 @@ export async function cancelHandOver(
 ): Promise<void> {
   // Another node may lead by now. This one must then step down, and leave the leases in the log.
   await withinTime<void>(node.after, readMs, (done) => runner.readRecord(done));
-  runner.tell({ type: 'cancelHandOver', changes });
+  runner.notify({ type: 'cancelHandOver', changes });
 }
 
-/** Ends the pauses for the planned leader changes of a peer that is no longer heard. */
+/** Ends the pauses for the planned leader changes of a peer that has gone silent. */
 export function cancelHandOversOf(
   node: LeadingNode,
   { data }: HostedPartitions,
@@ -101,7 +101,7 @@ export async function stepDownEverywhere(
   { data, all }: HostedPartitions,
 ): Promise<void> {
   for (const runner of data) {
-    runner.tellReplica({ type: 'stopping' });
+    runner.notifyReplica({ type: 'stopping' });
   }
   const led = data.filter(({ leading }) => leading !== undefined);
   const options = { max: leasesMaxOf(led) };

@@ -584,8 +584,8 @@ export interface MessageOrigin {
   /** The publish time. Absent if the message was pruned, and from releases before 0.4.0. */
   readonly sentAt?: number;
   /**
-   * Tells the message from another with its id. Absent if the message was pruned, and from release
-   * 0.2.0.
+   * Distinguishes the message from another with its id. Absent if the message was pruned, and from
+   * release 0.2.0.
    */
   readonly digest?: string;
 }

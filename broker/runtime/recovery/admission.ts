@@ -85,7 +85,7 @@ export interface AdmissionTools extends ClusterPlace {
   readonly store: MemberStore;
   readonly calls: RecoveryCalls;
   readonly hosted: HostedPartitions;
-  /** The newest record of each partition that this process has heard of. */
+  /** The newest record of each partition that this process has learned of. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: () => RegisteredNodes;
   readonly missingNodes: () => readonly string[];
@@ -215,7 +215,7 @@ export class Admission {
     return isRecorded ? { records: view.records, areValid } : undefined;
   }
 
-  hear(event: CoordinatorEvent): void {
+  handleEvent(event: CoordinatorEvent): void {
     if (this.#stage === 'waiting') {
       return;
     }
@@ -294,9 +294,11 @@ export class Admission {
   }
 
   #records(): Record<number, VersionedRecord> {
-    // A waiting node also hears of records, but does not trust them.
-    const heard = this.#stage === 'waiting' ? [] : this.#tools.records;
-    return Object.fromEntries(newestRecords([Object.entries(this.#store.metadata.records), heard]));
+    // A waiting node also learns of records, but does not trust them.
+    const learned = this.#stage === 'waiting' ? [] : this.#tools.records;
+    return Object.fromEntries(
+      newestRecords([Object.entries(this.#store.metadata.records), learned]),
+    );
   }
 
   /**

@@ -30,12 +30,12 @@ export interface RecoveryOptions extends OperatorFacts {
   readonly after: After;
   /** Reads the coordinator at another URL. Undefined if it does not respond. */
   inspectAt(place: string): Promise<CoordinatorView | undefined>;
-  /** Tells the operator of the progress. */
+  /** Reports progress to the operator. */
   say(sentence: string): void;
 }
 
 const lookMs = 250;
-/** The operator hears which nodes are awaited only after this time. */
+/** The operator learns which nodes are awaited only after this time. */
 const quietMs = 2_000;
 
 /**

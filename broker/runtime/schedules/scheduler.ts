@@ -71,7 +71,7 @@ export class Scheduler {
     }
   }
 
-  /** Runs one round of a partition's due schedules, and tells whether any of them advanced. */
+  /** Runs one round of a partition's due schedules, and returns whether any of them advanced. */
   async #runDue(runner: QueueRunner, max: number): Promise<boolean> {
     const { definitions, catalog } = this.#node;
     // A new leader may not have copied a pause or a deletion yet.
@@ -81,7 +81,7 @@ export class Scheduler {
     return results.some((result) => result.status === 'fulfilled' && result.value);
   }
 
-  /** Sends or skips the due run of one schedule, and tells whether the schedule advanced. */
+  /** Sends or skips the due run of one schedule, and returns whether the schedule advanced. */
   async #run(runner: QueueRunner, state: ScheduleState): Promise<boolean> {
     const { catalog, sharedCatalog } = this.#node;
     const destination = () =>

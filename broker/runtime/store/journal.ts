@@ -10,7 +10,10 @@ import {
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SyncTimer } from './sync-timer.ts';
 
-/** A partition that writes through the journal. It is told the result of each write, in order. */
+/**
+ * A partition that writes through the journal. It is notified of the result of each write, in
+ * order.
+ */
 export interface JournalOwner {
   readonly partition: number;
   /** Called when the partition's oldest pending write is durable. */

@@ -93,7 +93,7 @@ export interface MaintainedPartition {
   readonly log: PartitionLog<Fold>;
   /** Whether this node leads the partition and serves it. */
   readonly isServing: boolean;
-  tell(input: InputOf<'trim'>): void;
+  notify(input: InputOf<'trim'>): void;
 }
 
 /** The node's part in trimming the history. */
@@ -449,7 +449,7 @@ export class Maintenance {
 
     const isEarly = hasMessages && span.isEarly(point, now);
     const early = isEarly ? { keptMs: Math.max(0, now - point.at), isLowOnSpace } : undefined;
-    partition.tell({ type: 'trim', below: point.offset, ...(early && { early }) });
+    partition.notify({ type: 'trim', below: point.offset, ...(early && { early }) });
     if (isNew && early) {
       this.#keeper.trimmedEarly({ partition: partition.partition, ...early });
     }

@@ -58,7 +58,7 @@ test('the rows of a snapshot bring the next measurement forward, as appends do',
   assert.is(await watch.measure(1_100), undefined);
 });
 
-test('a store that cannot tell its free space is never full, and is still polled every second', async () => {
+test('a store that cannot report its free space is never full, and is still polled every second', async () => {
   const { journal, watch } = withSpace(undefined);
   assert.is(await watch.measure(1_000), Number.POSITIVE_INFINITY);
   journal.handedInBytes = 10_000 * mebibyte;

@@ -50,7 +50,7 @@ export class SpaceWatch {
 
   /**
    * The free space at the last measurement, without what was freed for a running snapshot.
-   * Undefined if the store cannot tell or has not answered yet.
+   * Undefined if the store cannot report it or has not responded yet.
    */
   get freeBytes(): number | undefined {
     const { freeBytes } = this.stats;
@@ -107,7 +107,7 @@ export class SpaceWatch {
 
   /**
    * Measures the free space, or returns undefined if that is not due. Infinity if the store cannot
-   * tell.
+   * report it.
    */
   async measure(now: number): Promise<number | undefined> {
     const writtenBytes = this.#journal.handedInBytes + this.#writtenBytes;

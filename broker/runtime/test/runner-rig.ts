@@ -31,7 +31,7 @@ type MessageOf<T extends PeerMessage['type']> = Extract<PeerMessage, { type: T }
 /** A leader's machine that records its inputs and returns the effects that the test has set. */
 class ScriptedMachine implements LeaderMachine<Asked> {
   readonly nextDeadline = Number.POSITIVE_INFINITY;
-  readonly heard: Asked[] = [];
+  readonly received: Asked[] = [];
   /** The effects of the next step. */
   effects: PartitionEffect[] = [];
   /** The effects of the step-down. */
@@ -47,7 +47,7 @@ class ScriptedMachine implements LeaderMachine<Asked> {
   }
 
   step(input: Asked): PartitionEffect[] {
-    this.heard.push(input);
+    this.received.push(input);
     if (input.type === 'committed') {
       this.#log.advance((input as { end: number }).end, () => {});
     }
@@ -119,18 +119,18 @@ export class RunnerRig {
       ...changes,
     };
     const versioned = { version: this.#version, record };
-    this.runner.tellReplica({ type: 'record', versioned, isCurrent: true });
+    this.runner.notifyReplica({ type: 'record', versioned, isCurrent: true });
     await settled();
   }
 
-  async hear(from: string, message: PeerMessage): Promise<void> {
+  async receive(from: string, message: PeerMessage): Promise<void> {
     this.runner.receive(from, message);
     await settled();
   }
 
   /** Lets `b` acknowledge the entries below `end`. */
   async acked(end: number, leaderEpoch: number): Promise<void> {
-    await this.hear('b', {
+    await this.receive('b', {
       type: 'acked',
       ...memberB,
       leaderEpoch,
@@ -155,12 +155,12 @@ export class RunnerRig {
       incarnation: 'b-1',
       attempt: `b-1:${leaderEpoch}`,
     };
-    await this.hear('b', { type: 'hello', ...identity, leaderEpoch, end, starts });
+    await this.receive('b', { type: 'hello', ...identity, leaderEpoch, end, starts });
   }
 
   /** Follows `b`, whose log matches up to `end` and who commits its first entry there. */
   async follow(leaderEpoch: number, end: number): Promise<void> {
-    await this.hear('b', {
+    await this.receive('b', {
       type: 'matched',
       attempt: this.lastSent('hello').attempt,
       leaderEpoch,
@@ -174,7 +174,7 @@ export class RunnerRig {
       batches,
       highWatermark: end + 1,
     };
-    await this.hear('b', { type: 'append', append });
+    await this.receive('b', { type: 'append', append });
   }
 
   pass(ms: number): void {
@@ -192,7 +192,12 @@ export class RunnerRig {
   /** Lets `b` respond to the newest confirm round. */
   async confirm(leaderEpoch: number): Promise<void> {
     const { round } = this.lastSent('confirm');
-    await this.hear('b', { type: 'confirmed', leaderEpoch, round, storageId: memberB.storageId });
+    await this.receive('b', {
+      type: 'confirmed',
+      leaderEpoch,
+      round,
+      storageId: memberB.storageId,
+    });
   }
 
   lastSent<T extends PeerMessage['type']>(type: T): MessageOf<T> {

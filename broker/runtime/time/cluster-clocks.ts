@@ -8,7 +8,7 @@ import type { NodeClock } from './node-clock.ts';
 /** How long a difference between clocks must last before it is reported. */
 const reportAfterMs = 5_000;
 /**
- * A difference above this is reported also if the node was heard only briefly. Release 0.4.0 then
+ * A difference above this is reported also if the node was seen only briefly. Release 0.4.0 then
  * refuses to start.
  */
 const obviousMs = 60_000;
@@ -19,7 +19,7 @@ const startLookMs = 50;
 export interface ClockTools {
   readonly name: string;
   /**
-   * The node's clock and the peers that it hears. Undefined on a single node, which has nothing to
+   * The node's clock and the peers that it sees. Undefined on a single node, which has nothing to
    * compare.
    */
   readonly cluster:
@@ -85,10 +85,10 @@ export class ClusterClocks {
   }
 
   /**
-   * Compares the clocks at once if the node has heard none yet. A leader must not date an entry
+   * Compares the clocks at once if the node has received none yet. A leader must not date an entry
    * before that.
    */
-  heardPeer(): void {
+  onPeerHeartbeat(): void {
     if (this.#tools.cluster?.clock.doubtMs === Number.POSITIVE_INFINITY) {
       this.look();
     }

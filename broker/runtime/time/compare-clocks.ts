@@ -1,6 +1,6 @@
-/** A node's clocks, as its heartbeats tell them. */
-export interface ToldClocks {
-  /** The node's own time, in ms since 1970. Clocks that it has only heard do not change it. */
+/** A node's clocks, as its heartbeats report them. */
+export interface ReportedClocks {
+  /** The node's own time, in ms since 1970. Clocks that it has only received do not change it. */
   readonly clock: number;
   /**
    * The time of the node's machine. It differs from `clock` while the node does not follow its
@@ -10,7 +10,7 @@ export interface ToldClocks {
   /** Whether `clock` is confirmed. Releases before 0.5.0 never say so. */
   readonly isConfirmed?: boolean | undefined;
   /**
-   * Whether `clock` was confirmed until the node heard another confirmed time. Releases before
+   * Whether `clock` was confirmed until the node received another confirmed time. Releases before
    * 0.6.0 never say so.
    */
   readonly isDisputed?: boolean | undefined;
@@ -20,7 +20,7 @@ export interface ToldClocks {
  * The clocks in a peer's last heartbeat. A delayed heartbeat makes them seem behind, and never
  * ahead.
  */
-export interface PeerClock extends ToldClocks {
+export interface PeerClock extends ReportedClocks {
   /** When the heartbeat arrived, by this node's monotonic clock. */
   readonly heardAt: number;
 }
@@ -100,7 +100,7 @@ export function confirmedPeer(peers: readonly PeerClock[]): PeerClock | undefine
 
 /**
  * Whether a node may follow a jump of its machine's clock to this offset. It may if most of the
- * peers that it hears already use the new time, or if the jump `hasLasted` and most of the
+ * peers that it sees already use the new time, or if the jump `hasLasted` and most of the
  * machines, its own included, show it.
  */
 export function isJumpShared(

@@ -33,10 +33,10 @@ class Machine {
       every: () => () => {},
     };
     this.clock = new NodeClock(machine, cluster.names.length > 1);
-    const heard = () => this.#heard();
+    const seen = () => this.#seenPeers();
     const network = {
       get vitals() {
-        return heard();
+        return seen();
       },
     };
     this.clocks = new ClusterClocks({
@@ -55,7 +55,7 @@ class Machine {
     return [latest - this.clock.doubtMs, latest];
   }
 
-  #heard(): Map<string, PeerClock> {
+  #seenPeers(): Map<string, PeerClock> {
     const peers = [...this.#cluster.running].filter(([, peer]) => peer !== this);
     const heartbeatOf = ({ clock: { told }, isOld, staysConfirmed }: Machine): PeerClock => ({
       clock: told.clock - this.delayMs,
@@ -164,7 +164,7 @@ test('the small steps of a time server are followed at once', () => {
   }
 });
 
-test('a member never follows a clock that only its own machine has, also while it hears nobody', () => {
+test('a member never follows a clock that only its own machine has, also while it sees nobody', () => {
   for (const size of [2, 3]) {
     const cluster = new Cluster(size);
     cluster.commitsAlone = true;
@@ -350,7 +350,7 @@ test('a node that restarts with a wrong clock takes the time of a single confirm
   }
 });
 
-test('a node that can commit alone trusts its clock after a minute of silence, and only until it hears another', () => {
+test('a node that can commit alone trusts its clock after a minute of silence, and only until it sees another', () => {
   const cluster = new Cluster(3);
   cluster.commitsAlone = true;
   const n2 = cluster.start('n2', hour);

@@ -10,7 +10,7 @@ import {
   offsetOf,
   type PeerClock,
   peerOfMajority,
-  type ToldClocks,
+  type ReportedClocks,
 } from './compare-clocks.ts';
 
 /** The node ignores a difference up to this between its own time and the system clock. */
@@ -29,7 +29,7 @@ const lastingMs = 60_000;
  * reads old ones.
  */
 const steadyOfferMs = 2_000;
-/** A node that can commit alone trusts its own time when it has heard no peer for this long. */
+/** A node that can commit alone trusts its own time when it has seen no peer for this long. */
 const aloneMs = 60_000;
 
 /**
@@ -42,7 +42,7 @@ export interface ClockNews {
 
 /** The facts about a cluster by which a node judges its time. */
 export interface ClockSurroundings {
-  /** The peers that the node hears, by name. */
+  /** The peers that the node sees, by name. */
   readonly peers: ReadonlyMap<string, PeerClock>;
   /** The number of nodes in the cluster, running or not. Infinite while that is unknown. */
   readonly nodeCount: number;
@@ -87,10 +87,10 @@ export class NodeClock implements Clock {
   /** The node's own time minus monotonic time. */
   #own: number;
   #isConfirmed: boolean;
-  /** How far the latest clock that an unconfirmed node has heard is ahead of its own time. */
+  /** How far the latest clock that an unconfirmed node has seen is ahead of its own time. */
   #aheadMs = 0;
   /**
-   * How far the earliest clock that an unconfirmed node has heard is behind its own time. Infinite
+   * How far the earliest clock that an unconfirmed node has seen is behind its own time. Infinite
    * before the first.
    */
   #behindMs: number;
@@ -98,8 +98,8 @@ export class NodeClock implements Clock {
   readonly #rivals = new Set<string>();
   /** The peers at the last `compare`. */
   #peers: readonly PeerClock[] = [];
-  /** When the node last heard a peer, or else when it started, in monotonic time. */
-  #heardAt: number;
+  /** When the node last seen a peer, or else when it started, in monotonic time. */
+  #peerSeenAt: number;
   /** Whether the node needs no peer to decide its time. */
   #decidesAlone: boolean;
   /**
@@ -109,7 +109,7 @@ export class NodeClock implements Clock {
   #jump: { readonly byMs: number; readonly since: number } | undefined;
   /**
    * The time of other nodes that this one is about to take: its offset, and when it was first
-   * heard.
+   * seen.
    */
   #offer: { readonly offset: number; readonly since: number } | undefined;
 
@@ -120,7 +120,7 @@ export class NodeClock implements Clock {
     this.#isConfirmed = !isMember;
     this.#decidesAlone = !isMember;
     this.#behindMs = isMember ? Number.POSITIVE_INFINITY : 0;
-    this.#heardAt = machine.steady();
+    this.#peerSeenAt = machine.steady();
   }
 
   get setBy(): number {
@@ -136,7 +136,7 @@ export class NodeClock implements Clock {
   }
 
   /** The clocks for this node's next heartbeat. */
-  get told(): ToldClocks {
+  get told(): ReportedClocks {
     const clock = Math.floor(this.steady() + this.#own);
     return {
       clock,
@@ -172,7 +172,7 @@ export class NodeClock implements Clock {
     const peers = [...byName.values()];
     this.#peers = peers;
     if (peers.length > 0) {
-      this.#heardAt = this.steady();
+      this.#peerSeenAt = this.steady();
     }
 
     const isContradicted = isContradictedByMost(this.#own, peers, nodeCount);
@@ -269,16 +269,16 @@ export class NodeClock implements Clock {
       return;
     }
 
-    const heard = { offset: offsetOf(peer), since: peer.heardAt };
-    if (agree(heard.offset, this.#own)) {
+    const reported = { offset: offsetOf(peer), since: peer.heardAt };
+    if (agree(reported.offset, this.#own)) {
       this.#confirm();
       return;
     }
 
-    const isSameOffer = before !== undefined && agree(before.offset, heard.offset);
-    const { offset, since } = isSameOffer ? before : heard;
+    const isSameOffer = before !== undefined && agree(before.offset, reported.offset);
+    const { offset, since } = isSameOffer ? before : reported;
     // The latest reading is the one with the least delay.
-    this.#offer = { offset: Math.max(offset, heard.offset), since };
+    this.#offer = { offset: Math.max(offset, reported.offset), since };
     if (peer.heardAt - since < steadyOfferMs * timerFactor) {
       return;
     }
@@ -293,7 +293,7 @@ export class NodeClock implements Clock {
 
   /** Ends the doubt if the node can trust its own time, and otherwise measures it anew. */
   #updateDoubt(nodeCount: number, canCommitAlone: boolean): void {
-    const isLongAlone = canCommitAlone && this.steady() - this.#heardAt >= aloneMs;
+    const isLongAlone = canCommitAlone && this.steady() - this.#peerSeenAt >= aloneMs;
     this.#decidesAlone = nodeCount === 1 || (isLongAlone && !this.#isConfirmed);
 
     if (this.#isConfirmed || this.#decidesAlone) {

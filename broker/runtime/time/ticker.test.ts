@@ -22,7 +22,7 @@ test('an idle node wakes once a second', () =>
 test('an input of a partition ends the rest, even if it has no effect', () =>
   withRuntime(async (rig) => {
     await ticksIn(rig, 3_000);
-    rig.runtime.queueRunners[0]!.tell({ type: 'tick' });
+    rig.runtime.queueRunners[0]!.notify({ type: 'tick' });
     assert.is(await ticksIn(rig, 500), 10);
   }));
 
@@ -41,7 +41,7 @@ test('a busy node looks for due checkpoints twice per second, and not at each ti
     let looks = 0;
     span.dueTrim = () => void looks++;
 
-    rig.runtime.queueRunners[0]!.tell({ type: 'tick' });
+    rig.runtime.queueRunners[0]!.notify({ type: 'tick' });
     assert.is(await ticksIn(rig, 1_000), 20);
     assert.is(looks, 2);
   }));

@@ -59,7 +59,9 @@ interface Subscription {
   nextIndex: number;
 }
 
-/** Tells the watching nodes where a backlog begins: the leader's side of `backlog-watch.ts`. */
+/**
+ * Reports to the watching nodes where a backlog begins: the leader's side of `backlog-watch.ts`.
+ */
 export class BacklogNotices implements Watchers {
   readonly #node: LeadingNode;
   readonly #watchers = new Map<string, Watcher>();
@@ -117,7 +119,7 @@ export class BacklogNotices implements Watchers {
     return { led: [...this.#led.keys()], notices };
   }
 
-  /** Counts a backlog. A node that hears of 0 stops asking, so the next message is announced. */
+  /** Counts a backlog. A node that learns of 0 stops asking, so the next message is announced. */
   count(group: number, partition: number): number {
     const backlog = this.#leaderOf(partition)?.backlogOf(group) ?? unknownBacklog;
     if (backlog === 0 || backlog === unknownBacklog) {

@@ -19,7 +19,7 @@ import { WaitingLine } from './waiting-line.ts';
 import type { Notice, WatchedGroup, WatchResponse } from './watch-calls.ts';
 import { WatchLink } from './watch-link.ts';
 
-/** The interval at which leaders hear of changes among the waiting workers. */
+/** The interval at which leaders learn of changes among the waiting workers. */
 const reportMs = 1_000;
 /** A subscription is watched for this long after its last long poll. */
 const unusedMs = 60_000;
@@ -104,7 +104,9 @@ export class BacklogWatch {
     this.#followLeaders();
   }
 
-  /** Ends the watch. The waiting receives then ask their partitions, and hear why the node stops. */
+  /**
+   * Ends the watch. The waiting receives then ask their partitions, and learn why the node stops.
+   */
   close(): void {
     this.#isClosed = true;
     if (this.#lines.size > 0) {
@@ -201,7 +203,7 @@ export class BacklogWatch {
       groups: () => this.#lines.keys(),
       describe: (group) => this.#describe(group),
       isAwaited: (group) => this.#lines.get(group)?.hasReceives === true,
-      heard: (notices) => this.#heard(notices),
+      onNotices: (notices) => this.#onNotices(notices),
     });
     this.#links.set(leader, link);
     return link;
@@ -212,7 +214,7 @@ export class BacklogWatch {
     return { group, partitions: [...partitions], workers: reportedWorkers };
   }
 
-  #heard(notices: readonly Notice[]): void {
+  #onNotices(notices: readonly Notice[]): void {
     for (const notice of notices) {
       this.#lines.get(notice.group)?.notice(notice);
     }

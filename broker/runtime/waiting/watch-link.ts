@@ -20,7 +20,7 @@ export interface LinkOwner {
   /** Whether a receive waits for the subscription at this node. */
   isAwaited(group: number): boolean;
   /** Called after each response, and when the watch could not be started. */
-  heard(notices: readonly Notice[]): void;
+  onNotices(notices: readonly Notice[]): void;
 }
 
 /** Keeps one watch call open at one leading node. */
@@ -73,12 +73,12 @@ export class WatchLink {
         this.#led = response.led;
         const noticed = response.notices.map(({ group }) => group);
         this.#declined = noticed.filter((group) => !owner.isAwaited(group));
-        owner.heard(response.notices);
+        owner.onNotices(response.notices);
       } else if (follows !== 0) {
         follows = 0; // Notices may be lost, and a new watch gets them all.
       } else {
         this.#led = [];
-        owner.heard([]);
+        owner.onNotices([]);
         await pause(owner.after, retryMs, closed);
       }
     }

@@ -82,7 +82,7 @@ async function waiting(node: NodeProcess): Promise<number> {
   return consumers.reduce((sum, consumer) => sum + consumer.waiting, 0);
 }
 
-test(`${count} receivers that wait keep nobody else from working, one more is refused, and all hear the end of the node`, () =>
+test(`${count} receivers that wait keep nobody else from working, one more is refused, and all learn of the end of the node`, () =>
   withNodeProcess({}, async (node) => {
     for (const name of ['orders', 'work']) {
       await call(node, node.token, queuePaths.all, { name });
@@ -132,9 +132,9 @@ test(`${count} receivers that wait keep nobody else from working, one more is re
     const began = performance.now();
     assert.equal(await node.kill('SIGTERM'), { code: 0, signal: null });
     console.log(`the node stopped within ${(performance.now() - began).toFixed()} ms`);
-    const isToldEmpty = ({ lastResponse }: IdlePoll) =>
+    const gotEmptyResponse = ({ lastResponse }: IdlePoll) =>
       /^HTTP\/1.1 200 .*\{"messages":\[\]\}$/s.test(lastResponse);
-    await waitUntil('all have heard that there is nothing', () => polls.every(isToldEmpty));
+    await waitUntil('all have heard that there is nothing', () => polls.every(gotEmptyResponse));
   }));
 
 test.run();

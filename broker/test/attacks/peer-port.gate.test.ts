@@ -63,13 +63,13 @@ test('a peer outside the cluster can neither depose a leader nor get a response'
         'of another protocol': { ...good, alter: alter('protocol', '2') },
         'from another address': { ...good, address: '127.0.0.1:8' },
       };
-      const isHeard = async (peer: RawPeer): Promise<boolean> => {
+      const isLetIn = async (peer: RawPeer): Promise<boolean> => {
         peer.write(newestEpoch);
         await waitUntil(
           'he is turned away, or welcome',
           () => peer.ended() !== undefined || peer.isWelcome(),
         );
-        return peer.isWelcome() || b.heard.length > 0;
+        return peer.isWelcome() || b.received.length > 0;
       };
       try {
         await noneAccepted(
@@ -79,7 +79,7 @@ test('a peer outside the cluster can neither depose a leader nor get a response'
             isAccepted: async () => {
               let accepted = true;
               await withRawPeer({ node: 'b', address: b.network.address }, claim, async (peer) => {
-                accepted = await isHeard(peer);
+                accepted = await isLetIn(peer);
               });
               return accepted;
             },
@@ -87,8 +87,8 @@ test('a peer outside the cluster can neither depose a leader nor get a response'
         );
         assert.is(handled, 0);
         await withRawPeer({ node: 'b', address: b.network.address }, good, async (peer) => {
-          assert.ok(await isHeard(peer), 'the node itself is heard');
-          await waitUntil('so is its epoch', () => b.heard.includes('a 1 fenced'));
+          assert.ok(await isLetIn(peer), 'the node itself is heard');
+          await waitUntil('so is its epoch', () => b.received.includes('a 1 fenced'));
         });
       } finally {
         await stopPeer(b);
@@ -108,7 +108,7 @@ test('strangers who only connect are cut off, and disturb neither the nodes that
     const c = await start('c');
     try {
       introduceAll({ a, b });
-      await waitUntil('a is connected', () => b.heard.includes('connected a'));
+      await waitUntil('a is connected', () => b.received.includes('connected a'));
       const port = Number(b.network.listening.split(':')[1]);
       // Sends either the start of a TLS handshake or nothing.
       const strangers = ['', '\x16\x03\x01'].flatMap((greeting) =>
@@ -132,9 +132,9 @@ test('strangers who only connect are cut off, and disturb neither the nodes that
       introduceAll({ a, b, c });
       await waitUntil(
         'c is connected',
-        () => b.heard.includes('connected c') || c.heard.includes('connected b'),
+        () => b.received.includes('connected c') || c.received.includes('connected b'),
       );
-      assert.not(b.heard.includes('disconnected a'));
+      assert.not(b.received.includes('disconnected a'));
     } finally {
       for (const peer of [a, b, c]) {
         await stopPeer(peer);
@@ -187,7 +187,7 @@ test('floods and malformed frames do not disturb other peers', () =>
     async ({ a, b }) => {
       await waitUntil(
         'both are connected',
-        () => a.heard.includes('connected b') && b.heard.includes('connected a'),
+        () => a.received.includes('connected b') && b.received.includes('connected a'),
       );
       const { address } = b.network;
       const url = `http://${address}`;
@@ -261,10 +261,10 @@ test('floods and malformed frames do not disturb other peers', () =>
       for (const socket of idle) {
         socket.destroy();
       }
-      for (const { heard } of [a, b]) {
+      for (const { received } of [a, b]) {
         assert.not(
-          heard.some((line) => /^disconnected [ab]$/.test(line)),
-          `${heard}`,
+          received.some((line) => /^disconnected [ab]$/.test(line)),
+          `${received}`,
         );
       }
     },

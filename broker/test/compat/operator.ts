@@ -50,7 +50,7 @@ export async function operateUnderLoad(
   { release, mqtt, refusal }: Upgrade,
   steps: (operator: Operator, nodes: ThreeNodes) => Promise<void>,
 ): Promise<FaultReport> {
-  const told: string[] = [];
+  const logLines: string[] = [];
   let failure: unknown;
   // The clients only stop when the fault returns, so its error waits until then.
   const fault: Fault = async ({ cluster }) => {
@@ -69,14 +69,14 @@ export async function operateUnderLoad(
     release,
     mqtt,
     plan: { faults: [fault] },
-    tell: (text) => told.push(text),
+    log: (text) => logLines.push(text),
   });
   const { anomalies, history } = report;
   if (failure !== undefined) {
     throw failure;
   }
-  assert.equal(anomalies.slice(0, 20), [], told.join('\n'));
-  const crashes = told.filter(
+  assert.equal(anomalies.slice(0, 20), [], logLines.join('\n'));
+  const crashes = logLines.filter(
     (text) => text.includes('ended by itself') && !text.includes(refusal),
   );
   assert.equal(crashes, []);

@@ -54,12 +54,12 @@ test('calls work in both directions while a peer changes between 0.6.0 and this 
   try {
     for (const Network of [OldNetwork, undefined, OldNetwork]) {
       await b.network.close();
-      a.heard.length = 0;
+      a.received.length = 0;
       b = await startPeer('b', { settings, advertise }, Network);
       await b.proxy.close();
       proxy.target = b.proxy.target;
       introduceAll({ a, b });
-      await waitUntil('b is connected', () => a.heard.includes('connected b'), { everyMs: 5 });
+      await waitUntil('b is connected', () => a.received.includes('connected b'), { everyMs: 5 });
 
       await callTwice(a, b, 'b');
       await callTwice(b, a, 'a');

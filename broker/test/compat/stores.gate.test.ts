@@ -355,7 +355,7 @@ test('a data directory of commit e2a567f4 opens after kill -9, and its leases, d
  * The values that commit 8cfcedac gave its clients: a lease token, the UUID of a waiting job, and
  * the id of an SQS key.
  */
-const toldByLevel6 = {
+const issuedByLevel6 = {
   checkpointed: {
     lease: '4.11.5.2.8.1.1.6063242089653710.db28162029a7c8cb',
     uuid: '1cf80bed-7b66-8004-9000-000000000007',
@@ -381,7 +381,7 @@ test('a data directory of commit 8cfcedac opens after kill -9 with its unique jo
         'the level rises',
         async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
       );
-      for (const [name, { lease, uuid, accessKeyId }] of Object.entries(toldByLevel6)) {
+      for (const [name, { lease, uuid, accessKeyId }] of Object.entries(issuedByLevel6)) {
         const login = { username: name, password: 'long password' };
         await using user = await connect({
           nodes,

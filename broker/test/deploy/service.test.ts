@@ -83,10 +83,10 @@ test('the example names every variable of a node except the settings file', () =
 test('the commented-out settings of the example are the defaults', async () => {
   const [own, ofUnit] = envText.split('# Set by') as [string, string];
   assert.match(ofUnit, /^#CHASQUI_NODE_DATA/m);
-  const told = own.replaceAll('\n#CHASQUI_', '\nCHASQUI_');
-  assert.is.not(told, own);
+  const uncommented = own.replaceAll('\n#CHASQUI_', '\nCHASQUI_');
+  assert.is.not(uncommented, own);
   await withService(envText, (_, byDefault) =>
-    withService(told, (__, settings) => {
+    withService(uncommented, (__, settings) => {
       const { peerListen } = settings.cluster!;
       assert.is(settings.cluster!.peerAdvertise, peerListen);
       assert.is(settings.partitions, limits.partitionsDefault);

@@ -1,4 +1,4 @@
-// The last check: the broker keeps an incident with its culprit, and tells it after the end.
+// The last check: the broker keeps an incident with its culprit, and reports it after the end.
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { Printed, type } from './on-call.ts';
 

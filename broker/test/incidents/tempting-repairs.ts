@@ -119,7 +119,7 @@ const crashingInput: Incident = {
     });
     const queue = scene.client.queue('imports');
     await queue.send({ payload: 'huge' });
-    // Each worker takes the job, and is never heard of again.
+    // Each worker takes the job, and is never seen again.
     for (const consumer of ['pod-1', 'pod-2']) {
       await queue.receiveBatch({ consumer, waitMs: 20_000 });
     }

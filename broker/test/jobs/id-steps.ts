@@ -38,8 +38,8 @@ function startSend(rig: IdRig, caller: Caller, dedupId: string, lastOfKey: Map<s
     }
 
     expected.job.id ??= receipt.id;
-    const told = [receipt.id ?? receipt, receipt.duplicate === true];
-    assert.equal(told, [expected.job.id, expected.duplicate], call);
+    const reported = [receipt.id ?? receipt, receipt.duplicate === true];
+    assert.equal(reported, [expected.job.id, expected.duplicate], call);
     if (!receipt.duplicate) {
       assert.ok(receipt.offset > (lastOfKey.get(key) ?? 0), `${call} before an earlier send`);
       lastOfKey.set(key, receipt.offset);

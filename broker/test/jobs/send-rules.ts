@@ -8,7 +8,7 @@ export const users = ['ann', 'ann', 'bob'];
 const sizes = [10, 10, 15];
 
 /** The offset of a stored message, `duplicate of N`, or the code of a refusal. */
-function told(reply: ReplyValue): number | string {
+function resultOf(reply: ReplyValue): number | string {
   const outcome = reply.type === 'published' ? reply.outcomes[0]! : { refused: reply.type };
   if ('refused' in outcome) {
     return outcome.refused;
@@ -66,7 +66,7 @@ function request({ leader, now }: JobModel, message: Drawn): ReplyValue {
 
 export function send(model: JobModel): void {
   const message = drawMessage(model);
-  const result = told(request(model, message));
+  const result = resultOf(request(model, message));
   freeIdOfLateJobs(
     model,
     message.dedupId,
@@ -210,7 +210,7 @@ export function correct(model: JobModel): void {
   }
   const original = model.random.pick(model.jobs);
   const size = model.random.pick(sizes);
-  const result = told(model.leader.correct(original.offset, { size }));
+  const result = resultOf(model.leader.correct(original.offset, { size }));
   model.mayOverflow = false;
   const isDead = original.state === 'dead';
   const isOver = !isDead && model.deadlineOf(original) <= model.now;

@@ -83,7 +83,7 @@ function receive(model: JobModel): void {
   }
   const reply = model.leader.responses[id];
   if (reply === undefined) {
-    model.leader.tell({ type: 'cancelReceive', group, id });
+    model.leader.input({ type: 'cancelReceive', group, id });
   }
   const grants = reply?.type === 'received' ? reply.grants : [];
   for (const grant of grants) {
@@ -158,7 +158,9 @@ const onOne = (
 
 const isLeased = ({ state }: Job) => state === 'leased';
 
-/** Makes the rule of a way to settle. `change` returns the outcome that the consumer must hear. */
+/**
+ * Makes the rule of a way to settle. `change` returns the outcome that the consumer must receive.
+ */
 const settling = (
   weight: number,
   action: SettleAction,
@@ -375,7 +377,7 @@ export const eventRules: Readonly<Record<string, VerbRule>> = {
   checkpoint: { weight: 2, run: (model) => model.leader.checkpoint() },
   'short history': {
     weight: 3,
-    run: ({ leader }) => leader.tell({ type: 'trim', below: leader.rows.length }),
+    run: ({ leader }) => leader.input({ type: 'trim', below: leader.rows.length }),
   },
   upgrade: {
     weight: 1,

@@ -171,7 +171,7 @@ scenario('the advice for a drop fits its reason and its reader', async (node) =>
   await node.call('POST', '/topics', { name: 'vault', private: true });
   await node.call('PUT', grantPath('ana', 'vault/door'), { rights: ['consume'] });
   const { password } = await createToken(node, { pattern: 'meters' });
-  const told = async (topic: string, payload: string, login = {}, reader = admin) => {
+  const adviceFor = async (topic: string, payload: string, login = {}, reader = admin) => {
     aheadMs += 300_000;
     await pass(node, 0);
     const device = await node.connect({ clientId: 'lamp', protocolVersion: 4, ...login });
@@ -183,26 +183,29 @@ scenario('the advice for a drop fits its reason and its reader', async (node) =>
 
   const lack = 'it lacks the publish permission on';
   assert.is(
-    await told('vault/door', 'open'),
+    await adviceFor('vault/door', 'open'),
     `${lack} vault/door. chasqui grant add ana vault/door --consume --publish  (first check that ana should have the publish permission)`,
   );
   assert.is(
-    await told('vault/door', 'open', {}, { user: 'ana', admin: false }),
+    await adviceFor('vault/door', 'open', {}, { user: 'ana', admin: false }),
     `${lack} vault/door. Ask the owner of vault/door or an admin to grant ana the publish permission.`,
   );
   assert.is(
-    await told('vault/a; b', 'open'),
+    await adviceFor('vault/a; b', 'open'),
     `${lack} vault/a; b. If ana should have the publish permission on vault/a; b, grant it.`,
   );
   assert.is(
-    await told('vault/door', 'open', { password }),
+    await adviceFor('vault/door', 'open', { password }),
     'its token meters lacks the publish permission on vault/door. Create a token with the publish permission.',
   );
   assert.is(
-    await told('camera/a', 'x'.repeat(5 * 2 ** 20)),
+    await adviceFor('camera/a', 'x'.repeat(5 * 2 ** 20)),
     'a payload for camera/a is over the limit of 4 MiB. Make device lamp send smaller messages.',
   );
-  assert.match(await told(`a${'/b'.repeat(130)}`, '1'), /is not valid\. Correct the topic name/);
+  assert.match(
+    await adviceFor(`a${'/b'.repeat(130)}`, '1'),
+    /is not valid\. Correct the topic name/,
+  );
 });
 
 scenario('drops are a cause until the next one is overdue, also with new ids', async (node) => {

@@ -76,8 +76,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'gathered sends: another request overtakes them',
-    find: 'this.#gathered.passOn();\n      this.tell({ ...input, id } as I);',
-    replace: 'this.tell({ ...input, id } as I);',
+    find: 'this.#gathered.passOn();\n      this.notify({ ...input, id } as I);',
+    replace: 'this.notify({ ...input, id } as I);',
     killer: { test: 'partition/partition-runner.test' },
   },
   {

@@ -27,7 +27,7 @@ function takeImage(operator: Operator, name: string): () => void {
   };
 }
 
-/** Sends in two rounds. The second tells the followers that the first is committed. */
+/** Sends in two rounds. The second notifies the followers that the first is committed. */
 async function sendWithProof(operator: Operator): Promise<void> {
   await operator.send(4);
   await operator.send(1);

@@ -137,7 +137,7 @@ export class FaultInjector {
    * detected.
    */
   #rollBack(node: ReplicaNode): boolean {
-    const canBeTold = () => {
+    const canBeNotified = () => {
       const { leader, inSync } = this.#world.coordinator.now.records.get(0)!.record;
       const isServing =
         leader !== undefined && this.#nodes.get(leader)!.machine?.leading?.isServing;
@@ -150,13 +150,13 @@ export class FaultInjector {
       );
       return isServing && leader !== node.name && isMember && areWhole;
     };
-    if (!canBeTold()) {
+    if (!canBeNotified()) {
       return false;
     }
     node.copyDisk();
     const { storageId } = node.disk.state;
     this.#world.time.plan(this.#world.random.between(100, 2_000), () => {
-      if (!canBeTold() || node.disk.state.storageId !== storageId) {
+      if (!canBeNotified() || node.disk.state.storageId !== storageId) {
         return;
       }
       node.crash(true);

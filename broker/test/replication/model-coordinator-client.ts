@@ -40,7 +40,7 @@ export class ModelCoordinatorClient implements Coordinator {
   readonly #shared: ModelCoordinator;
   readonly #zone: string | undefined;
   #connection: Connection = { isOpen: true };
-  #hear: ((event: CoordinatorEvent) => void) | undefined;
+  #onEvent: ((event: CoordinatorEvent) => void) | undefined;
   #registration: Registration | undefined;
   /**
    * The incarnation of this session. Undefined before the registration and after the session ends.
@@ -50,7 +50,7 @@ export class ModelCoordinatorClient implements Coordinator {
   /**
    * The incarnation that the process knows. It lags if the notification was lost with a connection.
    */
-  #toldIncarnation: string | undefined;
+  #notifiedIncarnation: string | undefined;
   #sessions = 1;
   #isOpened = false;
   #isExpired = false;
@@ -112,10 +112,10 @@ export class ModelCoordinatorClient implements Coordinator {
     return this.#connection.isOpen;
   }
 
-  open(hear: (event: CoordinatorEvent) => void): void {
-    this.#hear = hear;
+  open(onEvent: (event: CoordinatorEvent) => void): void {
+    this.#onEvent = onEvent;
     this.#isOpened = true;
-    this.#tellLater({ type: 'session', state: 'reachable' });
+    this.#notifyLater({ type: 'session', state: 'reachable' });
     this.#noticeAll();
   }
 
@@ -126,7 +126,7 @@ export class ModelCoordinatorClient implements Coordinator {
 
   /** Ends the process without closing its session, which then times out. */
   die(): void {
-    this.#hear = undefined;
+    this.#onEvent = undefined;
     this.cut();
     this.#shared.clients.delete(this);
   }
@@ -142,7 +142,7 @@ export class ModelCoordinatorClient implements Coordinator {
     const cut = this.#connection;
     time.plan(this.#shared.delay(), () => {
       if (this.#connection === cut) {
-        this.#tell({ type: 'session', state: 'suspended' });
+        this.#notify({ type: 'session', state: 'suspended' });
       }
     });
     time.plan(faults.sessionTimeoutMs, () => {
@@ -154,7 +154,7 @@ export class ModelCoordinatorClient implements Coordinator {
 
   /** Reconnects: in the old session if it is still alive, otherwise in a new one. */
   mend(): void {
-    if (this.#connection.isOpen || this.#hear === undefined) {
+    if (this.#connection.isOpen || this.#onEvent === undefined) {
       return;
     }
     this.#connection = { isOpen: true };
@@ -179,7 +179,7 @@ export class ModelCoordinatorClient implements Coordinator {
       }
       this.#isUnchecked = !trusts(this.#shared.view);
       if (this.#isUnchecked) {
-        this.#tellLater({ type: 'distrusted' });
+        this.#notifyLater({ type: 'distrusted' });
       } else {
         goOn();
       }
@@ -212,7 +212,7 @@ export class ModelCoordinatorClient implements Coordinator {
       }
       // The process may have a newer incarnation by the time this response arrives.
       return () => {
-        this.#toldIncarnation = this.#lastIncarnation;
+        this.#notifiedIncarnation = this.#lastIncarnation;
         respond(
           outcome.type === 'registered'
             ? { ...outcome, incarnation: this.#lastIncarnation! }
@@ -332,7 +332,7 @@ export class ModelCoordinatorClient implements Coordinator {
     if (topic === 'cluster' && !this.#shared.wasRaised) {
       return;
     }
-    if (this.#hear === undefined || (typeof topic === 'number' && !this.#watched.has(topic))) {
+    if (this.#onEvent === undefined || (typeof topic === 'number' && !this.#watched.has(topic))) {
       return;
     }
     const expected = this.#noticed.get(topic);
@@ -347,7 +347,7 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#noticed.delete(topic);
     const event = eventOf(topic, state);
     if (event !== undefined) {
-      this.#tellLater(event);
+      this.#notifyLater(event);
     }
     // A stale server catches up, and then fires its watch.
     const { sequence } = this.#shared.now;
@@ -401,7 +401,7 @@ export class ModelCoordinatorClient implements Coordinator {
   #once<T>(respond: (value: T) => void): (value: T) => void {
     let hasResponded = false;
     return (value) => {
-      if (!hasResponded && this.#hear !== undefined) {
+      if (!hasResponded && this.#onEvent !== undefined) {
         respond(value);
       }
       hasResponded = true;
@@ -455,7 +455,7 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#isExpired = false;
     this.#sessions += 1;
     this.#seen = 0;
-    this.#tellLater({ type: 'session', state: 'expired' });
+    this.#notifyLater({ type: 'session', state: 'expired' });
     const registration = this.#registration;
     if (registration === undefined) {
       this.#resume();
@@ -466,7 +466,7 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#exchange(() => {
       const reason = this.#shared.registerAgain(this.node, registration, incarnation);
       if (reason !== undefined) {
-        this.#tellLater({ type: 'superseded', reason });
+        this.#notifyLater({ type: 'superseded', reason });
         return;
       }
       this.#incarnation = incarnation;
@@ -477,10 +477,10 @@ export class ModelCoordinatorClient implements Coordinator {
 
   #resume(): void {
     const incarnation = this.#lastIncarnation;
-    if (incarnation !== undefined && incarnation !== this.#toldIncarnation) {
-      this.#tellLater({ type: 'registered', incarnation });
+    if (incarnation !== undefined && incarnation !== this.#notifiedIncarnation) {
+      this.#notifyLater({ type: 'registered', incarnation });
     }
-    this.#tellLater({ type: 'session', state: 'reachable' });
+    this.#notifyLater({ type: 'session', state: 'reachable' });
     for (const call of this.#insistent) {
       this.#try(call);
     }
@@ -513,28 +513,28 @@ export class ModelCoordinatorClient implements Coordinator {
     });
   }
 
-  #tellLater(event: CoordinatorEvent): void {
-    this.#later(() => this.#tell(event));
+  #notifyLater(event: CoordinatorEvent): void {
+    this.#later(() => this.#notify(event));
   }
 
-  #tell(event: CoordinatorEvent): void {
+  #notify(event: CoordinatorEvent): void {
     if (event.type === 'record' && !this.#watched.has(event.partition)) {
       return;
     }
     if (event.type === 'registered') {
-      this.#toldIncarnation = event.incarnation;
+      this.#notifiedIncarnation = event.incarnation;
     }
-    this.#hear?.(event);
+    this.#onEvent?.(event);
   }
 
   /** Delivers a response on this connection, after all earlier ones. */
-  #later(tell: () => void): void {
+  #later(notify: () => void): void {
     const { time } = this.#shared;
     const connection = this.#connection;
     this.#respondedAt = Math.max(time.now + this.#shared.delay(), this.#respondedAt + instantMs);
     time.plan(this.#respondedAt - time.now, () => {
       if (connection.isOpen) {
-        tell();
+        notify();
       }
     });
   }

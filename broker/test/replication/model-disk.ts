@@ -48,7 +48,7 @@ export class ModelDisk {
   /** Whether the disk lost entries without any sign in its identity. */
   isRolledBack = false;
   /** Whether the rollback lost committed entries, which the leader must detect. */
-  mustBeTold = false;
+  mustBeDetected = false;
 
   constructor(storageId: string) {
     this.state = emptyDisk(storageId, 0);
@@ -68,7 +68,7 @@ export class ModelDisk {
     this.state = { ...this.state, storageId };
     this.hasLost = false;
     this.isRolledBack = false;
-    this.mustBeTold = false;
+    this.mustBeDetected = false;
   }
 
   /** Replaces the disk with an empty one. */
@@ -76,7 +76,7 @@ export class ModelDisk {
     this.state = emptyDisk(storageId, 0);
     this.hasLost = true;
     this.isRolledBack = false;
-    this.mustBeTold = false;
+    this.mustBeDetected = false;
   }
 
   /** Replaces the disk with an older copy. */

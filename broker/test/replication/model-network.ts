@@ -41,19 +41,19 @@ export class ModelNetwork<Message> {
       if (other === node) {
         continue;
       }
-      this.#tell(() => this.#ends.get(node) === end && end.connected(other));
-      this.#tell(() => this.#ends.get(other) === otherEnd && otherEnd.connected(node));
+      this.#notifyLater(() => this.#ends.get(node) === end && end.connected(other));
+      this.#notifyLater(() => this.#ends.get(other) === otherEnd && otherEnd.connected(node));
     }
   }
 
-  /** Removes a dead process. With `isHeard`, its peers see the disconnection after a delay. */
-  leave(node: string, isHeard: boolean): void {
+  /** Removes a dead process. With `isNoticed`, its peers see the disconnection after a delay. */
+  leave(node: string, isNoticed: boolean): void {
     this.#ends.delete(node);
-    if (!isHeard) {
+    if (!isNoticed) {
       return;
     }
     for (const [other, end] of this.#ends) {
-      this.#tell(() => this.#ends.get(other) === end && end.disconnected(node));
+      this.#notifyLater(() => this.#ends.get(other) === end && end.disconnected(node));
     }
   }
 
@@ -115,7 +115,7 @@ export class ModelNetwork<Message> {
     if (!this.#cuts.delete(`${from} ${to}`)) {
       return;
     }
-    this.#tell(() => this.#ends.has(to) && this.#ends.get(from)?.connected(to));
+    this.#notifyLater(() => this.#ends.has(to) && this.#ends.get(from)?.connected(to));
   }
 
   mendAll(): void {
@@ -124,8 +124,8 @@ export class ModelNetwork<Message> {
     }
   }
 
-  #tell(tell: () => unknown): void {
-    this.#time.plan(this.#random.next() * this.#faults.delayMs, tell);
+  #notifyLater(notify: () => unknown): void {
+    this.#time.plan(this.#random.next() * this.#faults.delayMs, notify);
   }
 
   #arrival(from: string, to: string): number {

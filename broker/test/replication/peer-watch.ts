@@ -16,7 +16,7 @@ const unreachableMs = 1_500;
 /** Tracks which peers a node can reach. */
 export class PeerWatch {
   readonly #others: readonly string[];
-  readonly #heardAt = new Map<string, number>();
+  readonly #lastSeenAt = new Map<string, number>();
   /** The node that gets the reports. */
   controller: string | undefined;
 
@@ -24,13 +24,13 @@ export class PeerWatch {
     this.#others = others;
   }
 
-  heard(node: string, now: number): void {
-    this.#heardAt.set(node, now);
+  recordSeen(node: string, now: number): void {
+    this.#lastSeenAt.set(node, now);
   }
 
   /** Builds the report for the controller. */
   report(partition: number, { log, leading }: ReplicaMachine, now: number): NodeReport {
-    const isSilent = (other: string) => now - (this.#heardAt.get(other) ?? 0) > unreachableMs;
+    const isSilent = (other: string) => now - (this.#lastSeenAt.get(other) ?? 0) > unreachableMs;
     return {
       at: now,
       unreachable: new Set(this.#others.filter(isSilent)),

@@ -131,7 +131,7 @@ export class ReplicaChecker {
         continue;
       }
       disk.isRolledBack = false;
-      disk.mustBeTold = false;
+      disk.mustBeDetected = false;
     }
     let electable = 0;
     for (const { node, storageId } of record.inSync) {

@@ -63,7 +63,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   readonly disk: ModelDisk;
   /** Makes the next write fail with a full disk. */
   isFull = false;
-  /** The free space that the replica is told. */
+  /** The free space that is reported to the replica. */
   #freeBytes: number | undefined;
   readonly #world: ReplicaWorld;
   #life: Life | undefined;
@@ -130,7 +130,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       held: undefined,
     };
     this.#life = life;
-    client.open((event) => this.#when(life, () => this.#heard(life, event)));
+    client.open((event) => this.#when(life, () => this.#onCoordinatorEvent(life, event)));
     this.#register(life, false);
   }
 
@@ -211,7 +211,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     if (this.#copy === undefined) {
       return;
     }
-    this.disk.mustBeTold = this.#copy.end < committed;
+    this.disk.mustBeDetected = this.#copy.end < committed;
     this.disk.isRolledBack = this.#copy.end < this.disk.state.end;
     this.disk.state = this.#copy;
   }
@@ -238,20 +238,20 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     if (log.writeEnd - log.committed > uncommittedMax) {
       return;
     }
-    this.#tell(life, { type: 'append', batch: batchOf(this.#row(log.writeEnd, log.leaderEpoch)) });
+    this.#feed(life, { type: 'append', batch: batchOf(this.#row(log.writeEnd, log.leaderEpoch)) });
   }
 
   setFreeBytes(freeBytes: number): void {
     this.#freeBytes = freeBytes;
     if (this.#life !== undefined) {
       const deletionFreesSpace = this.disk.state.end % 3 > 0;
-      this.#tell(this.#life, { type: 'space', freeBytes, deletionFreesSpace });
+      this.#feed(this.#life, { type: 'space', freeBytes, deletionFreesSpace });
     }
   }
 
   confirm(id: number, logEnd?: number): void {
     if (this.#life !== undefined) {
-      this.#tell(this.#life, { type: 'confirm', id, logEnd });
+      this.#feed(this.#life, { type: 'confirm', id, logEnd });
     }
   }
 
@@ -277,7 +277,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     }
     this.#when(life, () => {
       const { now } = this.#world.time;
-      life.peers.heard(from, now);
+      life.peers.recordSeen(from, now);
       if (message.type === 'report') {
         life.control.reported(from, { ...message.report, at: now });
       } else if (message.type !== 'ping') {
@@ -292,7 +292,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       return;
     }
     this.#when(life, () => life.control.connected(node));
-    this.#tell(life, { type: 'connected', node });
+    this.#feed(life, { type: 'connected', node });
   }
 
   disconnected(node: string): void {
@@ -301,7 +301,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       return;
     }
     this.#when(life, () => life.control.disconnected(node, this.#world.time.now));
-    this.#tell(life, { type: 'disconnected', node });
+    this.#feed(life, { type: 'disconnected', node });
   }
 
   #when(life: Life, happen: () => void): void {
@@ -315,7 +315,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     }
   }
 
-  #tell(life: Life, input: ReplicaInput): void {
+  #feed(life: Life, input: ReplicaInput): void {
     this.#when(life, () => this.#step(life, input));
   }
 
@@ -386,19 +386,19 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         return;
       case 'propose':
         life.client.propose(partition, effect.proposal, (outcome) =>
-          this.#tell(life, { type: 'proposed', nonce: effect.proposal.record.nonce, outcome }),
+          this.#feed(life, { type: 'proposed', nonce: effect.proposal.record.nonce, outcome }),
         );
         return;
       case 'readRecord':
         life.client.read(partition, true, (versioned) => {
           if (versioned !== undefined) {
-            this.#tell(life, { type: 'record', versioned, isCurrent: true });
+            this.#feed(life, { type: 'record', versioned, isCurrent: true });
           }
         });
         return;
       case 'checkVersion':
         life.client.checkVersion(partition, effect.version, (isCurrent) =>
-          this.#tell(life, { type: 'versionChecked', check: effect.check, isCurrent }),
+          this.#feed(life, { type: 'versionChecked', check: effect.check, isCurrent }),
         );
         return;
       case 'install':
@@ -409,7 +409,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
           () => `${this.name} leads in ${effect.leaderEpoch} from ${life.machine!.log.writeEnd}`,
         );
         checker.leads(this.name, life.name, effect.leaderEpoch);
-        this.#tell(life, {
+        this.#feed(life, {
           type: 'append',
           batch: batchOf(this.#row(life.machine!.log.writeEnd, effect.leaderEpoch)),
         });
@@ -460,8 +460,8 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       },
       highWatermark: () => life().machine!.log.committed,
       whenItRuns: (happen) => this.#when(life(), happen),
-      written: () => this.#tell(life(), { type: 'written' }),
-      notWritten: () => this.#tell(life(), { type: 'notWritten' }),
+      written: () => this.#feed(life(), { type: 'written' }),
+      notWritten: () => this.#feed(life(), { type: 'notWritten' }),
     };
   }
 
@@ -474,7 +474,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       }
       rows.push(row);
     }
-    this.#tell(life, { type: 'rowsRead', to, from, batches: rows.map(batchOf) });
+    this.#feed(life, { type: 'rowsRead', to, from, batches: rows.map(batchOf) });
   }
 
   #install(life: Life, from: string): void {
@@ -489,7 +489,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const leader = this.#world.nodeOf(from);
     const log = leader.machine?.log;
     if (log === undefined || leader.isPaused || random.chance(0.2)) {
-      this.#tell(life, { type: 'installed', log: undefined });
+      this.#feed(life, { type: 'installed', log: undefined });
       return;
     }
     const { state } = leader.disk;
@@ -502,7 +502,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const installed = { floor: Math.min(state.floor, end), end, highWatermark: end, starts };
     trace(() => `${this.name} installs [${state.floor}, ${end}) of ${from}`);
     this.disk.install(installed, rows);
-    this.#tell(life, { type: 'installed', log: estimatedLog(installed), cancelledFreeBytes });
+    this.#feed(life, { type: 'installed', log: estimatedLog(installed), cancelledFreeBytes });
   }
 
   #committed(life: Life, highWatermark: number): void {
@@ -524,9 +524,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     checker.leaderCommits(this.name, from, highWatermark);
   }
 
-  #heard(life: Life, event: CoordinatorEvent): void {
+  #onCoordinatorEvent(life: Life, event: CoordinatorEvent): void {
     const { time, trace } = this.#world;
-    life.control.hear(event, time.now);
+    life.control.handleEvent(event, time.now);
     switch (event.type) {
       case 'session':
         this.#step(life, { type: 'coordinator', isReachable: event.state === 'reachable' });
@@ -555,7 +555,7 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
       if (life.isDead) {
         return;
       }
-      this.#tell(life, { type: 'tick' });
+      this.#feed(life, { type: 'tick' });
       this.#tick(life);
     });
   }

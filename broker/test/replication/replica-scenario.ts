@@ -146,9 +146,9 @@ export class ReplicaScenario implements ScenarioWorld {
   /**
    * Acts on the nodes one by one. Time passes in between, which makes the order of events fixed.
    */
-  #each(names: string | undefined, tell: (node: ReplicaNode) => void): void {
+  #each(names: string | undefined, act: (node: ReplicaNode) => void): void {
     for (const name of names!.split(' ')) {
-      tell(this.#node(name));
+      act(this.#node(name));
       this.#built.runUntil(this.#built.time.now + 100);
     }
   }

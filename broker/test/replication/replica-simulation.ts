@@ -196,9 +196,9 @@ export class ReplicaSimulation {
         `under-protected: ${record.replicas}, ${record.minInSync} must be in sync`,
       );
     }
-    const untold = [...this.#cluster.nodes.values()].find(({ disk }) => disk.mustBeTold);
-    if (untold !== undefined) {
-      throw new ReplicaViolation('broken invariant', `nobody noticed what ${untold.name} lost`);
+    const undetected = [...this.#cluster.nodes.values()].find(({ disk }) => disk.mustBeDetected);
+    if (undetected !== undefined) {
+      throw new ReplicaViolation('broken invariant', `nobody noticed what ${undetected.name} lost`);
     }
     if (missing.length > 0 || record.target !== undefined) {
       throw new ReplicaViolation(

@@ -31,12 +31,15 @@ export class ScenarioError extends Error {}
 
 export function parseScenario(source: string): Scenario {
   const lines = source.split('\n').map((text, index) => ({ line: index + 1, text: text.trim() }));
-  const told = lines.filter(({ text }) => text !== '' && !text.startsWith('#'));
-  const border = told.findIndex(({ text }) => text === 'trace:');
+  const commandLines = lines.filter(({ text }) => text !== '' && !text.startsWith('#'));
+  const border = commandLines.findIndex(({ text }) => text === 'trace:');
   if (border === -1) {
     throw new ScenarioError('there is no line `trace:`');
   }
-  return { commands: told.slice(0, border), trace: told.slice(border + 1).map(({ text }) => text) };
+  return {
+    commands: commandLines.slice(0, border),
+    trace: commandLines.slice(border + 1).map(({ text }) => text),
+  };
 }
 
 /**

@@ -156,13 +156,17 @@ export function openapiChecker(document: object): (exchange: Exchange) => void {
 }
 
 function checkProblem(where: string, status: number, body: unknown): ErrorCode {
-  const { code, status: told, title } = body as { code: string; status: number; title: string };
+  const {
+    code,
+    status: statusInBody,
+    title,
+  } = body as { code: string; status: number; title: string };
   if (!isErrorCode(code)) {
     throw new Error(`${where}: ${code} is not in the catalogue`);
   }
   const kind = errorCatalogue[code];
-  if (told !== status || kind.status !== status) {
-    throw new Error(`${where}: ${code} has status ${kind.status}, told ${told}`);
+  if (statusInBody !== status || kind.status !== status) {
+    throw new Error(`${where}: ${code} has status ${kind.status}, told ${statusInBody}`);
   }
   if (title !== kind.sentence) {
     throw new Error(`${where}: the title is not the sentence of ${code}`);

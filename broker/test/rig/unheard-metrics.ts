@@ -1,7 +1,7 @@
 import type { ListenerContext } from '../../listeners/listener.ts';
 
 /** Metrics that discard everything. */
-export const unheardMetrics: ListenerContext['metrics'] = {
+export const noopMetrics: ListenerContext['metrics'] = {
   answered: () => {},
   refused: () => {},
   refusedItems: () => {},

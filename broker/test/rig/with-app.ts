@@ -1,6 +1,6 @@
 import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
-import { unheardMetrics } from './unheard-metrics.ts';
+import { noopMetrics } from './unheard-metrics.ts';
 
 export type App = ReturnType<typeof buildApp>;
 
@@ -50,7 +50,7 @@ class ReusableApp {
       log: forwardTo(() => this.parts.log),
       now: () => this.parts.now(),
       version: '0.0.0-test',
-      metrics: unheardMetrics,
+      metrics: noopMetrics,
       ...(parts.idleMs === undefined ? {} : { idleMs: parts.idleMs }),
     });
     this.app.addHook('onRequest', (_request, reply, done) => {

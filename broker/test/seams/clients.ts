@@ -1,6 +1,6 @@
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../../tui/client/client.ts';
 
-/** The clients of a row. They tell the cell about each message that arrives. */
+/** The clients of a row. They notify the cell of each message that arrives. */
 export interface Clients {
   /**
    * Finds the queue or subscription from which the clients receive, for a row that builds on this

@@ -21,7 +21,7 @@ export class BusyQueue {
   constructor(simulation: AuditedCluster, node: SimulatedNode) {
     this.#simulation = simulation;
     this.#node = node;
-    this.#client = new ScenarioClient('steady', { simulation, composed: new Map(), tell() {} });
+    this.#client = new ScenarioClient('steady', { simulation, composed: new Map(), trace() {} });
     this.#client.payloadBytes = scaledMegabyte;
   }
 

@@ -64,8 +64,12 @@ export class FullDisks implements DiskMishap {
     this.#nodes = [...cluster.nodes.values()];
     this.#crowded = random.chance(0.4) ? random.pick(this.#nodes) : undefined;
 
-    const tell = (line: string) => cluster.trace(line);
-    this.#client = new ScenarioClient('filler', { simulation: cluster, composed: new Map(), tell });
+    const trace = (line: string) => cluster.trace(line);
+    this.#client = new ScenarioClient('filler', {
+      simulation: cluster,
+      composed: new Map(),
+      trace,
+    });
     this.#client.payloadBytes = fillingBytes;
   }
 

@@ -23,18 +23,18 @@ testPeerNetwork({
     const model = new ModelPeerNetwork(streams, random, { unreachableMs: 100, brokenSnapshot: 0 });
     const join = (name: string): ContractNode & { readonly process: ProcessTime } => {
       const process = new ProcessTime(time);
-      const heard: string[] = [];
+      const received: string[] = [];
       const node = {
         network: model.connect(name, process),
         process,
-        heard,
+        received,
         handleCall: () => Promise.resolve(0),
         snapshot: async function* () {},
       } as ContractNode & { readonly process: ProcessTime };
       node.network.open({
-        receive: (from, partition, { type }) => heard.push(`${from} ${partition} ${type}`),
-        connected: (other) => heard.push(`connected ${other}`),
-        disconnected: (other) => heard.push(`disconnected ${other}`),
+        receive: (from, partition, { type }) => received.push(`${from} ${partition} ${type}`),
+        connected: (other) => received.push(`connected ${other}`),
+        disconnected: (other) => received.push(`disconnected ${other}`),
         answer: (...asked) => node.handleCall(...asked),
         snapshot: (partition, follower) => node.snapshot(partition, follower),
       });

@@ -19,7 +19,7 @@ const question: PeerCall = { type: 'catalogEnd' };
 interface TestNode {
   readonly network: PeerNetwork;
   readonly process: ProcessTime;
-  readonly heard: string[];
+  readonly received: string[];
   respond: PeerEnd['answer'];
   snapshot: PeerEnd['snapshot'];
 }
@@ -31,18 +31,18 @@ function setUp({ lost = 0, brokenSnapshot = 0 } = {}) {
   const model = new ModelPeerNetwork(streams, random, { unreachableMs: 100, brokenSnapshot });
   const join = (name: string): TestNode => {
     const process = new ProcessTime(time);
-    const heard: string[] = [];
+    const received: string[] = [];
     const node: TestNode = {
       network: model.connect(name, process),
       process,
-      heard,
+      received,
       respond: () => Promise.resolve(0),
       snapshot: () => assert.unreachable() as never,
     };
     node.network.open({
-      receive: (from, partition, message) => heard.push(`${from} ${partition} ${message.type}`),
-      connected: (other) => heard.push(`connected ${other}`),
-      disconnected: (other) => heard.push(`disconnected ${other}`),
+      receive: (from, partition, message) => received.push(`${from} ${partition} ${message.type}`),
+      connected: (other) => received.push(`connected ${other}`),
+      disconnected: (other) => received.push(`disconnected ${other}`),
       answer: (...asked) => node.respond(...asked),
       snapshot: (partition, follower) => node.snapshot(partition, follower),
     });
@@ -103,13 +103,13 @@ test('a refusal by the other node reaches the caller unchanged', async () => {
   assert.is((outcome.value as BrokerError).retryAfterMs, 5);
 });
 
-test('a call to a node that cannot be reached was not heard', async () => {
+test('a call to a node that cannot be reached was not received', async () => {
   const { a, streams, run } = setUp();
   streams.cut('b', 'a');
   const outcome = outcomeOf(a.network.call('b', question));
   await run();
   assert.instance(outcome.value, PeerUnreachable);
-  assert.is((outcome.value as PeerUnreachable).wasHeard, false);
+  assert.is((outcome.value as PeerUnreachable).mayHaveArrived, false);
 });
 
 test('a call whose response is cut off may have been received', async () => {
@@ -120,10 +120,10 @@ test('a call whose response is cut off may have been received', async () => {
   };
   const outcome = outcomeOf(a.network.call('b', question));
   await run();
-  assert.is((outcome.value as PeerUnreachable).wasHeard, true);
+  assert.is((outcome.value as PeerUnreachable).mayHaveArrived, true);
 });
 
-test('the caller hears that a process died while it worked on the call', async () => {
+test('the caller learns that a process died while it worked on the call', async () => {
   const { a, b, model, run } = setUp();
   b.respond = () => {
     b.process.die();
@@ -132,8 +132,8 @@ test('the caller hears that a process died while it worked on the call', async (
   };
   const outcome = outcomeOf(a.network.call('b', question));
   await run();
-  assert.is((outcome.value as PeerUnreachable).wasHeard, true);
-  assert.ok(a.heard.includes('disconnected b'));
+  assert.is((outcome.value as PeerUnreachable).mayHaveArrived, true);
+  assert.ok(a.received.includes('disconnected b'));
 });
 
 test('a process that is stopped responds when it runs again', async () => {
@@ -184,14 +184,14 @@ test('messages of a stream arrive in order, at nodes that are known', async () =
   }
   await run();
   assert.equal(
-    b.heard.filter((line) => line.startsWith('a')),
+    b.received.filter((line) => line.startsWith('a')),
     [0, 1, 2, 3, 4].map((round) => `a ${round} fenced`),
   );
-  assert.ok(b.heard.includes('connected a'));
-  assert.ok(a.heard.includes('connected b'));
+  assert.ok(b.received.includes('connected a'));
+  assert.ok(a.received.includes('connected b'));
 });
 
-test('a snapshot arrives chunk by chunk, or breaks off and its sender hears of it', async () => {
+test('a snapshot arrives chunk by chunk, or breaks off and its sender learns of it', async () => {
   for (const brokenSnapshot of [0, 0.3]) {
     const { a, b, run } = setUp({ brokenSnapshot });
     let isHeld = false;

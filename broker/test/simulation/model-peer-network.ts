@@ -128,10 +128,10 @@ export class ModelPeerNetwork {
   }
 
   /** Removes a dead process. Its peers notice after a delay, or never. */
-  leave(node: string, isHeard: boolean): void {
+  leave(node: string, isNoticed: boolean): void {
     const socket = this.#sockets.get(node);
     this.#sockets.delete(node);
-    this.streams.leave(node, isHeard);
+    this.streams.leave(node, isNoticed);
     for (const { gone } of socket?.asked.values() ?? []) {
       gone();
     }
@@ -196,12 +196,12 @@ export class ModelPeerNetwork {
         continue;
       }
       const before = missed.get(other) ?? 0;
-      const isHeard = this.#hears(socket, other);
-      missed.set(other, isHeard ? 0 : before + 1);
-      if (isHeard && before > missedHeartbeatsMax) {
+      const isNoticed = this.#receivesFrom(socket, other);
+      missed.set(other, isNoticed ? 0 : before + 1);
+      if (isNoticed && before > missedHeartbeatsMax) {
         socket.end.connected(other);
       }
-      if (!isHeard && before === missedHeartbeatsMax) {
+      if (!isNoticed && before === missedHeartbeatsMax) {
         socket.end.disconnected(other);
       }
     }
@@ -212,7 +212,7 @@ export class ModelPeerNetwork {
    * Whether the heartbeats of `other` arrive. A stream needs both directions, and two nodes that
    * know each other.
    */
-  #hears({ node, known }: Socket, other: string): boolean {
+  #receivesFrom({ node, known }: Socket, other: string): boolean {
     const peer = this.#sockets.get(other);
     if (peer === undefined || other === node || peer.process.isSilent) {
       return false;
@@ -227,19 +227,19 @@ export class ModelPeerNetwork {
   #vitalsFor(socket: Socket | undefined): ReadonlyMap<string, PeerVitals> {
     const vitals = new Map<string, PeerVitals>();
     for (const other of socket?.known ?? []) {
-      if (!this.#hears(socket!, other)) {
+      if (!this.#receivesFrom(socket!, other)) {
         continue;
       }
       const { clock, machineClock, isConfirmed, isDisputed, freeBytes, reach, pace } = this.#sockets
         .get(other)!
         .say();
-      const heard = {
+      const received = {
         heardAt: socket!.process.now,
         isCallable: !this.closedPorts.has(other),
         reach,
         pace,
       };
-      vitals.set(other, { clock, machineClock, isConfirmed, isDisputed, freeBytes, ...heard });
+      vitals.set(other, { clock, machineClock, isConfirmed, isDisputed, freeBytes, ...received });
     }
     return vitals;
   }
@@ -333,10 +333,10 @@ export class ModelPeerNetwork {
         }
         isOver = true;
       };
-      const fail = (wasHeard: boolean) => {
-        this.#count(wasHeard ? 'call without an answer' : 'call to nobody');
+      const fail = (mayHaveArrived: boolean) => {
+        this.#count(mayHaveArrived ? 'call without an answer' : 'call to nobody');
         process.plan(this.#unreachableMs(), () =>
-          settle(() => reject(new PeerUnreachable(to, wasHeard))),
+          settle(() => reject(new PeerUnreachable(to, mayHaveArrived))),
         );
       };
       const gone = () => fail(true);

@@ -49,8 +49,8 @@ export interface NaiveMessage {
   unique?: { readonly producer: string; readonly sequence: number; readonly metHolder: boolean };
   /** The time of the entry that replaced the message. */
   replacedAt?: number;
-  /** The ledger's tick at which a client first heard that the message was acked. */
-  ackHeardAt?: number;
+  /** The ledger's tick at which a client first learned that the message was acked. */
+  ackSeenAt?: number;
   /** The topic's id and the key; empty without a key. */
   readonly key: string;
   readonly priority: number;

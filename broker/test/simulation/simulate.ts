@@ -52,7 +52,7 @@ const startedAt = performance.now();
 let mismatches = 0;
 let repeated = 0;
 let seeds = 0;
-let toldAt = startedAt;
+let reportedAt = startedAt;
 let isInterrupted = false;
 // A signal stops the run after the current seed. The totals are still printed.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
@@ -82,9 +82,9 @@ for (let seed = values.from; seed < values.from + values.seeds; seed++) {
   if (values.trace) {
     console.log(report.trace.join('\n'));
   }
-  if (performance.now() - toldAt >= progressMs) {
+  if (performance.now() - reportedAt >= progressMs) {
     console.error(`… ${seeds} of ${values.seeds} seeds`);
-    toldAt = performance.now();
+    reportedAt = performance.now();
   }
 }
 printTotals();

@@ -152,8 +152,8 @@ export class SimulatedNode {
     }
   }
 
-  /** Kills the process. With `isHeard`, its peers see the connections close. */
-  crash(isHeard = this.#random.chance(0.8)): void {
+  /** Kills the process. With `isNoticed`, its peers see the connections close. */
+  crash(isNoticed = this.#random.chance(0.8)): void {
     const boot = this.#boot;
     if (boot === undefined) {
       return;
@@ -163,7 +163,7 @@ export class SimulatedNode {
     boot.process.die();
     boot.storage.crash();
     boot.session.die();
-    this.#around.network.leave(this.name, isHeard);
+    this.#around.network.leave(this.name, isNoticed);
     for (const lose of boot.lost) {
       lose(new ResponseLost());
     }
@@ -301,8 +301,8 @@ export class SimulatedNode {
           () => ({
             ...clock.told,
             freeBytes: this.#boot?.runtime.freeBytes,
-            reach: this.#boot?.runtime.reach.told,
-            pace: this.#boot?.runtime.membership.speed.told,
+            reach: this.#boot?.runtime.reach.forHeartbeat,
+            pace: this.#boot?.runtime.membership.speed.forHeartbeat,
           }),
           () => this.#boot?.runtime.membership.admission?.timeline.id ?? '',
         ),
@@ -403,7 +403,7 @@ function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTi
       announce: (announcement, report, respond) =>
         coordinator.recovery.announce(announcement, report, held(respond)),
     },
-    open: (hear) => coordinator.open(held(hear)),
+    open: (onEvent) => coordinator.open(held(onEvent)),
     close: () => coordinator.close(),
     register: (store, address, respond) => coordinator.register(store, address, held(respond)),
     poison: (storageId, respond) => coordinator.poison(storageId, held(respond)),

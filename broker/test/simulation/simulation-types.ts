@@ -44,5 +44,5 @@ export interface SimulationOptions {
   /** Number of trace lines that the report keeps. */
   readonly traceLines?: number;
   /** Receives each line of the trace. */
-  readonly hear?: (line: string) => void;
+  readonly onTraceLine?: (line: string) => void;
 }

@@ -75,7 +75,7 @@ export class Simulation {
   readonly #wrongClockMs: number;
   readonly #random: Random;
   readonly #trace: Trace;
-  readonly #hear: (line: string) => void;
+  readonly #onTraceLine: (line: string) => void;
   readonly #faults = new Map<string, number>();
   readonly #participants: Participant[] = [];
   readonly coordinator: ModelCoordinator;
@@ -103,11 +103,11 @@ export class Simulation {
       change = (drawn) =>
         this.#movesUnderLoad ? forMovesUnderLoad(drawn) : forDiskMishap(seed, options, drawn),
       traceLines = 400,
-      hear = () => {},
+      onTraceLine = () => {},
     } = options;
     this.#seed = seed;
     this.#movesUnderLoad = movesUnderLoad(seed, options);
-    this.#hear = hear;
+    this.#onTraceLine = onTraceLine;
     this.#trace = new Trace(traceLines);
     this.#random = new Random(seed);
     const slowness =
@@ -642,7 +642,7 @@ export class Simulation {
   }
 
   trace(line: string): void {
-    this.#hear(line);
+    this.#onTraceLine(line);
     this.#trace.add(`${(this.time.now - startOfTime).toFixed(1)} ${line}`);
   }
 

@@ -11,11 +11,11 @@ import type { VirtualTime } from './virtual-time.ts';
 export class ResponseLost extends Error {
   override readonly name = 'AnswerLost';
   /** False if the node was down, so the request had no effect. */
-  readonly wasHeard: boolean;
+  readonly wasReceived: boolean;
 
   constructor({ wasHeard = true } = {}) {
     super();
-    this.wasHeard = wasHeard;
+    this.wasReceived = wasHeard;
   }
 }
 

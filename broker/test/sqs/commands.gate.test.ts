@@ -65,7 +65,7 @@ test('token ls and token rm take the accessKeyId, the id and the name of a key',
     { listen: sqsListen },
   ));
 
-test('message status of a MessageId tells how the worker failed, and names the dead-letter queue', () =>
+test('message status of a MessageId shows how the worker failed, and names the dead-letter queue', () =>
   withCommands(
     async ({ run, addresses }) => {
       const key = (await run('token create app --sqs --publish --consume --admin --json')).rows[0];

@@ -41,7 +41,7 @@ function withSingleBackup(maxFeatureLevel: number, body: (set: string) => Promis
   });
 }
 
-test('the backup of a single node is complete, and tells its feature level', () =>
+test('the backup of a single node is complete, and reports its feature level', () =>
   withSingleBackup(supportedFeatureLevel - 1, async (set) => {
     const [file] = (await openSet(set, ['n1'], quietly)).files;
 

@@ -1,5 +1,5 @@
-// Tells the age of the last backup. Another machine may make the backups, or write them into any
-// directory. So each backup leaves its place and time on the servers.
+// Reports the age of the last backup. Another machine may make the backups, or write them into any
+// directory. So each backup leaves its location and time on the servers.
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { relativeText } from '../../../tui/text/numbers.ts';

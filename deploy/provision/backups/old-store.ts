@@ -18,7 +18,7 @@ export interface OldStore {
 export interface OtherCluster {
   /** The servers that run it, or whose stores have its data. */
   readonly servers: readonly Server[];
-  /** The number of its queues and topics. Undefined if no node tells. */
+  /** The number of its queues and topics. Undefined if no node reports it. */
   readonly resources: number | undefined;
 }
 

@@ -1,7 +1,7 @@
 const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage;
 
 /**
- * Tells which call of a program's function has led to the running code. A browser can tell that
+ * Finds out which call of a program's function has led to the running code. A browser knows that
  * only before the function's first `await`.
  */
 export class Caller<Run> {

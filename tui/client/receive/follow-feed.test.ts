@@ -131,20 +131,20 @@ test('a feed survives a lost response, a temporary refusal and a node that forgo
     { messages: [message(2)], gap: true },
   );
   await withClient(script, async ({ client }) => {
-    const heard: unknown[] = [];
+    const reported: unknown[] = [];
     const feed = client.feed('jobs/#', {
-      onOpen: () => heard.push('open'),
-      onDropped: (count) => heard.push(`dropped ${count}`),
+      onOpen: () => reported.push('open'),
+      onDropped: (count) => reported.push(`dropped ${count}`),
     });
     const error = await rejection(
       (async () => {
         for await (const one of feed) {
-          heard.push(one.json());
+          reported.push(one.json());
         }
       })(),
     );
     assert.is(error.code, 'queue_not_found');
-    assert.equal(heard, ['open', 'dropped 4', 1, 'dropped undefined', 2]);
+    assert.equal(reported, ['open', 'dropped 4', 1, 'dropped undefined', 2]);
     assert.equal(
       asked.slice(1, 4).map((query) => [query.get('filter'), query.get('cursor')]),
       Array(3).fill(['jobs/#', 'c1']),
@@ -184,24 +184,24 @@ test('a feed on a real node continues after a restart and reports the gap', () =
     async (client, node) => {
       await client.queues.create({ name: 'jobs' });
       const jobs = client.queue('jobs');
-      const heard: unknown[] = [];
+      const reported: unknown[] = [];
       const send = (n: number) =>
-        void jobs.send({ payload: n }).catch((error) => heard.push(error));
+        void jobs.send({ payload: n }).catch((error) => reported.push(error));
       const feed = jobs.feed({
         onOpen: () => send(1),
         onDropped: (count) => {
-          heard.push(`dropped ${count}`);
+          reported.push(`dropped ${count}`);
           send(2);
         },
       });
       for await (const one of feed) {
-        heard.push(one.json());
+        reported.push(one.json());
         if (one.json() === 2) {
           break;
         }
         await node.restart();
       }
-      assert.equal(heard, [1, 'dropped undefined', 2]);
+      assert.equal(reported, [1, 'dropped undefined', 2]);
     },
     (directory) => `sqlite:${directory}/chasqui.db`,
   ));

@@ -226,7 +226,7 @@ test('in a batch, a deletion aborts the signal of its message, and deleting the 
     }),
   ));
 
-test('a receive loop hears of a purge, and its release frees the place', () =>
+test('a receive loop learns of a purge, and its release frees the slot', () =>
   withClock((pass) =>
     withNodeAndClient(async (client) => {
       await client.queues.create({ name: 'jobs', leaseMs, maxLeased: 1 });

@@ -83,7 +83,7 @@ for (const [hold, released] of [
   });
 }
 
-test('an older node gets a plain temporary nack, and the developer is told once', async () => {
+test('an older node gets a plain temporary nack, and the developer is warned once', async () => {
   const queue = new ScriptedQueue('old');
   queue.push(1, 2);
   const issues = [{ path: '/body/nack/0/hold', message: 'is not a known field' }];

@@ -11,7 +11,7 @@ const groupOfLease = (lease: string): string | undefined => /^\d+\.(\d+)\./.exec
 
 /**
  * Keeps a consumer from the queue or subscription that another user has created under its name. A
- * consumer that waits hears of the deletion, but a busy one asks by name again later.
+ * consumer that waits learns of the deletion, but a busy one asks by name again later.
  */
 export class OwnerGuard {
   readonly #owner: string;

@@ -2,7 +2,9 @@ import { limits } from '../../../proto/limits.ts';
 
 let name: string | undefined;
 
-/** `host:pid` of this process. Empty in a browser, and in a runtime that does not tell its host. */
+/**
+ * `host:pid` of this process. Empty in a browser, and in a runtime that does not report its host.
+ */
 export function processName(): string {
   name ??= readName();
   return name;

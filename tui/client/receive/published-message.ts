@@ -33,7 +33,7 @@ export class PublishedMessage<Payload = unknown> {
   }
 
   /**
-   * Whether two deliveries are of one message. The id alone does not tell, because it can repeat
+   * Whether two deliveries are of one message. The id alone is not enough, because it can repeat
    * after a restore.
    */
   static areSame(one: PublishedMessage, other: PublishedMessage): boolean {

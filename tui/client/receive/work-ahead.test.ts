@@ -219,7 +219,7 @@ test('a batch worker prefetches only by the messages that it has just settled', 
     assert.is(Math.max(...sizesOf(rig)), concurrency);
   }));
 
-/** Tells `ahead` of ten jobs that take all places for `runMs`. */
+/** Reports to `ahead` ten jobs that take all slots for `runMs`. */
 async function runTen(ahead: WorkAhead, pass: Pass, runMs: number): Promise<void> {
   const startedAt = ahead.started(1);
   await pass(runMs);

@@ -58,19 +58,19 @@ test('one lost lease does not disturb its batch', () =>
     queue.stale.add('lease-1');
     queue.push(1, 2);
     const done = gate();
-    let told: AbortSignal | undefined;
+    let handlerSignal: AbortSignal | undefined;
     const handler: BatchHandler = (_, { signal }) => {
-      told = signal;
+      handlerSignal = signal;
       return done.opened;
     };
     void jobs.workBatch(handler, { ...options, leaseMs: 1_200 });
-    await waitUntil('it runs', () => told);
+    await waitUntil('it runs', () => handlerSignal);
     for (const count of [1, 2, 3]) {
       await pass(400);
       await waitUntil('the other is extended', () => queue.leases('extend').length === count);
       await jobs.info();
     }
-    assert.not(told!.aborted);
+    assert.not(handlerSignal!.aborted);
     done.open();
     await waitUntil('the other is acked', () => queue.leases('ack').length === 1);
   }));

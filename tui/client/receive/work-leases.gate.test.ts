@@ -86,16 +86,19 @@ test('an ack is retried for the length of its lease, beyond the timeout of the c
     withClient(
       (asked) => (isSettle(asked) && isDown ? problem('shutting_down') : queue.script(asked)),
       async ({ client, node }) => {
-        const heard: unknown[] = [];
-        const onError = (error: unknown) => heard.push(error);
+        const reported: unknown[] = [];
+        const onError = (error: unknown) => reported.push(error);
         void client
           .queue('jobs')
-          .work(() => {}, { leaseMs: 600_000, onError, onDone: () => heard.push('done') });
+          .work(() => {}, { leaseMs: 600_000, onError, onDone: () => reported.push('done') });
         await waitUntil('the ack is refused', () => node.asked.some(isSettle));
         await pass(3_000);
         isDown = false;
-        await waitUntil('the worker has decided', async () => heard.length > 0 || (await pass(50)));
-        assert.equal(heard, ['done']);
+        await waitUntil(
+          'the worker has decided',
+          async () => reported.length > 0 || (await pass(50)),
+        );
+        assert.equal(reported, ['done']);
       },
       { timeoutMs: 1_000, backoff: { baseMs: 100, maxMs: 100 } },
     ),
@@ -132,7 +135,7 @@ for (const results of [false, true]) {
       await client.queues.create({ name: 'jobs', leaseMs: 1_000 });
       const jobs = client.queue('jobs');
       await jobs.send([{ payload: 'late' }, { payload: 'last', maxAttempts: 1 }]);
-      const heard: string[] = [];
+      const reported: string[] = [];
       const ended = gate();
       // Without extensions the lease runs out, as it does in a blocked process.
       const { settle } = GroupMessages.prototype;
@@ -144,15 +147,15 @@ for (const results of [false, true]) {
       const worker = jobs.work(() => ended.opened, {
         concurrency: 2,
         results,
-        onDone: (message) => heard.push(`${message.json()} done`),
-        onError: (error, message) => heard.push(`${message.json()} ${codesOf([error])}`),
+        onDone: (message) => reported.push(`${message.json()} done`),
+        onError: (error, message) => reported.push(`${message.json()} ${codesOf([error])}`),
       });
       await waitUntil('both run', () => worker.running === 2);
       worker.pause();
       await waitUntil('the leases ran out', async () => (await jobs.info()).counts.leased === 0);
       ended.open();
-      await waitUntil('both have ended', () => heard.length === 2);
-      assert.equal(heard.sort(), ['last stale_lease', 'late done']);
+      await waitUntil('both have ended', () => reported.length === 2);
+      assert.equal(reported.sort(), ['last stale_lease', 'late done']);
       assert.is((await jobs.info()).counts.acked, 1);
     }));
 }
@@ -163,18 +166,18 @@ for (const concurrency of [1, 2]) {
       await client.queues.create({ name: 'jobs', leaseMs: 1_000 });
       const jobs = client.queue('jobs');
       await jobs.send({ payload: 1 });
-      const heard: unknown[] = [];
+      const reported: unknown[] = [];
       const handler = () => {
-        heard.push('run');
+        reported.push('run');
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200);
       };
       void jobs.work(handler, {
         concurrency,
-        onDone: () => heard.push('done'),
-        onError: (error) => heard.push(error),
+        onDone: () => reported.push('done'),
+        onError: (error) => reported.push(error),
       });
-      await waitUntil('it has ended', () => heard.length > 1);
-      assert.equal(heard, ['run', 'done']);
+      await waitUntil('it has ended', () => reported.length > 1);
+      assert.equal(reported, ['run', 'done']);
     }));
 }
 
@@ -234,12 +237,15 @@ test('a node without late acks leaves the error stale_lease', () => {
   return withClient(
     (asked) => (asked.body?.late ? problem('upgrade_needed') : queue.script(asked)),
     async ({ client }) => {
-      const heard: unknown[] = [];
+      const reported: unknown[] = [];
       void client
         .queue('jobs')
-        .work(() => {}, { onError: (error) => heard.push(error), onDone: () => heard.push({}) });
-      await waitUntil('it is refused', () => heard.length > 0);
-      assert.equal(codesOf(heard), ['stale_lease']);
+        .work(() => {}, {
+          onError: (error) => reported.push(error),
+          onDone: () => reported.push({}),
+        });
+      await waitUntil('it is refused', () => reported.length > 0);
+      assert.equal(codesOf(reported), ['stale_lease']);
     },
   );
 });
@@ -275,7 +281,7 @@ test('a lease that ended while the process was blocked is resumed, and its handl
   );
 });
 
-test('a handler that returns because its lease is lost is not acked, and onError hears it', () =>
+test('a handler that returns because its lease is lost is not acked, and onError gets the error', () =>
   withWorker(async ({ queue, jobs, options, pass, errors }) => {
     queue.push(1);
     queue.stale.add('lease-1');

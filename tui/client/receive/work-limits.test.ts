@@ -23,7 +23,7 @@ const untilAborted =
   (_, { signal }) =>
     signals.push(signal) && once(signal, 'abort');
 
-test('at its timeout a job is told, and fails even if it returns; only a Reject still counts', () =>
+test('at its timeout a job is signalled, and fails even if it returns; only a Reject still counts', () =>
   withWorker(async ({ queue, jobs, options, pass, errors }) => {
     queue.push('returns', 'throws', 'rejects', 'quick');
     const kinds: unknown[] = [];

@@ -16,7 +16,7 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
   queue.attempts.set('worse', 4);
   await withClient(queue.script, async ({ client }) => {
     const aborter = new AbortController();
-    const heard: unknown[] = [];
+    const reported: unknown[] = [];
     const work = client.queue('jobs').work(
       (message) => {
         const payload = message.json();
@@ -31,7 +31,7 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
         signal: aborter.signal,
         concurrency: 4,
         backoff: { baseMs: 100, maxMs: 100_000 },
-        onError: (error, message) => heard.push([(error as Error).message, message.id]),
+        onError: (error, message) => reported.push([(error as Error).message, message.id]),
       },
     );
     await waitUntil('all are settled', () => queue.settled.length === 4);
@@ -48,7 +48,7 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
     assert.match(of('bad').error!, /^bad luck\n {2}at .*work\.test/);
     assert.ok(of('bad').delayMs! >= 50 && of('bad').delayMs! <= 100);
     assert.ok(of('worse').delayMs! >= 400 && of('worse').delayMs! <= 800);
-    assert.equal(heard.length, 3);
+    assert.equal(reported.length, 3);
   });
 });
 
@@ -109,13 +109,13 @@ test('as many handlers run at once as it says, and no more is fetched than can r
   });
 });
 
-test('stopping tells the handlers, waits for them, and gives back what was fetched ahead', async () => {
+test('stopping signals the handlers, waits for them, and gives back what was fetched ahead', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2);
   await withClient(queue.script, async ({ client }) => {
     const aborter = new AbortController();
     const done = gate();
-    const told: unknown[] = [];
+    const signalled: unknown[] = [];
     let started = 0;
     let stopped = false;
     const work = client
@@ -124,7 +124,7 @@ test('stopping tells the handlers, waits for them, and gives back what was fetch
         async (message, { signal }) => {
           started++;
           await done.opened;
-          told.push(signal.reason);
+          signalled.push(signal.reason);
           if (message.json() === 2) {
             throw signal.reason;
           }
@@ -139,7 +139,7 @@ test('stopping tells the handlers, waits for them, and gives back what was fetch
     assert.not(stopped);
     done.open();
     await work;
-    assert.equal(told, ['enough', 'enough']);
+    assert.equal(signalled, ['enough', 'enough']);
     assert.equal(queue.leases('ack'), ['lease-1']);
     // The handler that gave up because of the stop has not failed: no attempt is counted.
     assert.equal(queue.leases('release'), ['lease-2']);

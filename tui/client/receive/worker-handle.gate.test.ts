@@ -181,7 +181,7 @@ for (const call of ['stop', 'close'] as const) {
     queue.push('one', 'other', 'slow');
     return withClient(queue.script, async ({ client }) => {
       const allRun = gate();
-      const heard: string[] = [];
+      const reported: string[] = [];
       let called = 0;
       const onDone = async (message: { json(): unknown }) => {
         if (++called === 3) {
@@ -193,14 +193,14 @@ for (const call of ['stop', 'close'] as const) {
         } else {
           await (call === 'stop' ? worker.stop() : client.close());
         }
-        heard.push(`${message.json()}`);
+        reported.push(`${message.json()}`);
       };
       const options = { concurrency: 3, stopGraceMs: 60_000, onDone };
       const worker = client.queue('jobs').work(() => {}, options);
 
-      await waitUntil('all callbacks have ended', () => heard.length === 3);
+      await waitUntil('all callbacks have ended', () => reported.length === 3);
       await worker;
-      assert.is(heard[0], 'slow');
+      assert.is(reported[0], 'slow');
     });
   });
 }

@@ -487,16 +487,16 @@ export class Worker implements WorkerControls {
   }
 
   /**
-   * Turns a return into a failure if the lease is lost and the handler was told: it may have left
-   * its work undone.
+   * Turns a return into a failure if the lease is lost and the handler was signalled: it may have
+   * left its work undone.
    */
   #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: JobRun): JobEnd {
     if ('error' in end || message.settled || this.#heartbeat.holds(message)) {
       return end;
     }
 
-    const wasJobTold = hasSignal && aborter.signal.aborted;
-    const reason = wasJobTold ? aborter.signal.reason : ReceivedMessage.abortReasonOf(message);
+    const wasJobSignalled = hasSignal && aborter.signal.aborted;
+    const reason = wasJobSignalled ? aborter.signal.reason : ReceivedMessage.abortReasonOf(message);
     if (reason === undefined) {
       return end;
     }

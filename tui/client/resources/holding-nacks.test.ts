@@ -40,7 +40,7 @@ for (const prefetch of [0, 50]) {
     }));
 }
 
-test('without the option, the nack returns its message, and the developer is told once', () =>
+test('without the option, the nack returns its message, and the developer is warned once', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'plain' });
     const queue = client.queue('plain');

@@ -144,7 +144,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     const result = sender.prefixOrder.run(this.name, options, (call) =>
       groups.cancelPrefix(this.name, prefix, call),
     );
-    // After the wait for earlier sends, a browser can no longer tell the caller.
+    // After the wait for earlier sends, a browser can no longer identify the caller.
     recordCancelPrefix(this.name, prefix, result);
     return result;
   }

@@ -84,7 +84,7 @@ export class Queues extends Groups<Queue> {
 
     const path = queuePaths.cancel(queue);
     const body = encodeJson({ dedupId });
-    // A repeated call could cancel a newer job, and would not tell what the first one did.
+    // A repeated call could cancel a newer job, and would not report what the first one did.
     const call = this.#sender.idOrder.cancel<CancelResult>(queue, dedupId, options, (rest) =>
       this.calls.ask({ ...rest, method: 'POST', path, body, repeatable: false }),
     );

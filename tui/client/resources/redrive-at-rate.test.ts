@@ -94,7 +94,7 @@ test('a redrive skips messages that another client handled, and stops at any oth
   assert.is(await refused.catch((error: ChasquiError) => error.code), 'forbidden');
 });
 
-test('a search tells how far it is also where it finds nothing, and ends with those that were dead when it began', async () => {
+test('a search reports its progress also where it finds nothing, and ends with those that were dead when it began', async () => {
   const responses = [
     { ids: [], looked: 10, cursor: 'b' },
     { ids: ['1-12', '1-17'], looked: 10, cursor: 'c' },

@@ -102,15 +102,15 @@ test('without `results`, a return value is not stored, however large or strange 
 test('with `results`, a value that cannot be stored makes a dead letter, and the work is not repeated', () =>
   withJobs(async ({ jobs }) => {
     const values = ['x'.repeat(1e5), 1n];
-    const heard: string[] = [];
-    const onError = (error: unknown) => heard.push((error as ChasquiError).code);
+    const reported: string[] = [];
+    const onError = (error: unknown) => reported.push((error as ChasquiError).code);
     void jobs.work((message) => values[message.json<number>()], { results: true, onError });
     const ends = await jobs.send([{ payload: 0 }, { payload: 1 }], { wait: true });
     for (const { state, error } of ends) {
       assert.match(`${state}: ${error}`, 'dead: The work is done, but its result is');
     }
-    await waitUntil('both errors are reported', () => heard.length === 2);
-    assert.equal(heard, ['result_too_large', 'invalid_request']);
+    await waitUntil('both errors are reported', () => reported.length === 2);
+    assert.equal(reported, ['result_too_large', 'invalid_request']);
   }));
 
 test('a worker with `results` refuses a subscription, and gives its message back', () =>

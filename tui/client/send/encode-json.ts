@@ -81,7 +81,7 @@ function pathOfFailure(value: unknown, path: string): string {
   return last;
 }
 
-/** Encodes a value with `visit` as the replacer of `JSON.stringify`, and tells it each path. */
+/** Encodes a value with `visit` as the replacer of `JSON.stringify`, and passes it each path. */
 function visitAll(
   value: unknown,
   path: string,

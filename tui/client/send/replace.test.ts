@@ -11,7 +11,7 @@ const errorOf = (call: Promise<unknown>): Promise<string> =>
   );
 const job = (payload: number) => ({ payload, dedupId: 'page-7', replace: true });
 
-test('a replaced message tells its waiting sender and its history, and a later one names the leased message before it', () =>
+test('a replaced message is reported to its waiting sender and in its history, and a later one names the leased message before it', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs', dedupUntil: 'end' });
     const jobs = client.queue('jobs');

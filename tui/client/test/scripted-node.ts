@@ -33,7 +33,7 @@ export interface Scripted {
 export type Script = (asked: Asked) => Scripted | Promise<Scripted>;
 
 /** The response to `GET /v1/cluster`, without the partition count. */
-export interface ToldCluster {
+export interface ReportedCluster {
   readonly id?: string;
   readonly nodes: readonly {
     readonly name?: string;
@@ -65,16 +65,19 @@ export class ScriptedNode {
   readonly probes: Asked['headers'][] = [];
   /** The node's sockets, once `offerSocket` was called. */
   #sockets: ScriptedSockets | undefined;
-  readonly #told: () => ToldCluster | Scripted;
+  readonly #reportCluster: () => ReportedCluster | Scripted;
   /** Ends a poll that the script has not responded to yet, by the path that asks for it. */
   readonly #polls = new Map<string, () => void>();
   readonly #hanging: { destroy(): void }[] = [];
   #server: Server | undefined;
   #url = '';
 
-  constructor(script: Script, told: () => ToldCluster | Scripted = () => ({ nodes: [] })) {
+  constructor(
+    script: Script,
+    reportCluster: () => ReportedCluster | Scripted = () => ({ nodes: [] }),
+  ) {
     this.script = script;
-    this.#told = told;
+    this.#reportCluster = reportCluster;
   }
 
   /** The current or last address. */
@@ -184,8 +187,8 @@ export class ScriptedNode {
   }
 
   #who(): Scripted {
-    const told = this.#told();
-    return 'nodes' in told ? { body: { partitionCount: 32, ...told } } : told;
+    const reported = this.#reportCluster();
+    return 'nodes' in reported ? { body: { partitionCount: 32, ...reported } } : reported;
   }
 }
 

@@ -40,7 +40,7 @@ export async function withCluster(
   action: (rig: ClusterRig) => Promise<void>,
 ): Promise<void> {
   const nodes: MemberNode[] = [];
-  const toldBy = (reporter: MemberNode) => {
+  const reportedBy = (reporter: MemberNode) => {
     const members = nodes.filter(({ isRemoved }) => !isRemoved);
     const reached = members.filter(({ isCutOff }) => isCutOff === reporter.isCutOff);
     return {
@@ -65,7 +65,7 @@ export async function withCluster(
       nodes.push(
         new MemberNode(
           (asked) => script(asked, index),
-          () => toldBy(nodes[index]!),
+          () => reportedBy(nodes[index]!),
         ),
       );
       nodes[index]!.identity = clusterIdentity;

@@ -61,7 +61,7 @@ export class Gateway {
   }
 
   /**
-   * Forgets every open connection without telling its client, as a NAT does at a restart. New
+   * Forgets every open connection without notifying its client, as a NAT does at a restart. New
    * connections work.
    */
   goSilent(): void {

@@ -191,8 +191,8 @@ export class Attempts {
   }
 
   /**
-   * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is
-   * impossible: there is no other node, or the call cannot be retried.
+   * Returns the hook that notifies a waiting request that its node is frozen. Undefined if failover
+   * is impossible: there is no other node, or the call cannot be retried.
    */
   #onSilence(
     { health }: Node,

@@ -159,7 +159,7 @@ test('a call times out at its own time, however short, and the socket stays', ()
     await socket.closed;
   }));
 
-test('a socket with heartbeats outlasts a timeout, and a silent one takes no call until it hears the node', () =>
+test('a socket with heartbeats outlasts a timeout, and a silent one takes no call until it receives data from the node', () =>
   withClock(async (pass) => {
     const { socket, call, arrive } = open();
     const heartbeat = () => arrive(frameOf('node', opcodes.pong, '', ''));

@@ -53,8 +53,8 @@ export class CallSocket {
   /** Resolves with whether the socket broke with open calls. */
   readonly closed: Promise<boolean>;
   /** The number of chunks received, heartbeats included. */
-  heard = 0;
-  /** Called when a socket in doubt hears the node again. */
+  receivedCount = 0;
+  /** Called when a socket in doubt receives data from the node again. */
   onDoubtEnd: (() => void) | undefined;
   readonly #socket: Socket;
   readonly #reader = new MessageReader('node', callSocket.messageBytesMax, (...message) =>
@@ -71,8 +71,8 @@ export class CallSocket {
   #token: string;
   #usedAt = performance.now();
   #keptAliveAt = this.#usedAt;
-  #heardAt = this.#usedAt;
-  /** When the socket's silence became suspicious. Undefined once the node is heard again. */
+  #lastSeenAt = this.#usedAt;
+  /** When the socket's silence became suspicious. Undefined once the node sends data again. */
   #doubtedAt: number | undefined;
   #hasEcho = false;
   #onEcho!: (hasCome: boolean) => void;
@@ -196,8 +196,8 @@ export class CallSocket {
 
   /** Reads the next bytes from the node. It keeps no reference to `chunk`. */
   read(chunk: Buffer): void {
-    this.heard += 1;
-    this.#heardAt = performance.now();
+    this.receivedCount += 1;
+    this.#lastSeenAt = performance.now();
     if (this.#doubtedAt !== undefined) {
       this.#doubtedAt = undefined;
       this.onDoubtEnd?.();
@@ -210,9 +210,9 @@ export class CallSocket {
     }
   }
 
-  /** Takes no calls until the node is heard again, unless it was heard after `silentSince`. */
+  /** Takes no calls until the node sends data again, unless it has done so after `silentSince`. */
   doubt(silentSince: number): void {
-    if (this.#heardAt > silentSince || !this.#hasEcho) {
+    if (this.#lastSeenAt > silentSince || !this.#hasEcho) {
       return;
     }
 

@@ -65,12 +65,12 @@ test('a call of cluster() also discovers the nodes, in one request', () =>
 
 test('no call waits for a discovery that hangs or fails', async () => {
   const never = gate();
-  for (const told of [
+  for (const reported of [
     { bodyAfter: never.opened, body: {} },
     { status: 500, body: 'x' },
     { drop: true },
   ]) {
-    const node = new ScriptedNode(serve, () => told);
+    const node = new ScriptedNode(serve, () => reported);
     await node.start();
     const client = await connect({ nodes: node.url, token: 't' });
     for (let n = 0; n < 3; n++) {
@@ -148,8 +148,8 @@ test('an address that was given is never forgotten, whatever the nodes say', () 
   ));
 
 test('an unreachable or invalid learned address costs no try', async () => {
-  let told: { address: string; live: boolean }[] = [];
-  const node = new ScriptedNode(serve, () => ({ nodes: told }));
+  let reported: { address: string; live: boolean }[] = [];
+  const node = new ScriptedNode(serve, () => ({ nodes: reported }));
   await node.start();
   const stopped = new ScriptedNode(serve);
   await stopped.start();
@@ -161,7 +161,7 @@ test('an unreachable or invalid learned address costs no try', async () => {
     'http://0.0.0.0:7470',
     'http://10.0.0.1:7470',
   ];
-  told = [node.url, ...strange].map((address) => ({ address, live: true }));
+  reported = [node.url, ...strange].map((address) => ({ address, live: true }));
   const failedAt: string[] = [];
   const client = await connect({
     nodes: node.url,
@@ -177,7 +177,7 @@ test('an unreachable or invalid learned address costs no try', async () => {
   await node.stop();
 });
 
-test('however many nodes it is told of, a client uses a bounded number', async () => {
+test('however many nodes it learns of, a client uses a bounded number', async () => {
   const many = Array.from({ length: 500 }, (_, n) => ({
     address: `http://127.0.0.1:${n + 1}`,
     live: false,

@@ -41,8 +41,8 @@ function isExcepted({ protocol, hostname, port }: URL, exception: string): boole
 }
 
 /**
- * Whether Node was told to let `fetch` obey `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The last
- * word counts.
+ * Whether Node was configured to let `fetch` obey `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The
+ * last word counts.
  */
 function usesEnvProxy({ NODE_USE_ENV_PROXY, NODE_OPTIONS = '' }: NodeJS.ProcessEnv): boolean {
   const flag = [...NODE_OPTIONS.split(' '), ...process.execArgv].findLast((one) =>

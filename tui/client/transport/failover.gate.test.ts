@@ -129,7 +129,7 @@ test('a call fails over when a foreign server responds', async () => {
       elsewhere: true,
     });
   }
-  // A proxy's error does not tell whether the node acted.
+  // A proxy's error does not show whether the node acted.
   assert.is(
     (await afterFirst({ status: 502, body: 'bad gateway' }, write)).outcome,
     'outcome_unknown',
@@ -176,10 +176,10 @@ test('a node that is down is left alone, and asked in the background whether it 
   let isBroken = true;
   const script: MemberScript = (_, index) => (index === 0 && isBroken ? { drop: true } : fine);
   await withCluster(2, script, async ({ nodes, connect: open }) => {
-    const heard: Retry[] = [];
+    const reported: Retry[] = [];
     const client = await open({
       nodes: nodes.map(({ url }) => url),
-      onRetry: (retry) => heard.push(retry),
+      onRetry: (retry) => reported.push(retry),
     });
     const calls = () => nodes[0]!.askedOf(userPaths.me).length;
     const probes = () => nodes[0]!.askedOf(clusterPaths.readyz).length;
@@ -187,13 +187,13 @@ test('a node that is down is left alone, and asked in the background whether it 
       await read(client);
       return probes() >= 2;
     });
-    assert.equal([calls(), heard.length], [1, 1], 'one call met it, all others went elsewhere');
+    assert.equal([calls(), reported.length], [1, 1], 'one call met it, all others went elsewhere');
     isBroken = false;
     await waitUntil('it serves calls again', async () => {
       await read(client);
       return calls() > 1;
     });
-    assert.is(heard.length, 1);
+    assert.is(reported.length, 1);
   });
 });
 

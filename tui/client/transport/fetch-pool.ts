@@ -5,7 +5,7 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 /**
  * Sends a node's requests with `fetch`, behind the interface of undici's pool. `fetch` does not
- * tell whether a failed request was sent, so every request counts as sent.
+ * report whether a failed request was sent, so every request counts as sent.
  */
 export class FetchPool implements Pool {
   readonly #origin: string;

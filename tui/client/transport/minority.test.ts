@@ -26,7 +26,7 @@ const poll = (client: Chasqui) => client.messages.receive('jobs', { waitMs: 0 })
 const pollsAt = (node: MemberNode) => node.askedOf(queuePaths.receive('jobs')).length;
 
 /** Fetches the cluster's status until this node has given it. */
-async function hearFrom(node: MemberNode, client: Chasqui): Promise<void> {
+async function learnFrom(node: MemberNode, client: Chasqui): Promise<void> {
   const before = node.askedWho.length;
   await waitUntil('the node has reported', () =>
     client.cluster().then(() => node.askedWho.length > before),
@@ -56,7 +56,7 @@ test('a client and its context keep the nodes that a cut-off node cannot reach',
         await store.save('c', { nodes: [first!], learned: others, accessToken: 't' });
         rig.nodes[0]!.isCutOff = true;
         const client = await connect();
-        await hearFrom(rig.nodes[0]!, client);
+        await learnFrom(rig.nodes[0]!, client);
         await client.close();
         assert.equal([client.nodes, (await store.get('c')).context.learned], [urlsOf(rig), others]);
       }),
@@ -69,10 +69,10 @@ test('a node that the majority cannot reach is kept, and one that has left the c
     await client.cluster();
     const last = rig.nodes[3]!;
     last.isCutOff = true;
-    await hearFrom(rig.nodes[0]!, client);
+    await learnFrom(rig.nodes[0]!, client);
     assert.equal(client.nodes, urlsOf(rig));
     last.isRemoved = true;
-    await hearFrom(rig.nodes[0]!, client);
+    await learnFrom(rig.nodes[0]!, client);
     assert.equal(client.nodes, urlsOf(rig).slice(0, 3));
   }));
 
@@ -81,11 +81,11 @@ test('a cut-off node that still claims to lead gets no polls, and gets them agai
     withCluster(3, serve, async (rig) => {
       const [first, , last] = rig.nodes;
       const client = await connectAndCut(rig);
-      await hearFrom(first!, client);
+      await learnFrom(first!, client);
       for (let n = 0; n < 4; n++) {
         await poll(client);
       }
-      await hearFrom(last!, client);
+      await learnFrom(last!, client);
       await poll(client);
       assert.is(pollsAt(first!), 0);
       first!.isCutOff = false;

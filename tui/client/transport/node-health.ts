@@ -28,7 +28,7 @@ export class NodeHealth {
   readonly #askReady: () => Promise<{ readonly status: number }>;
   readonly #onChange: () => void;
   #failures = 0;
-  #heardAt = Number.NEGATIVE_INFINITY;
+  #lastSeenAt = Number.NEGATIVE_INFINITY;
   #refusedAt: number | undefined;
   /** The running probe. It resolves with whether the node has responded. */
   #probing: Promise<boolean> | undefined;
@@ -76,7 +76,7 @@ export class NodeHealth {
   }
 
   responded(): void {
-    this.#heardAt = performance.now();
+    this.#lastSeenAt = performance.now();
     if (!this.isDown) {
       return;
     }
@@ -102,7 +102,7 @@ export class NodeHealth {
   watch(quietMs: number, onSilence: () => void): () => void {
     let isOver = false;
     let timer: NodeJS.Timeout;
-    const leftMs = () => this.#heardAt + quietMs - performance.now();
+    const leftMs = () => this.#lastSeenAt + quietMs - performance.now();
     const look = async () => {
       const isResponsive = leftMs() > 0 || (await this.#respondsSoon());
       if (isOver) {
@@ -150,7 +150,7 @@ export class NodeHealth {
     const wasDown = this.isDown;
     try {
       const { status } = await this.#askReady();
-      this.#heardAt = performance.now();
+      this.#lastSeenAt = performance.now();
       if (wasDown && status === 200) {
         this.responded();
       } else if (wasDown) {

@@ -59,7 +59,7 @@ export class Node {
       origin: address.origin,
       prefix: address.prefix,
       probePath: address.prefix + clusterPaths.healthz,
-      onHeard: () => this.isDown && this.health.responded(),
+      onProbeResponse: () => this.isDown && this.health.responded(),
       onSilent: () => this.health.failed('does not answer'),
       onDisconnect: () => {
         this.#isChecked = false;

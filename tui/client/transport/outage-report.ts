@@ -14,7 +14,7 @@ export interface Outage {
 /** Shorter failures are not reported, because a retry hides them. */
 const shortestMs = 2_000;
 
-/** Tells the program once that an outage has begun, and once that it has ended. */
+/** Notifies the program once that an outage has begun, and once that it has ended. */
 export class OutageReport {
   readonly #onOutage: (outage: Outage) => unknown;
   #since: number | undefined;
@@ -34,19 +34,19 @@ export class OutageReport {
       return;
     }
     this.#error = new ChasquiError('unreachable', { detail: troubles });
-    this.#tell({ isOver: false, error: this.#error, lastedMs: Math.round(now - this.#since) });
+    this.#notify({ isOver: false, error: this.#error, lastedMs: Math.round(now - this.#since) });
   }
 
   recordResponse(): void {
     const error = this.#error;
     if (error) {
-      this.#tell({ isOver: true, error, lastedMs: Math.round(performance.now() - this.#since!) });
+      this.#notify({ isOver: true, error, lastedMs: Math.round(performance.now() - this.#since!) });
     }
     this.#since = undefined;
     this.#error = undefined;
   }
 
-  #tell(outage: Outage): void {
+  #notify(outage: Outage): void {
     void callSafely('onOutage', () => this.#onOutage(outage));
   }
 }

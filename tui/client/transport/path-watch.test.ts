@@ -18,7 +18,7 @@ function watchOf(probeOld: WatchedPath['probeOld'], probeNew: WatchedPath['probe
     probeNew,
     giveUp: () => seen.givenUp++,
     onSilent: () => seen.silent++,
-    onHeard() {},
+    onProbeResponse() {},
   };
   return { seen, watch: new PathWatch(path, 1) };
 }
@@ -49,14 +49,14 @@ test('a frozen node is reported, but its calls are kept, and go on when it wakes
     () => woken.promise,
     () => (isFrozen ? fails('ETIMEDOUT')() : responds()),
   );
-  const socket = { isOpen: true, isWaiting: true, heard: 0 };
+  const socket = { isOpen: true, isWaiting: true, receivedCount: 0 };
   let isDead: boolean | undefined;
   void watch.findsDead(socket).then((found) => (isDead = found));
   const end = watch.addPoll();
   await waitUntil('the silence is reported often', () => seen.silent > 20);
   isFrozen = false;
   woken.resolve(200);
-  socket.heard += 1;
+  socket.receivedCount += 1;
   socket.isWaiting = false;
   await waitUntil('it was probed again', () => seen.probes > 3);
   end();
@@ -69,7 +69,7 @@ test('a socket with open calls and no heartbeat is dead if new connections work'
   let isDead = false;
   const { watch } = watchOf(responds, responds);
   void watch
-    .findsDead({ isOpen: true, isWaiting: true, heard: 0 })
+    .findsDead({ isOpen: true, isWaiting: true, receivedCount: 0 })
     .then((found) => (isDead = found));
   await waitUntil('it is found dead', () => isDead);
 });

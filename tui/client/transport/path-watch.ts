@@ -11,7 +11,7 @@ export interface WatchedPath {
   /** Breaks the REST connections, so that their calls are retried on new ones. */
   giveUp(): void;
   /** Called when the node responds to a probe while it holds a long-poll. */
-  onHeard(): void;
+  onProbeResponse(): void;
   /** Called when a new connection gets no response either. */
   onSilent(): void;
   /** Called when the last long-poll has ended. */
@@ -75,11 +75,12 @@ export class PathWatch {
   async findsDead(socket: {
     readonly isOpen: boolean;
     readonly isWaiting: boolean;
-    readonly heard: number;
+    readonly receivedCount: number;
   }) {
     for (let silentSteps = 0; socket.isOpen; ) {
-      const { heard } = socket;
-      const isSilent = () => socket.isOpen && socket.isWaiting && socket.heard === heard;
+      const { receivedCount } = socket;
+      const isSilent = () =>
+        socket.isOpen && socket.isWaiting && socket.receivedCount === receivedCount;
       await this.#wait(1);
       silentSteps = isSilent() ? silentSteps + 1 : 0;
       if (silentSteps >= steps.silentSocket && (await this.#isDead(isSilent))) {
@@ -128,7 +129,7 @@ export class PathWatch {
     const onResponse = (status: number) => {
       isLost = false;
       if (status === 200 && this.#polls.has(poll)) {
-        this.#path.onHeard();
+        this.#path.onProbeResponse();
       }
     };
     // A NAT responds to a connection that it has forgotten with a reset. The long-poll sends

@@ -24,7 +24,7 @@ export interface NodePath {
   /** A path that the node responds to at once. */
   readonly probePath: string;
   /** Called when the node responds to a probe while it holds a long-poll. */
-  onHeard(): void;
+  onProbeResponse(): void;
   /** Called when the node responds to neither its open calls nor a probe. */
   onSilent(): void;
   /** Called when a connection has closed, if the pool can tell. */

@@ -192,7 +192,7 @@ test('a refresh that two nodes are asked for logs nobody out: not after a lost r
   });
 });
 
-test('a node that has not heard of a session yet logs nobody out: another one is asked', () => {
+test('a node that has not learned of a session yet logs nobody out: another one is asked', () => {
   const sessions = new StrictSessions();
   let late = 0;
   const script = (one: Asked, index: number): Scripted => {

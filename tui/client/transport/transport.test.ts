@@ -85,20 +85,20 @@ test('a node that is not there is left out, for writes too', async () => {
     await withScriptedNode(
       () => ({ status: 201, body: {} }),
       async (node) => {
-        const heard: Retry[] = [];
+        const reported: Retry[] = [];
         await using client = await connect({
           ...fast,
           nodes: [dead, node.url],
-          onRetry: (retry) => heard.push(retry),
+          onRetry: (retry) => reported.push(retry),
         });
         for (let n = 0; n < 6; n++) {
           await client.queues.create({ name: `q${n}` });
         }
         assert.is(node.asked.length, 6);
         // The node is avoided after its first failure.
-        assert.is(heard.length, 1);
+        assert.is(reported.length, 1);
         assert.equal(
-          [heard[0]!.node, heard[0]!.delayMs, heard[0]!.error.code],
+          [reported[0]!.node, reported[0]!.delayMs, reported[0]!.error.code],
           [dead, 0, 'unreachable'],
         );
       },
@@ -175,7 +175,7 @@ test('with an Idempotency-Key a batch is sent again', async () => {
 
 test('reads and writes wait out a temporary refusal for as long as the node says', async () => {
   let refusals = 2;
-  const heard: Retry[] = [];
+  const reported: Retry[] = [];
   await withClient(
     () => {
       if (refusals-- === 2) {
@@ -190,14 +190,14 @@ test('reads and writes wait out a temporary refusal for as long as the node says
       await client.queues.create({ name: 'q' });
       assert.ok(performance.now() - startedAt >= 55);
       assert.equal(
-        heard.map((retry) => [retry.error.code, retry.delayMs, retry.failures]),
+        reported.map((retry) => [retry.error.code, retry.delayMs, retry.failures]),
         [
           ['too_many_requests', 40, 1],
           ['partition_unavailable', 20, 2],
         ],
       );
     },
-    { onRetry: (retry) => heard.push(retry) },
+    { onRetry: (retry) => reported.push(retry) },
   );
 });
 

@@ -116,7 +116,7 @@ test('a node on another machine is reached through HTTP_PROXY, a local one direc
     }),
   ));
 
-test('the proxy of a node follows HTTP_PROXY, HTTPS_PROXY and NO_PROXY, if Node is told to use them', () => {
+test('the proxy of a node follows HTTP_PROXY, HTTPS_PROXY and NO_PROXY, if Node is configured to use them', () => {
   const plain = 'http://plain.example.org';
   const secure = 'http://secure.example.org';
   const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: plain, HTTPS_PROXY: secure };

@@ -76,7 +76,7 @@ test('a socket over TLS needs a known CA and the correct host name', () =>
     const ca = readFileSync(made.ca, 'utf8');
     try {
       const socket = await upgrade(urlOf('127.0.0.1'), new Connectors({ ca }), 't');
-      await waitUntil('the echo is read', () => socket.heard > 1);
+      await waitUntil('the echo is read', () => socket.receivedCount > 1);
       assert.ok(socket.isUsable);
       socket.destroy();
       assert.match(await outcomeOf(urlOf('127.0.0.1'), {}, 't'), /unable to verify|self-signed/);

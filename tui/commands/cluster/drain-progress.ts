@@ -1,4 +1,4 @@
-// Tells from the cluster's status how far a drain has come. The rules are the controller's
+// Works out from the cluster's status how far a drain has come. The rules are the controller's
 // (docs/internals/replication.md, rule 27).
 
 import { listText } from '../../../proto/text/list-words.ts';

@@ -54,7 +54,7 @@ const down = { live: false };
 const three = clusterOf(['n1 n2 n3'], { n1: {}, n2: drained, n3: {} });
 const fourNodes = { n1: {}, n2: drained, n3: {}, n4: {} };
 
-interface Told {
+interface FakeStatus {
   cluster: ClusterReport;
   drains: number;
   readonly where: string;
@@ -63,21 +63,21 @@ interface Told {
 /** Runs `body` with a node that responds with a made-up status, and counts the calls that drain. */
 async function withStatus(
   cluster: ClusterReport,
-  body: (node: Told) => Promise<void>,
+  body: (node: FakeStatus) => Promise<void>,
 ): Promise<void> {
   const server = createServer(({ method }, response) => {
     if (method !== 'GET') {
-      told.drains += 1;
+      fake.drains += 1;
     }
-    response.setHeader('content-type', 'application/json').end(JSON.stringify(told.cluster));
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(fake.cluster));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const told = {
+  const fake = {
     cluster,
     drains: 0,
     where: `--url http://127.0.0.1:${(server.address() as AddressInfo).port} --token x`,
   };
-  await body(told).finally(() => {
+  await body(fake).finally(() => {
     server.closeAllConnections();
     server.close();
   });

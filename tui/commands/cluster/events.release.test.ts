@@ -24,7 +24,7 @@ const event = (id: string): ClusterEvents['events'][number] => {
  * Runs a node that serves these pages of events, with the page number as cursor. An undefined page
  * gets no response.
  */
-async function withTellingNode(
+async function withReportingNode(
   pages: readonly (readonly string[] | undefined)[],
   body: (command: string, asked: () => number) => Promise<void>,
 ): Promise<void> {
@@ -52,7 +52,7 @@ async function withTellingNode(
 }
 
 test('events are a table at a terminal, and JSON lines in a pipe', () =>
-  withTellingNode([['n2'], ['n2']], async (command) => {
+  withReportingNode([['n2'], ['n2']], async (command) => {
     const { out } = await runCommandLine(command, { terminal: { stdout: true } });
     assert.match(
       out,
@@ -62,7 +62,7 @@ test('events are a table at a terminal, and JSON lines in a pipe', () =>
   }));
 
 test('--follow shows each event once, and goes on when a node does not respond for a while', () =>
-  withTellingNode([['n2'], undefined, ['n2', 'n3']], async (command) => {
+  withReportingNode([['n2'], undefined, ['n2', 'n3']], async (command) => {
     const { shell, ended } = startCommandLine(`${command} --follow`);
     await waitUntil('the last event is shown', () => shell.out().includes('n3'));
     shell.interrupt('SIGTERM');

@@ -7,7 +7,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { runCommandLine, type Started, startCommandLine } from '../test/with-commands.ts';
 
 /** The status that a fake node serves, and the number of calls to it. */
-interface Told {
+interface FakeStatus {
   readonly command: string;
   lacking: number;
   asked: number;
@@ -15,11 +15,11 @@ interface Told {
   silences: number;
 }
 
-async function withToldNode(body: (node: Told) => Promise<void>): Promise<void> {
+async function withFakeStatus(body: (node: FakeStatus) => Promise<void>): Promise<void> {
   const server = createServer((_, response) => {
-    told.asked += 1;
-    told.silences -= 1;
-    if (told.silences >= 0) {
+    fake.asked += 1;
+    fake.silences -= 1;
+    if (fake.silences >= 0) {
       return;
     }
     const storage = { kind: 'memory', bytes: 0, full: false, durability: {} };
@@ -32,19 +32,19 @@ async function withToldNode(body: (node: Told) => Promise<void>): Promise<void> 
     };
     response.setHeader('content-type', 'application/json');
     response.end(
-      JSON.stringify({ ...cluster, underReplicated: told.lacking, nodes: [], partitions: [] }),
+      JSON.stringify({ ...cluster, underReplicated: fake.lacking, nodes: [], partitions: [] }),
     );
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const told: Told = {
+  const fake: FakeStatus = {
     command: `cluster status --url ${url} --token x`,
     lacking: 1,
     asked: 0,
     silences: 0,
   };
   try {
-    await body(told);
+    await body(fake);
   } finally {
     server.closeAllConnections();
     server.close();
@@ -54,7 +54,7 @@ async function withToldNode(body: (node: Told) => Promise<void>): Promise<void> 
 const shownBy = ({ shell }: Started) => shell.out().split('\n').filter(Boolean).length;
 
 test('with --wait nothing is shown before every partition has its replicas, and it ends then', () =>
-  withToldNode(async (node) => {
+  withFakeStatus(async (node) => {
     const waiting = startCommandLine(`${node.command} --wait`);
     await waitUntil('it asks again', () => node.asked >= 2);
     assert.is(shownBy(waiting), 0);
@@ -68,7 +68,7 @@ test('with --wait nothing is shown before every partition has its replicas, and 
   }));
 
 test('with --wait a node that does not respond in time is asked again', () =>
-  withToldNode(async (node) => {
+  withFakeStatus(async (node) => {
     node.lacking = 0;
     node.silences = 2;
     assert.is((await runCommandLine(`${node.command} --wait --timeout 100ms`)).exitCode, 0);
@@ -76,7 +76,7 @@ test('with --wait a node that does not respond in time is asked again', () =>
   }));
 
 test('without --wait the status is shown at once', () =>
-  withToldNode(async (node) => {
+  withFakeStatus(async (node) => {
     const { rows } = await runCommandLine(node.command);
     assert.is(rows[0].underReplicated, 1);
     assert.is(node.asked, 1);

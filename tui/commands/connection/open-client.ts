@@ -114,19 +114,19 @@ function retryOptions(
   { waits, onUnreachable, isOptional }: Retries = {},
 ): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
-  let told = false;
+  let hasWarned = false;
   return {
     timeoutMs,
     onOutage() {},
     onRetry({ error, delayMs }) {
-      if (told || delayMs === 0) {
+      if (hasWarned || delayMs === 0) {
         return;
       }
       if (isOptional) {
         throw error;
       }
 
-      told = true;
+      hasWarned = true;
       const limit = waits ? '' : ` for up to ${durationText(timeoutMs)}`;
       note(`${error.message.replace(/(; try again)?\.$/, '')}; trying again${limit}`);
       if (error.code === 'unreachable') {

@@ -121,7 +121,10 @@ test('with an MQTT address the devices are MQTT clients, and their token is revo
     await using chasqui = await connect({ nodes: node.url('http'), token: accessToken });
     await createDemoResources(chasqui, {});
     const stop = new AbortController();
-    const traffic = runTraffic(chasqui, stop.signal, { mqttAddress: node.url(), tell: () => {} });
+    const traffic = runTraffic(chasqui, stop.signal, {
+      mqttAddress: node.url(),
+      onScenarioLine: () => {},
+    });
     await waitUntil('the dashboard gets the report of a device', async () => {
       const { clients } = await chasqui.clients.list();
       return (

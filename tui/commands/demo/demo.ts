@@ -39,7 +39,7 @@ export const demo = defineCommand({
     const cancel = ms === undefined ? undefined : after(ms, () => ended.abort());
     try {
       context.note('Sending and receiving; chasqui ui shows it.');
-      const tell = ({ text: line, cure }: DemoLine): void => {
+      const onScenarioLine = ({ text: line, cure }: DemoLine): void => {
         context.note(line);
         if (cure) {
           context.note(`Ask chasqui why, then: ${cure.command}`);
@@ -47,7 +47,7 @@ export const demo = defineCommand({
       };
       await runTraffic(client, AbortSignal.any([ended.signal, context.signal]), {
         mqttAddress: mqtt,
-        tell,
+        onScenarioLine,
       });
     } finally {
       cancel?.();

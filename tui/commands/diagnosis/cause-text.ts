@@ -99,7 +99,7 @@ function advised(
 ): AdvisedCause {
   const printFor = (groups: readonly AffectedGroup[]) => {
     const mayChange = groups.length === 0 || groups.some((group) => group.mayChange);
-    // The list of causes does not tell who may browse.
+    // The list of causes does not say who may browse.
     const reader = { mayChange, mayBrowse: true, isAdmin };
     return (advice: Advice) => printedAdvice(advice, context, reader);
   };

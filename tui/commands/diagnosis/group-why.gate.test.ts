@@ -100,7 +100,7 @@ test('why names an unhealthy worker, and the list of workers shows its failures'
     assert.equal((await run('queue consumers q')).rows[0].processes, [ownProcess]);
   }));
 
-test('a hung worker is named by its process, and is told to restart', () =>
+test('a hung worker is named by its process, with the advice to restart it', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --lease 1s');
     const [{ id }] = (await run('queue send q 1')).rows;
@@ -202,7 +202,7 @@ test('the advised timeout is longer than the given one', () => {
   ]);
 });
 
-test('why does not wait for a node that cannot tell the rights of the user', () => {
+test('why does not wait for a node that cannot report the permissions of the user', () => {
   const reason = { cause: 'no_consumers', severity: 'warning', sentence: 'None.', facts: {} };
   const respond = ({ path }: Asked) =>
     path.includes('rights') ? problem('catalog_unavailable') : { body: [reason] };

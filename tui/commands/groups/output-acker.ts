@@ -47,7 +47,7 @@ const leaveAfterMs = 250;
 /**
  * Tracks the messages that `receive` writes to stdout, and acks them once they count as read.
  *
- * For a file or a terminal, that is right after the write. A pipe buffers lines and does not tell
+ * For a file or a terminal, that is right after the write. A pipe buffers lines and does not report
  * which were read. There a line counts as read when a full buffer was written after it, or after a
  * second in which the pipe was not full. If a write shows that the reader has exited, all unread
  * messages are released.

@@ -143,7 +143,7 @@ test('below feature level 8 the new verbs need an upgrade, and a redrive still t
     { maxFeatureLevel: 7 },
   ));
 
-test('a caller that waits for a postponed job hears of its end', () =>
+test('a caller that waits for a postponed job learns of its end', () =>
   withCommands(async (rig) => {
     succeeded(await rig.run('queue create q'));
     succeeded(await rig.run('queue postpone q --search json.project:7 --yes'));

@@ -69,7 +69,7 @@ export class ProgramRunner {
     this.#program = program;
     this.#options = options;
     this.stopped = AbortSignal.any([this.#stop.signal, options.context.signal]);
-    options.context.signal.addEventListener('abort', () => this.#tellStop(), { once: true });
+    options.context.signal.addEventListener('abort', () => this.#reportStop(), { once: true });
     this.#waitForWork();
   }
 
@@ -93,7 +93,7 @@ export class ProgramRunner {
     this.#cancelIdle();
     try {
       const end = await this.#run(message, signal);
-      // The program was told to end, so even exit code 0 does not show that its work is done.
+      // The program was signalled to end, so even exit code 0 does not show that its work is done.
       if (signal.reason?.code === 'stale_lease') {
         throw signal.reason;
       }
@@ -120,7 +120,7 @@ export class ProgramRunner {
   }
 
   /** Prints the error of a failed ack or nack on stderr. */
-  heard(error: unknown, { id }: ReceivedMessage): void {
+  reportError(error: unknown, { id }: ReceivedMessage): void {
     this.#options.context.note(`${id}: ${(error as Error).message}`);
   }
 
@@ -146,7 +146,7 @@ export class ProgramRunner {
     throw new CommandError('nothing_received', `Nothing came within ${durationText(timeout)}.`);
   }
 
-  #tellStop(): void {
+  #reportStop(): void {
     if (this.#running === 0) {
       return;
     }
@@ -205,7 +205,9 @@ export class ProgramRunner {
     const { contentType } = outgoingPayload(output, { raw, contentType: undefined });
     try {
       const options = output.length === 0 ? {} : { result: output, contentType };
-      if (await ackWithResult(message, options, signal, (error) => this.heard(error, message))) {
+      if (
+        await ackWithResult(message, options, signal, (error) => this.reportError(error, message))
+      ) {
         this.#done += 1;
       }
     } finally {

@@ -54,7 +54,7 @@ test('a worker that has taken --count messages does not keep fetching others whi
     assert.match(metrics, /^chasqui_messages_delivered_total [12]$/m);
   }));
 
-test('a program works on a subscription, too, and is told the address', () =>
+test('a program works on a subscription, too, and gets the address', () =>
   withCommands(async ({ run }) => {
     await run('topic create orders');
     await run(['sub', 'create', 's', '*/eu/#']);
@@ -73,19 +73,19 @@ test('exit code 75 counts no attempt; the last attempt of another one makes a de
     const script = `echo x >> '${runs}'; [ "$(wc -l < '${runs}')" -gt 2 ] && exit 3; exit 75`;
     const { ended, err } = work('--count', '5', '--', 'sh', '-c', script);
     assert.is(await ended, 0, err());
-    const told = err().split('\n');
+    const printed = err().split('\n');
     assert.match(
-      told[0]!,
+      printed[0]!,
       /attempt 1: exit code 75; given back for now, not counted as an attempt$/,
     );
     assert.match(
-      told[1]!,
+      printed[1]!,
       /attempt 1: exit code 75; given back for 1s, not counted as an attempt$/,
     );
-    assert.match(told[2]!, /attempt 1: exit code 3; given back for \d/);
-    assert.match(told[3]!, /attempt 2: exit code 3; given back for \d/);
-    assert.match(told[4]!, /attempt 3: exit code 3; now a dead letter$/);
-    assert.is(told[5], '0 done, 4 given back, 1 dead letter');
+    assert.match(printed[2]!, /attempt 1: exit code 3; given back for \d/);
+    assert.match(printed[3]!, /attempt 2: exit code 3; given back for \d/);
+    assert.match(printed[4]!, /attempt 3: exit code 3; now a dead letter$/);
+    assert.is(printed[5], '0 done, 4 given back, 1 dead letter');
     const [message] = (await rig.run('queue browse q --state dead')).rows;
     assert.is(message.attempts, 3);
     assert.is(message.error, 'exit code 3');
@@ -213,7 +213,7 @@ test('a second interrupt kills the programs and gives their messages back withou
     assert.is(message.attempts, 0);
   }));
 
-test('the program is told the headers, and whether this is the last attempt', () =>
+test('the program gets the headers, and whether this is the last attempt', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');
     await run('queue send q 1 --header day=monday --max-attempts 1');

@@ -63,7 +63,7 @@ export const work = (kind: GroupKind) =>
         consumer: options.consumer,
         results: Boolean(options.results),
         signal: runner.stopped,
-        onError: (error, message) => runner.heard(error, message),
+        onError: (error, message) => runner.reportError(error, message),
       });
       runner.finish();
       return undefined;

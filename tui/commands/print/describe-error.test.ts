@@ -49,7 +49,7 @@ test('a refusal gives one reason', () => {
   );
 });
 
-test('the rules of the schema are told only where the code does not say what is wrong', () => {
+test('the rules of the schema are shown only where the code does not say what is wrong', () => {
   const issues = [{ path: '/path/id', message: 'must match pattern "^[0-9]$"' }];
   assert.is(
     said('invalid_message_id', { issues }),

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withCommands } from '../test/with-commands.ts';
 
-test('a second user hears the true reason of a refusal, and no owner of a private thing', () =>
+test('a second user learns the true reason of a refusal, and no owner of a private thing', () =>
   withCommands(async ({ run }) => {
     await run('queue create open');
     await run('queue create hidden --private yes');
@@ -23,7 +23,7 @@ test('a second user hears the true reason of a refusal, and no owner of a privat
     }
   }));
 
-test('a token hears which of its limits refuses it', () =>
+test('a token learns which of its limits refuses it', () =>
   withCommands(async ({ run }) => {
     await run('queue create open');
     const token = (await run('token create shop --for shop.* --publish --raw')).out.trim();

@@ -11,7 +11,7 @@ const none = Object.fromEntries(
 const one = { ...none, node: 'n1', coordinator: 'zookeeper://zk1,zk2/chasqui' };
 const env = { CHASQUI_NODE_CLUSTER_SECRET: 'hush' };
 
-test('a node is alone unless it is told otherwise', () => {
+test('a node is alone unless it is configured otherwise', () => {
   assert.is(clusterSettings(none, {}), undefined);
   assert.is(clusterSettings({ ...none, coordinator: 'standalone:' }, {}), undefined);
 });

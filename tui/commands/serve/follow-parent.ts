@@ -7,8 +7,8 @@ export const stayMessage = 'stay';
 export interface Parent {
   /** Fires when the parent process has ended, even by kill -9. */
   readonly gone: AbortSignal;
-  /** Tells the parent process that the node is serving. */
-  tell(serving: Serving): void;
+  /** Notifies the parent process that the node is serving. */
+  reportServing(serving: Serving): void;
 }
 
 /**
@@ -29,7 +29,7 @@ export function followParent(): Parent {
   });
   return {
     gone: gone.signal,
-    tell(serving) {
+    reportServing(serving) {
       process.send?.(serving, undefined, undefined, () => {}); // `gone` reports a dead parent.
     },
   };

@@ -55,7 +55,7 @@ export const serve = defineCommand({
     const isAttended = parent !== undefined;
     for await (const serving of runNode({ ...settings, isAttended }, context, parent?.gone)) {
       announceOwnNode(serving, context);
-      parent?.tell(serving);
+      parent?.reportServing(serving);
     }
   },
 });

@@ -36,14 +36,14 @@ export function processShell(): Shell {
   let written = 0;
   const interrupts = new Set<(signal: Interrupt) => void>();
   const reloads = new Set<() => void>();
-  const tell = (signal: Interrupt): void => {
+  const notify = (signal: Interrupt): void => {
     for (const listener of interrupts) {
       listener(signal);
     }
   };
   const hangUp = (): void => {
     if (reloads.size === 0) {
-      tell('SIGHUP');
+      notify('SIGHUP');
     }
     for (const listener of reloads) {
       listener();
@@ -53,11 +53,11 @@ export function processShell(): Shell {
     (signal) =>
       [
         signal,
-        onceWithin(sameSignalMs, signal === 'SIGHUP' ? hangUp : () => tell(signal)),
+        onceWithin(sameSignalMs, signal === 'SIGHUP' ? hangUp : () => notify(signal)),
       ] as const,
   );
   const ask = (question: string, signal: AbortSignal, echo: boolean) =>
-    askTerminal({ question, signal, echo, interrupt: () => tell('SIGINT') });
+    askTerminal({ question, signal, echo, interrupt: () => notify('SIGINT') });
   return {
     env,
     stdin,

@@ -81,7 +81,7 @@ export async function startChild(
     child.disconnect();
     child.unref();
   };
-  const looking = waits && setInterval(() => tellWaiting(log, waits), 1_000);
+  const looking = waits && setInterval(() => reportWaiting(log, waits), 1_000);
   const serving = Promise.race([once(child, 'message', { signal }), ended]).finally(() =>
     clearInterval(looking),
   );
@@ -112,7 +112,7 @@ export async function startChild(
   };
 }
 
-function tellWaiting(log: NodeLog, waits: (reason: string) => void): void {
+function reportWaiting(log: NodeLog, waits: (reason: string) => void): void {
   const [, reason] =
     /"event":"node_waits","reason":("(?:[^"\\]|\\.)*")/.exec(log.tail().reverse().join()) ?? [];
   if (reason !== undefined) {

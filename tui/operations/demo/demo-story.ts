@@ -113,46 +113,56 @@ const chapters: readonly Chapter[] = [
 ];
 
 /**
- * Tells the story once. A chapter is left out if the broker refuses it, for example because its
+ * Runs the scenario once. A chapter is left out if the broker refuses it, for example because its
  * queue was deleted.
  */
-export async function tellStory(
+export async function runScenario(
   client: Chasqui,
   faults: Faults,
-  tell: (line: DemoLine) => void,
+  onLine: (line: DemoLine) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  tell({ text: 'A healthy shop. Soon, three things go wrong, one at a time.', isTrouble: false });
+  onLine({ text: 'A healthy shop. Soon, three things go wrong, one at a time.', isTrouble: false });
   for (const chapter of chapters) {
     await pause(chapter === flood ? calmMs.first : calmMs.between, signal);
     signal.throwIfAborted();
     const stage = { queue: client.queue(chapter.queue), faults, call: { signal } };
-    await play(chapter, stage, tell).catch(unlessRefused);
+    await play(chapter, stage, onLine).catch(unlessRefused);
     Object.assign(faults, { currency: 0, worker: 0 });
   }
   signal.throwIfAborted();
-  tell({ text: 'That was all. The shop runs on, and nothing else will break.', isTrouble: false });
+  onLine({
+    text: 'That was all. The shop runs on, and nothing else will break.',
+    isTrouble: false,
+  });
 }
 
-async function play(chapter: Chapter, stage: Stage, tell: (line: DemoLine) => void): Promise<void> {
+async function play(
+  chapter: Chapter,
+  stage: Stage,
+  onLine: (line: DemoLine) => void,
+): Promise<void> {
   const { lines, cure } = chapter;
   const { signal } = stage.call;
   const isHealthy = async () =>
     (await stage.queue.why(stage.call)).every((reason) => severityOf(reason) === 'fine');
   await stage.queue.info(stage.call);
   await chapter.begin(stage);
-  tell({ text: lines.begun, isTrouble: true });
+  onLine({ text: lines.begun, isTrouble: true });
   if (await comesTrue(() => chapter.isCurable(stage), signal)) {
-    tell({ text: lines.curable, isTrouble: true, cure });
+    onLine({ text: lines.curable, isTrouble: true, cure });
   }
   if (!(await comesTrue(isHealthy, signal))) {
-    tell({ text: `The demo has waited long enough, and ${cure.effect} itself.`, isTrouble: true });
+    onLine({
+      text: `The demo has waited long enough, and ${cure.effect} itself.`,
+      isTrouble: true,
+    });
     await chapter.repair(stage);
     if (!(await comesTrue(isHealthy, signal))) {
       return;
     }
   }
-  tell({ text: lines.over, isTrouble: false });
+  onLine({ text: lines.over, isTrouble: false });
 }
 
 /**

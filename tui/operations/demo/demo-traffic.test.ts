@@ -100,13 +100,13 @@ async function runDemo(seconds: number, onLine: (line: DemoLine, queue: Queues) 
   };
   const lines: DemoLine[] = [];
   const troubles: string[] = [];
-  const tell = (line: DemoLine): void => {
+  const onScenarioLine = (line: DemoLine): void => {
     lines.push(line);
     after(1_000, () => void onLine(line, queue));
   };
   await withClock(async (pass) => {
     const stop = new AbortController();
-    const traffic = runTraffic(client as unknown as Chasqui, stop.signal, { tell });
+    const traffic = runTraffic(client as unknown as Chasqui, stop.signal, { onScenarioLine });
     for (let ms = 0; ms < 1_000 * seconds; ms += 250) {
       await pass(250);
       const names = [...queues].flatMap(([name, { trouble }]) => (trouble ? name : [])).join();

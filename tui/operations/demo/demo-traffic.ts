@@ -3,19 +3,19 @@ import { ChasquiError } from '../../client/internal.ts';
 import { connectDevices } from './demo-devices.ts';
 import { isMissing } from './demo-resources.ts';
 import { type Faults, type Sink, sinks, sources } from './demo-shop.ts';
-import { type DemoLine, tellStory } from './demo-story.ts';
+import { type DemoLine, runScenario } from './demo-story.ts';
 import { pause } from './pause.ts';
 
 interface TrafficOptions {
   /** The devices use REST without this address, or if they cannot connect to it. */
   readonly mqttAddress?: string | undefined;
   /** Gets each line of the story. */
-  readonly tell: (line: DemoLine) => void;
+  readonly onScenarioLine: (line: DemoLine) => void;
 }
 
 /**
- * Sends and receives demo messages until the signal aborts, and tells the story meanwhile. Survives
- * outages and deleted resources. Any other failure ends it.
+ * Sends and receives demo messages until the signal aborts, and runs the scenario meanwhile.
+ * Survives outages and deleted resources. Any other failure ends it.
  */
 export async function runTraffic(
   client: Chasqui,
@@ -35,7 +35,7 @@ export async function runTraffic(
         () =>
           produce((n) => send(client, n, mqtt), perSecond, over),
     ),
-    () => tellStory(client, faults, options.tell, over),
+    () => runScenario(client, faults, options.onScenarioLine, over),
   ].map((flow) =>
     throughOutages(flow, over).catch((error: unknown) => {
       if (!isMissing(error) && !over.aborted) {

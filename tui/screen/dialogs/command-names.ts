@@ -106,7 +106,7 @@ export function placeActions(screen: Screen, here: readonly Action[]): Action[] 
           return feed.run(signal);
         }
         screen.show(view);
-        return step && screen.activity.tell('note', `For ${name}, ${step}.`);
+        return step && screen.activity.report('note', `For ${name}, ${step}.`);
       };
       return { name, label: `Open ${view}${step ? `: ${step}` : ''}`, run };
     });

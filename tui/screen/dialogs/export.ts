@@ -38,7 +38,7 @@ export function exportActions(
           : error;
       },
     );
-    screen.activity.tell('ok', `Saved as ${path}.`);
+    screen.activity.report('ok', `Saved as ${path}.`);
   };
   const pipe = (): void => {
     const history = screen.keep(pipeHistory);

@@ -50,7 +50,7 @@ test('a question leaves the diagnosis in sight, and a long status does not cover
     await ui.press('<ctrl-r>');
     const diagnosis = ui.frame.picture.panes[0]!.lines.map((line) => lineText(line).trim());
 
-    ui.screen.activity.tell('ok', numbered('done', 30).join(' '));
+    ui.screen.activity.report('ok', numbered('done', 30).join(' '));
     const words = askWith(ui, 12);
     const text = await ui.pass(0);
     const hidden = [...diagnosis.slice(0, 3), ...words].filter((part) => !text.includes(part));

@@ -38,7 +38,7 @@ export const declining = ({ activity }: Screen, label: string, onCancel?: () => 
   note: 'Changes nothing. ↓ goes to the next answer.',
   run: async () => {
     onCancel?.();
-    activity.tell('note', 'Nothing was changed.');
+    activity.report('note', 'Nothing was changed.');
     return false;
   },
 });

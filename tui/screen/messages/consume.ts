@@ -102,7 +102,7 @@ class Consumer {
     const received = this.#receive();
     const giveBack = async (): Promise<void> => {
       const count = await this.#leases.releaseAll(this.#group);
-      activity.tell(
+      activity.report(
         'ok',
         `Stopped consuming ${name}.${count > 0 ? ` Gave back ${counted(count, 'message')}.` : ''}`,
       );
@@ -111,7 +111,7 @@ class Consumer {
       this.#isStopped = true;
       clearInterval(keeping);
       const givenBack = giveBack().catch((error: unknown) =>
-        activity.tell('error', errorText(error)),
+        activity.report('error', errorText(error)),
       );
       const ended = () => Promise.all([givenBack, received]);
       connection.onLeave.add(ended);
@@ -126,7 +126,7 @@ class Consumer {
     this.#screen.open({ layout: (area) => list.place(area), actions: () => [cancel], onClose });
     const options = ['--follow', ...(this.#acksAll ? ['--ack'] : [])];
     const command = writeCommand(connection.target, `${noun} receive`, [name], options);
-    activity.tell('ok', `Consuming ${name}.`, { command });
+    activity.report('ok', `Consuming ${name}.`, { command });
   }
 
   #list(): MessageList {
@@ -187,7 +187,7 @@ class Consumer {
     const text = errorText(error);
     const isDeleted = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
     if (isDeleted && text !== this.#error && !this.#isStopped) {
-      this.#screen.activity.tell('error', text);
+      this.#screen.activity.report('error', text);
     }
     this.#error = text;
   }

@@ -55,7 +55,7 @@ function askFormat(screen: Screen, decodings: Decodings, message: Message): void
     const decoded = decodings.whole(message);
     const result = decoded === undefined ? 'not decoded' : decodingText(decoded);
     const sentence = `Set for ${scope.kind} ${scope.name}. ${message.id}: ${result}.`;
-    screen.activity.tell(decoded?.failure === undefined ? 'ok' : 'note', sentence);
+    screen.activity.report(decoded?.failure === undefined ? 'ok' : 'note', sentence);
   };
 
   openForm(screen, {

@@ -128,14 +128,14 @@ export class Leases {
     const [message] = await this.take(group, { max: 1 }, { signal, requestId });
     if (message === undefined) {
       const info = await groupClient({ client }, group).info({ signal });
-      activity.tell('note', whyNothingCame(info), logged);
+      activity.report('note', whyNothingCame(info), logged);
       return;
     }
     const { id, leaseUntil = '' } = message;
     withDecoding(this.#screen, message, group.name);
     const payload = showsPayload ? ` ${truncateText(summaryOf(message), 100)}` : '';
     const left = timeLeftText(Date.parse(leaseUntil) - connection.now());
-    activity.tell('ok', `Received ${id}. Settle it within ${left}.${payload}`, logged);
+    activity.report('ok', `Received ${id}. Settle it within ${left}.${payload}`, logged);
     connection.polls.refresh();
     return id;
   }
@@ -262,7 +262,7 @@ export class Leases {
     const { id, lease = '', leaseUntil = '' } = message;
     const expire = (): void => {
       this.#drop(lease);
-      activity.tell('note', `Your lease of ${id} has expired. That counts as a failed attempt.`);
+      activity.report('note', `Your lease of ${id} has expired. That counts as a failed attempt.`);
     };
     clearTimeout(this.#held.get(lease)?.expiry);
     const expiry = setTimeout(

@@ -58,7 +58,7 @@ function saveInBackground(screen: Screen, save: Save, selection: SaveSelection):
       return true;
     } catch (error) {
       const reason = signal.aborted ? 'You stopped the save.' : errorText(error);
-      screen.activity.tell('error', `Nothing was saved. ${reason}`);
+      screen.activity.report('error', `Nothing was saved. ${reason}`);
       return false;
     }
   });
@@ -99,5 +99,5 @@ async function saveNow(
   // A message that left the list before its page was fetched cannot be counted.
   const none = selection.isFetched ? 'none that stayed in the list' : 'none';
   const text = `Saved ${counted(ids.size, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
-  screen.activity.tell(leftOut === undefined ? 'ok' : 'note', text);
+  screen.activity.report(leftOut === undefined ? 'ok' : 'note', text);
 }

@@ -49,7 +49,7 @@ export class InkDisplay {
 
   /**
    * Draws a frame, or an empty screen. Resolves when it is written, which a change of React's state
-   * would not tell.
+   * would not report.
    */
   async show(frame: Frame | undefined): Promise<void> {
     if (this.#hasEnded) {

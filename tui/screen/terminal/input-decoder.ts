@@ -74,7 +74,9 @@ export class InputDecoder {
     }
     // A multiplexer can put a response between the parts of a key, so responses are taken out
     // first.
-    this.#rest = (this.#rest + chunk).replace(responses, (response) => this.#hear(response));
+    this.#rest = (this.#rest + chunk).replace(responses, (response) =>
+      this.#handleResponse(response),
+    );
     if (this.#rest !== '') {
       this.#escapeAt = undefined;
     }
@@ -132,7 +134,7 @@ export class InputDecoder {
   }
 
   /** Passes a response on. Returns the empty text that replaces it. */
-  #hear(response: string): string {
+  #handleResponse(response: string): string {
     if (response.endsWith('n')) {
       this.#listener.onReceipt();
     } else if (response.endsWith('u')) {

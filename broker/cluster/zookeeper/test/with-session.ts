@@ -35,7 +35,7 @@ export class SessionRig {
       timeoutMs: this.timeoutMs,
       secret: 'of a test',
       heartbeatPath: '/test',
-      hear: (each) => news.push(each),
+      onChange: (each) => news.push(each),
     });
     this.#sessions.push(session);
     return session;
@@ -54,10 +54,10 @@ export class SessionRig {
 
   /** Breaks the connection with `by`, and waits until the session has reconnected. */
   async loseConnection(by: () => Promise<void> | void): Promise<void> {
-    const told = this.news.length;
+    const stateCount = this.news.length;
     await by();
-    await this.until('it is reachable again', () => this.news.length >= told + 2);
-    assert.equal(this.news.slice(told), ['suspended', 'reachable']);
+    await this.until('it is reachable again', () => this.news.length >= stateCount + 2);
+    assert.equal(this.news.slice(stateCount), ['suspended', 'reachable']);
   }
 
   /** Resumes the session from a second client and closes it there. */

@@ -91,7 +91,7 @@ class Leader implements GroupState {
       timings?.arrived(1, this.ready > 1, at);
     } else if (event.type === 'polled') {
       this.waiters.set(event.worker, identityOf(event.worker));
-      timings?.heard(identityOf(event.worker), at);
+      timings?.recordContact(identityOf(event.worker), at);
     } else if (event.type === 'failover') {
       this.#failOver(at);
     } else if (event.type === 'leased') {
@@ -104,7 +104,7 @@ class Leader implements GroupState {
   extend(isExtending: Extends, at: number): void {
     for (const [attempt, lease] of this.leases) {
       if (isExtending(lease.consumer, at)) {
-        this.#timings.open(group).heard(lease, at);
+        this.#timings.open(group).recordContact(lease, at);
       } else if (at - lease.grantedAt! >= (this.#plan.leaseMs ?? Infinity)) {
         this.leases.delete(attempt);
       }
@@ -149,7 +149,7 @@ class Leader implements GroupState {
       return;
     }
     const timings = this.#timings.open(group);
-    timings.heard(lease, at);
+    timings.recordContact(lease, at);
     timings.finished(lease, true, at);
     this.leases.delete(attempt);
     this.waiters.set(attempt.worker, identityOf(attempt.worker));

@@ -95,7 +95,7 @@ export class TestLeader {
     if (callback) {
       this.#callbacks.set(id, callback);
     }
-    this.tell({ ...input, id } as PartitionInput);
+    this.input({ ...input, id } as PartitionInput);
     return id;
   }
 
@@ -104,14 +104,14 @@ export class TestLeader {
     return this.responses[this.request(input)]!;
   }
 
-  tell(input: PartitionInput): void {
+  input(input: PartitionInput): void {
     this.#perform(this.partition.step(input, this.now, this.doubtMs));
   }
 
   /** Advances the time, then ticks once. */
   tick(ms: number): void {
     this.now += ms;
-    this.tell({ type: 'tick' });
+    this.input({ type: 'tick' });
   }
 
   /** Advances the time, with a tick at each deadline on the way. */
@@ -125,13 +125,13 @@ export class TestLeader {
 
   setClock(byMs: number): void {
     this.now += byMs;
-    this.tell({ type: 'clockSet', byMs });
+    this.input({ type: 'clockSet', byMs });
   }
 
   /** Stores and commits the oldest batches; all by default. */
   store(batches = this.writes.length): void {
     this.#write(this.writes.splice(0, batches).flat());
-    this.tell({ type: 'committed', end: this.rows.length });
+    this.input({ type: 'committed', end: this.rows.length });
   }
 
   storeOne(): void {
@@ -143,20 +143,20 @@ export class TestLeader {
   /** Drops the waiting writes, as a full disk would. */
   refuse(): void {
     if (this.writes.splice(0).length > 0) {
-      this.tell({ type: 'notStored', from: this.rows.length, code: 'storage_full' });
+      this.input({ type: 'notStored', from: this.rows.length, code: 'storage_full' });
     }
   }
 
   /** Completes the waiting reads, each with at most `rowsMax` rows. */
   read(rowsMax?: number): void {
     for (const effect of this.reads.splice(0)) {
-      this.tell(this.#resultOf(effect, rowsMax));
+      this.input(this.#resultOf(effect, rowsMax));
     }
   }
 
   readOne(index = 0, rowsMax?: number): void {
     for (const effect of this.reads.splice(index, 1)) {
-      this.tell(this.#resultOf(effect, rowsMax));
+      this.input(this.#resultOf(effect, rowsMax));
     }
   }
 

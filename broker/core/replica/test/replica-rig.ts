@@ -52,7 +52,7 @@ export class ReplicaRig {
     );
   }
 
-  tell(input: ReplicaInput): ReplicaEffect[] {
+  input(input: ReplicaInput): ReplicaEffect[] {
     const effects = this.machine.step(input, this.now);
     if (input.type === 'notWritten') {
       this.#writes = 0;
@@ -65,7 +65,7 @@ export class ReplicaRig {
   disk(): ReplicaEffect[] {
     const effects: ReplicaEffect[] = [];
     for (; this.#writes > 0; this.#writes--) {
-      effects.push(...this.tell({ type: 'written' }));
+      effects.push(...this.input({ type: 'written' }));
     }
     return effects;
   }
@@ -76,20 +76,20 @@ export class ReplicaRig {
     isCurrent = true,
   ): ReplicaEffect[] {
     this.#version = version;
-    return this.tell({
+    return this.input({
       type: 'record',
       versioned: { version, record: record(changes) },
       isCurrent,
     });
   }
 
-  hear(from: string, message: PeerMessage): ReplicaEffect[] {
-    return this.tell({ type: 'peer', from, message });
+  receive(from: string, message: PeerMessage): ReplicaEffect[] {
+    return this.input({ type: 'peer', from, message });
   }
 
   pass(ms: number): ReplicaEffect[] {
     this.now += ms;
-    return this.tell({ type: 'tick' });
+    return this.input({ type: 'tick' });
   }
 }
 
@@ -124,10 +124,10 @@ export const ackFrom = (node: string, end: number, leaderEpoch = 1) => ({
 export function leadingRig(): ReplicaRig {
   const rig = new ReplicaRig('a');
   rig.read();
-  rig.hear('b', helloFrom('b'));
-  rig.tell({ type: 'append', batch: batch(0) });
+  rig.receive('b', helloFrom('b'));
+  rig.input({ type: 'append', batch: batch(0) });
   rig.disk();
-  rig.hear('b', ackFrom('b', 1));
+  rig.receive('b', ackFrom('b', 1));
   return rig;
 }
 
@@ -135,9 +135,9 @@ export function leadingRig(): ReplicaRig {
 export function followingRig(entries: number): ReplicaRig {
   const rig = new ReplicaRig('b');
   const attempt = helloIn(rig.read()).attempt;
-  rig.hear('a', { type: 'matched', attempt, leaderEpoch: 1, end: 0 });
+  rig.receive('a', { type: 'matched', attempt, leaderEpoch: 1, end: 0 });
   const batches = [batch(0, 1, entries)];
-  rig.hear('a', {
+  rig.receive('a', {
     type: 'append',
     append: { leaderEpoch: 1, base: 0, previousEpoch: 0, batches, highWatermark: entries },
   });

@@ -96,7 +96,7 @@ test('an id whose page has changed repeats the page instead of skipping messages
     assert.equal(shown(again), ['position', 1, 2, 3]);
   }));
 
-test('a viewer that fell behind is told how many messages it missed', () =>
+test('a viewer that fell behind learns how many messages it missed', () =>
   withFeed(async ({ bob, send, view }) => {
     const first = await view(bob);
     first.vanish();
@@ -108,7 +108,7 @@ test('a viewer that fell behind is told how many messages it missed', () =>
     assert.equal([gap!.event, gap!.data, next!.data.payload[0]], ['gap', { dropped: 3 }, '3']);
   }));
 
-test('a viewer is told of a gap when its feed was forgotten, or its queue was deleted and created again', () =>
+test('a viewer is notified of a gap when its feed was forgotten, or its queue was deleted and created again', () =>
   withFeed(async ({ ann, send, view, runtime }) => {
     const first = await view(ann);
     await ann('DELETE', '/v1/queues/q');

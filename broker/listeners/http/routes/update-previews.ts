@@ -6,7 +6,7 @@ import {
 import { routesOf } from '../describe-route.ts';
 import { namedKinds } from './group.ts';
 
-/** The routes that tell which messages a change of options would delete. */
+/** The routes that report which messages a change of options would delete. */
 export const updatePreviewRoutes = namedKinds.map(({ noun, Noun, tag }) =>
   routesOf(tag)(`GET /v1/${tag}/:name/update-preview`, `preview${Noun}Update`, {
     summary: `Count the messages that new options of a ${noun} would delete`,

@@ -22,7 +22,10 @@ export function* checkCounts({ groups, deliveries, finalCounts }: History): Gene
     }
     const different = new Set(responses.map(({ counts }) => JSON.stringify(counts)));
     if (different.size > 1) {
-      yield { kind: 'miscounted', text: `${name} differs: ${responses.map(tell).join('; ')}` };
+      yield {
+        kind: 'miscounted',
+        text: `${name} differs: ${responses.map(describeCounts).join('; ')}`,
+      };
     }
   }
 }
@@ -55,16 +58,22 @@ function* checkResponse(response: FinalCounts, messages: number): Generator<Anom
   const waiting = waitingOf(response.counts);
   const sum = waiting + acked + dead + expired + dropped;
   if (accepted !== sum) {
-    yield { kind: 'miscounted', text: `${tell(response)}: accepted is not the sum ${sum}` };
+    yield {
+      kind: 'miscounted',
+      text: `${describeCounts(response)}: accepted is not the sum ${sum}`,
+    };
   }
   if (waiting > 0) {
-    yield { kind: 'undrained', text: tell(response) };
+    yield { kind: 'undrained', text: describeCounts(response) };
   } else if (accepted !== messages || acked !== messages) {
-    yield { kind: 'miscounted', text: `${tell(response)}: the clients saw ${messages} messages` };
+    yield {
+      kind: 'miscounted',
+      text: `${describeCounts(response)}: the clients saw ${messages} messages`,
+    };
   }
 }
 
-function tell({ group, via, counts }: FinalCounts): string {
+function describeCounts({ group, via, counts }: FinalCounts): string {
   const parts = Object.entries(counts).map(([state, count]) => `${state} ${count}`);
   return `${group} through ${via}: ${parts.join(', ')}`;
 }

@@ -165,7 +165,7 @@ test('what nobody sent, was for another group, or was refused is a phantom', () 
   assert.equal(story.ended(3).filter((kind) => kind === 'phantom').length, 3);
 });
 
-test('a send that is refused for ever is told', () => {
+test('a send that is refused for ever is reported', () => {
   assert.equal(new Story().sent('a-1', { outcome: 'refused', code: 'sequence_gap' }).ended(0), [
     'refusedForGood',
   ]);
@@ -212,22 +212,22 @@ test('a redelivery after the count of leases has wrapped around is not taken for
   assert.equal(story.ended(1), []);
 });
 
-test('two leases that both acked a message are told', () => {
+test('two leases that both acked a message are reported', () => {
   const story = confirmedOne();
   const first = story.came('a-1', 1);
   const second = story.came('a-1', 1);
   assert.equal(story.settled(first).settled(second).ended(1), ['settledTwice']);
 });
 
-test('a hand-out by an older leader, to a call that began after a newer one had handed out, is told', () => {
+test('a hand-out by an older leader, to a call that began after a newer one had handed out, is reported', () => {
   const story = confirmedOne().sent('a-2', { id: '7-2' });
   story.settled(story.came('a-1', 1, { epoch: 2 }));
   story.settled(story.came('a-2', 2, { epoch: 1 }));
   assert.equal(story.ended(2), ['deposedLeader']);
 });
 
-test('an older lease that is honoured although the newer leader has given the message out is told, where that one still leads', () => {
-  const tell = (lastEpoch: number) => {
+test('an older lease that is honoured although the newer leader has given the message out is reported, where that one still leads', () => {
+  const anomaliesAt = (lastEpoch: number) => {
     const story = confirmedOne();
     const old = story.came('a-1', 1, { epoch: 1 });
     story.came('a-1', 1, { epoch: 2 });
@@ -235,8 +235,8 @@ test('an older lease that is honoured although the newer leader has given the me
     story.settled(story.came('a-1', 1, { epoch: lastEpoch, forMs: 5 }));
     return story.ended(1);
   };
-  assert.equal(tell(2), ['deposedLeader']);
-  assert.equal(tell(3), [], "the third leader knows nothing of the second one's lease");
+  assert.equal(anomaliesAt(2), ['deposedLeader']);
+  assert.equal(anomaliesAt(3), [], "the third leader knows nothing of the second one's lease");
 });
 
 test('leases that a change of leaders found good are counted, and those whose message went to somebody else meanwhile', () => {
@@ -258,7 +258,7 @@ test('leases that a change of leaders found good are counted, and those whose me
   assert.equal(leaseOverlaps(story), { inFlight: 2, duplicates: 1 }, 'it had run out');
 });
 
-test('a first delivery that a later message has overtaken is told', () => {
+test('a first delivery that a later message has overtaken is reported', () => {
   assert.equal(overtaken(new Story()), ['disordered']);
 });
 
@@ -291,7 +291,7 @@ test('the order within one response counts', () => {
   assert.equal(story.ended(2), ['disordered']);
 });
 
-test('counts that break the law, differ between nodes, or are not what clients saw are told', () => {
+test('counts that break the law, differ between nodes, or are not what clients saw are reported', () => {
   const acked = () => {
     const story = confirmedOne();
     return story.settled(story.came('a-1', 1));

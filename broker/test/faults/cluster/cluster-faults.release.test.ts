@@ -21,7 +21,7 @@ const test = testUnless(
 
 test('with a node on each kind of store, killed and paused leaders and databases, no ZooKeeper and an empty disk cost nothing that was confirmed', async () => {
   const faults = [killLeader, pauseLeaderBriefly, stoppedForLong, databaseKilled, emptyDisk];
-  const told: string[] = [];
+  const logLines: string[] = [];
   const report = await runClusterFaults({
     seed: 2,
     nodes: 3,
@@ -33,7 +33,7 @@ test('with a node on each kind of store, killed and paused leaders and databases
     // More than is asserted below: a receive that fails later takes some messages out of the
     // judgement.
     isEnough: (history) => history.deliveries.length > 500 && checkOrder(history).judged > 150,
-    tell: (text) => told.push(text),
+    log: (text) => logLines.push(text),
   });
   for (const line of describeReport(report)) {
     console.log(line);
@@ -42,7 +42,7 @@ test('with a node on each kind of store, killed and paused leaders and databases
   assert.equal(
     texts.slice(0, 20),
     [],
-    `${told.join('\n')}\nlogs and data are in ${report.directory}`,
+    `${logLines.join('\n')}\nlogs and data are in ${report.directory}`,
   );
   assert.is(report.faults.length, faults.length);
   assert.ok(report.history.deliveries.length > 500, 'the clients were busy');

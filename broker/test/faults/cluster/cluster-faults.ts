@@ -55,7 +55,7 @@ export interface FaultSettings {
    */
   readonly isEnough?: (history: History, devices: MqttWorkload | undefined) => boolean;
   /** Receives progress lines during the test. */
-  readonly tell?: (text: string) => void;
+  readonly log?: (text: string) => void;
 }
 
 export interface FaultReport {
@@ -137,22 +137,22 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
   const begunAt = performance.now();
   const { nodes, more, isRoot, databases = false, release, plan } = settings;
   let log = '';
-  const tell = (text: string) => {
+  const logLine = (text: string) => {
     const line = `${((performance.now() - begunAt) / 1000).toFixed(1).padStart(7)} s  ${text}`;
     if (log !== '') {
       appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
     }
-    settings.tell?.(line);
+    settings.log?.(line);
   };
   const rooted = { hasNetwork: isRoot, hasSmallDisk: isRoot && 'stormMs' in plan };
   const hasSlowDisks = missingSlowDisks() === undefined;
   const { partitions, servers } = scaleOf(settings);
   const shape = { nodes, more, partitions, servers, databases, release, hasSlowDisks, ...rooted };
-  const cluster = new FaultCluster(shape, tell);
+  const cluster = new FaultCluster(shape, logLine);
   log = join(cluster.directory, 'storm.log');
   let keeps = true;
   try {
-    const { storm, history, healing, ...rest } = await weather(cluster, settings, tell);
+    const { storm, history, healing, ...rest } = await weather(cluster, settings, logLine);
     const { anomalies: found, judgedOrder } = checkHistory(history);
     const anomalies = [...found, ...healing, ...loggedMiscounts(cluster.directory)];
     keeps = anomalies.length > 0;
@@ -178,7 +178,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
   } finally {
     await cluster.close(keeps);
     if (keeps) {
-      tell(`logs and data are in ${cluster.directory}`);
+      logLine(`logs and data are in ${cluster.directory}`);
     }
   }
 }
@@ -196,7 +196,7 @@ interface Weathered {
 async function weather(
   cluster: FaultCluster,
   settings: FaultSettings,
-  tell: (text: string) => void,
+  logLine: (text: string) => void,
 ): Promise<Weathered> {
   const { seed, plan, mqtt, release, sharesMachine, isSmall, isEnough = () => true } = settings;
   const { partitions, readPauseMs } = scaleOf(settings);
@@ -215,8 +215,8 @@ async function weather(
   await using programs = release === undefined ? await programsOf(cluster, partitions) : undefined;
   await programs?.start(longPatienceMs);
   const stalls = programs && new StallWatch(programs.progress, stallMs);
-  tell('the cluster serves, and its clients begin');
-  const storm = new Storm(cluster, stalls, tell);
+  logLine('the cluster serves, and its clients begin');
+  const storm = new Storm(cluster, stalls, logLine);
   await storm.map.refresh();
   const watching = isSmall ? undefined : storm.watch();
   workload.start(sendPauseMs, readPauseMs);
@@ -233,7 +233,7 @@ async function weather(
     .healthy(healedMs)
     .catch((error: Error) => healing.push({ kind: 'unhealed' as const, text: error.message }));
   const tookMs = performance.now() - healingAt;
-  tell(`healed ${Math.round(tookMs)} ms after the last fault`);
+  logLine(`healed ${Math.round(tookMs)} ms after the last fault`);
   const hasDoneEnough = () => isEnough(workload.history, devices);
   if (healing.length === 0) {
     await waitUntil('the clients have done enough', hasDoneEnough, slowly);
@@ -253,7 +253,7 @@ async function weather(
   healing.push(...((await devices?.finish(healedMs)) ?? []));
   await workload.drain();
   await workload.count();
-  tell('drained and counted');
+  logLine('drained and counted');
   return {
     storm,
     history: workload.history,
@@ -314,7 +314,7 @@ async function rage(
     : lanes.map((lane) => rageIn(storm, lane, random.fork()));
   const lulls = apart ? undefined : comeAndGo(storm, random.fork());
   await storm.hold(stormMs);
-  storm.tell('the storm ends');
+  storm.log('the storm ends');
   storm.end();
   await Promise.all([...raging, lulls]);
 }
@@ -325,7 +325,7 @@ async function comeAndGo(storm: Storm, random: Random): Promise<void> {
     if (storm.isOver) {
       return;
     }
-    storm.tell('a lull');
+    storm.log('a lull');
     await storm.lull(anyOf(random.pick(lanes), random), random.fork());
   }
 }

@@ -132,11 +132,11 @@ export class Consumer {
     }
     const node = client.nodeFor(this.#roundRobin);
     if (node !== undefined && ack.length + nack.length > 0) {
-      await this.#tell(node, ack, nack);
+      await this.#sendSettlements(node, ack, nack);
     }
   }
 
-  async #tell(
+  async #sendSettlements(
     node: ServedNode,
     ack: readonly Delivery[],
     nack: readonly Delivery[],
@@ -197,10 +197,10 @@ function deliveriesOf(
   return (body.messages as readonly DeliveryJson[]).map(
     ({ id, key, payload, lease, attempt, leaseUntil }, place) => {
       const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
-      // A leader whose clock is unconfirmed may tell a date that is too late. The lease then began
-      // no sooner than the call.
-      const told = Date.parse(leaseUntil);
-      const until = told > call.receivedAt + leaseMs ? call.askedAt + leaseMs : told;
+      // A leader whose clock is unconfirmed may report a date that is too late. The lease then
+      // began no sooner than the call.
+      const reported = Date.parse(leaseUntil);
+      const until = reported > call.receivedAt + leaseMs ? call.askedAt + leaseMs : reported;
       return { group, id, key, payload: text, lease, attempt, leaseUntil: until, place, ...call };
     },
   );

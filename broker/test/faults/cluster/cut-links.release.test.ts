@@ -23,7 +23,7 @@ const names: CutName[] = [
 test('the SDK, mqtt.js and REST clients work on while one link or machine is broken, and flipped bits lose nothing', async () => {
   // Each cut lasts until all clients have gone around it.
   const faults = [...names.map((name) => cutLeader(name, 2_000)), flippedBits];
-  const told: string[] = [];
+  const logLines: string[] = [];
   const report = await runClusterFaults({
     seed: 1,
     nodes: 3,
@@ -31,7 +31,7 @@ test('the SDK, mqtt.js and REST clients work on while one link or machine is bro
     isRoot: true,
     sharesMachine: true,
     plan: { faults },
-    tell: (text) => told.push(text),
+    log: (text) => logLines.push(text),
   });
   for (const line of describeReport(report)) {
     console.log(line);
@@ -40,7 +40,7 @@ test('the SDK, mqtt.js and REST clients work on while one link or machine is bro
   assert.equal(
     texts.slice(0, 20),
     [],
-    `${told.join('\n')}\nlogs and data are in ${report.directory}`,
+    `${logLines.join('\n')}\nlogs and data are in ${report.directory}`,
   );
   assert.is(report.faults.length, faults.length);
   assert.ok(report.stalls!.judged > names.length, 'the progress of the clients was judged');

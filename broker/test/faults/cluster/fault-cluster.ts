@@ -67,15 +67,15 @@ export class FaultCluster {
   readonly #databases = new NodeDatabases();
   #zookeeper: ZooKeeperEnsemble | undefined;
   readonly #shape: ClusterShape;
-  readonly #tell: (text: string) => void;
+  readonly #log: (text: string) => void;
   /** The number of nodes created so far, including removed ones, so that no name is reused. */
   #named = 0;
   /** Unused ports for nodes on loopback. */
   #ports: number[] = [];
 
-  constructor(shape: ClusterShape, tell: (text: string) => void) {
+  constructor(shape: ClusterShape, log: (text: string) => void) {
     this.#shape = shape;
-    this.#tell = tell;
+    this.#log = log;
     this.directory = mkdtempSync(join(tmpdir(), 'chasqui-faults-'));
     const { nodes, more, hasNetwork } = shape;
     const names = Array.from({ length: nodes + more }, (_, index) => `n${index + 1}`);
@@ -166,7 +166,7 @@ export class FaultCluster {
         // Older releases do not know this option.
         ...(this.#shape.release ? [] : ['--keep-moved-replicas', `${keepMovedReplicasMs}ms`]),
       ],
-      ended: (ended, how) => this.#tell(`${ended} ended by itself: ${how}`),
+      ended: (ended, how) => this.#log(`${ended} ended by itself: ${how}`),
     });
     if (hasSmallDisk && this.#named === nodes) {
       mountDisk(data, diskSize);

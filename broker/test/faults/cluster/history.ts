@@ -139,7 +139,7 @@ export class History {
 }
 
 /**
- * The readable fields of a lease token. They tell which leader issued the lease, and in which
+ * The readable fields of a lease token. They show which leader issued the lease, and in which
  * order.
  */
 export interface LeaseOrigin {

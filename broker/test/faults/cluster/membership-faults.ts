@@ -149,7 +149,7 @@ async function kill(storm: Storm, node: ServedNode, kind: string): Promise<void>
 async function remove(storm: Storm, node: ServedNode): Promise<void> {
   await node.stop();
   storm.cluster.remove(node);
-  storm.tell(`${node.name} is gone for good`);
+  storm.log(`${node.name} is gone for good`);
 }
 
 /** Waits until a move to the node is open. False if none has been seen in time. */
@@ -185,7 +185,7 @@ async function drainUntilEmpty(
 /** Drains a dead node, but gives up soon: after the loss of another disk, the node must return. */
 async function drainBriefly(storm: Storm, node: ServedNode): Promise<void> {
   await drainUntilEmpty(storm, node, briefMs).catch(() =>
-    storm.tell(`${node.name} is still needed`),
+    storm.log(`${node.name} is still needed`),
   );
 }
 

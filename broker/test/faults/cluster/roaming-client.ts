@@ -116,9 +116,9 @@ export class RoamingClient {
     const { hostname: host, port } = new URL(url);
     const socket = connect({ host, port: Number(port), noDelay: true });
     const text = `${this.id}/${++this.#connections}${this.#shared.isOld?.(url) ? oldNodeMark : ''}`;
-    let heardAt = performance.now();
+    let lastSeenAt = performance.now();
     const parser = codec.parser().on('packet', (packet) => {
-      heardAt = performance.now();
+      lastSeenAt = performance.now();
       if (socket.destroyed || this.#cutsAt('received', packet)) {
         return;
       }
@@ -129,7 +129,7 @@ export class RoamingClient {
       }
     });
     const timer = setInterval(() => {
-      if (performance.now() - heardAt > silenceMs[this.isReady ? 'connected' : 'connecting']) {
+      if (performance.now() - lastSeenAt > silenceMs[this.isReady ? 'connected' : 'connecting']) {
         this.#cut();
       } else if (this.isReady) {
         this.#send({ cmd: 'pingreq' });

@@ -55,7 +55,7 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
       databases: options.databases,
       mqtt: options.mqtt,
       plan: { stormMs: options.minutes * 60_000, apart: options.apart },
-      ...(options.quiet ? {} : { tell: (text: string) => console.log(text) }),
+      ...(options.quiet ? {} : { log: (text: string) => console.log(text) }),
     }).catch((error: unknown) => {
       console.log(repeatLine(options, seed, nodes));
       throw error;

@@ -54,7 +54,7 @@ async function slowOneDisk(
   };
   const patience = { deadlineMs: slowStoreSettings.returnAfterMsMax, everyMs: lookMs };
   await waitUntil('the slow node is back', isBack, patience).catch(() =>
-    storm.tell(`${node.name} has not returned`),
+    storm.log(`${node.name} has not returned`),
   );
   return true;
 }

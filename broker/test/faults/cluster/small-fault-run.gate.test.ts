@@ -11,7 +11,7 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 
 test('a killed and a frozen leader cost nothing that three nodes have confirmed', async () => {
   const faults = [killLeader, pauseLeaderBriefly];
-  const told: string[] = [];
+  const logLines: string[] = [];
 
   const report = await runClusterFaults({
     seed: 2,
@@ -22,14 +22,14 @@ test('a killed and a frozen leader cost nothing that three nodes have confirmed'
     isSmall: true,
     plan: { faults },
     isEnough: (history) => history.deliveries.length > 500,
-    tell: (text) => told.push(text),
+    log: (text) => logLines.push(text),
   });
 
   const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
   assert.equal(
     texts.slice(0, 20),
     [],
-    `${told.join('\n')}\nlogs and data are in ${report.directory}`,
+    `${logLines.join('\n')}\nlogs and data are in ${report.directory}`,
   );
   assert.is(report.faults.length, faults.length);
   assert.ok(report.history.deliveries.length > 500, 'the clients were busy');

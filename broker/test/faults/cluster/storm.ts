@@ -23,7 +23,7 @@ export class Storm {
   readonly anomalies: Anomaly[] = [];
   /** Aborted when fault injection ends, so that every active fault is undone early. */
   readonly #end = new AbortController();
-  readonly #tell: (text: string) => void;
+  readonly #log: (text: string) => void;
   /** The names of nodes that an active fault has reserved. */
   readonly #taken = new Set<string>();
   /** The faults that have begun, and are not undone yet. */
@@ -40,14 +40,14 @@ export class Storm {
   constructor(
     cluster: FaultCluster,
     stalls: StallWatch | undefined,
-    tell: (text: string) => void,
+    log: (text: string) => void,
     overdueMs = 180_000,
   ) {
     this.cluster = cluster;
     this.#overdueMs = overdueMs;
     this.#stalls = stalls;
     this.map = new ClusterMap(cluster.client);
-    this.#tell = tell;
+    this.#log = log;
   }
 
   get isOver(): boolean {
@@ -167,11 +167,11 @@ export class Storm {
    */
   strike(kind: string, detail: string, affected: readonly number[]): void {
     this.faults.push({ kind, detail, at: now(), affected });
-    this.#tell(`${kind}: ${detail}`);
+    this.#log(`${kind}: ${detail}`);
   }
 
-  tell(text: string): void {
-    this.#tell(text);
+  log(text: string): void {
+    this.#log(text);
   }
 
   /** Picks a random running node that no active fault has reserved. */

@@ -4,7 +4,7 @@ import type { ClientKind, Progress } from './progress.ts';
 /** The settings and tools that all programs of a run share. */
 export interface ProgramContext {
   /**
-   * The nodes that the programs are told of. The SDK tries the first one first. Devices also follow
+   * The nodes that the programs are given. The SDK tries the first one first. Devices also follow
    * later changes.
    */
   readonly nodes: readonly ServedNode[];

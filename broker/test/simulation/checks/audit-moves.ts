@@ -22,7 +22,7 @@ interface Death {
 }
 
 /**
- * Compares the deaths in the committed logs with their copies, and tells the ledger about both.
+ * Compares the deaths in the committed logs with their copies, and reports both to the ledger.
  * Each moved letter has one copy, and the letters of a key keep their order. Returns the number of
  * moved letters.
  */

@@ -211,8 +211,15 @@ export class Ledger extends SendLedger {
     if (isLive) {
       this.#checkLeases(delivery, record, now);
     }
-    const told = { term: this.#termOf(lease), moves: found.queue.moves, leasedAt };
-    const granted = { id, ...found, attempt, ...told, until: delivery.leaseUntil, isOver: false };
+    const reported = { term: this.#termOf(lease), moves: found.queue.moves, leasedAt };
+    const granted = {
+      id,
+      ...found,
+      attempt,
+      ...reported,
+      until: delivery.leaseUntil,
+      isOver: false,
+    };
     record.leases.push(granted);
     this.#leases.set(lease, granted);
     if (record.wasDelivered) {
@@ -548,7 +555,7 @@ export class Ledger extends SendLedger {
     const { state, attempts, moves } = lease.message;
     const record = this.#record(lease.message);
     record.ackConfirmed = true;
-    lease.message.ackHeardAt ??= this.clock;
+    lease.message.ackSeenAt ??= this.clock;
     record.ackedIn = Math.min(record.ackedIn, this.#currentTerm(id));
     record.ackedAt = Math.min(record.ackedAt, this.clock);
     if (lease.moves < moves) {

@@ -167,7 +167,7 @@ export class SendLedger {
     }
     const isSameStream = stored.target.split('/')[0] === target.split('/')[0];
     const isHeld = stored.holder
-      ? (stored.holder.ackHeardAt ?? startedAt) >= startedAt
+      ? (stored.holder.ackSeenAt ?? startedAt) >= startedAt
       : stored.dedupUntil > at - this.skewMs;
     return isSameStream && stored.dedupId === dedupId && isHeld && !replace;
   }

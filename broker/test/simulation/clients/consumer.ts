@@ -92,7 +92,7 @@ export class Consumer implements Participant {
       }
       return deliveries;
     } catch (error) {
-      this.#hearFailure(queue, askedAt, error);
+      this.#handleFailure(queue, askedAt, error);
       return [];
     } finally {
       stay();
@@ -140,9 +140,9 @@ export class Consumer implements Participant {
     };
   }
 
-  #hearFailure(queue: string, askedAt: number, error: unknown): void {
+  #handleFailure(queue: string, askedAt: number, error: unknown): void {
     const { ledger } = this.#world;
-    if (!(error instanceof ResponseLost && !error.wasHeard)) {
+    if (!(error instanceof ResponseLost && !error.wasReceived)) {
       ledger.receiveForgotten(queue, askedAt);
     }
     const code = codeOf(error);

@@ -8,7 +8,7 @@ interface Surroundings {
   count(event: string): void;
 }
 
-/** Each search is a word of some payloads, so that the model can tell the matches. */
+/** Each search is a word of some payloads, so that the model can find the matches. */
 const searches = ['producer-0/', 'producer-1/', 'publisher-0/', 'producer-0/1'];
 
 /** A client that postpones and deletes the matches of searches, and undoes postponements. */

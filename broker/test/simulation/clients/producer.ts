@@ -132,7 +132,8 @@ export class Producer implements Participant {
           this.#world.ledger.sendUnknown(text);
         }
       }
-      wasLost = results === undefined || !this.#hearAnswer(request, results, wasLost) || wasLost;
+      wasLost =
+        results === undefined || !this.#handleResponse(request, results, wasLost) || wasLost;
       if (this.#style === 'plain' || request.batch.length === 0) {
         return;
       }
@@ -144,9 +145,11 @@ export class Producer implements Participant {
    * Records the results. If all are final, only the messages that came too early stay in the
    * request.
    */
-  #hearAnswer(request: OpenRequest, results: readonly SendResult[], wasLost: boolean): boolean {
+  #handleResponse(request: OpenRequest, results: readonly SendResult[], wasLost: boolean): boolean {
     const hasResponse = (_: unknown, index: number) => codeIn(results[index]) !== 'sequence_early';
-    if (!this.#hear(request.batch.filter(hasResponse), results.filter(hasResponse), wasLost)) {
+    if (
+      !this.#handleResults(request.batch.filter(hasResponse), results.filter(hasResponse), wasLost)
+    ) {
       return false;
     }
     request.batch = request.batch.filter((one, index) => !hasResponse(one, index));
@@ -241,7 +244,11 @@ export class Producer implements Participant {
   }
 
   /** Records the results. Returns whether all of them are final. */
-  #hear(batch: readonly Outgoing[], results: readonly SendResult[], wasLost: boolean): boolean {
+  #handleResults(
+    batch: readonly Outgoing[],
+    results: readonly SendResult[],
+    wasLost: boolean,
+  ): boolean {
     const { ledger } = this.#world;
     if (results.length !== batch.length) {
       ledger.report(
@@ -259,13 +266,13 @@ export class Producer implements Participant {
         ledger.sendUnknown(outgoing.text);
         isDecided = false;
       } else {
-        isDecided = this.#hearRefusal(outgoing, result, wasLost) && isDecided;
+        isDecided = this.#handleRefusal(outgoing, result, wasLost) && isDecided;
       }
     }
     return isDecided;
   }
 
-  #hearRefusal(
+  #handleRefusal(
     outgoing: Outgoing,
     result: Extract<SendResult, { error: unknown }>,
     wasLost: boolean,

@@ -18,7 +18,7 @@ class ChangingCluster {
   readonly client = new ScenarioClient('carol', {
     simulation: this.simulation,
     composed: new Map(),
-    tell: (line) => this.responses.push(line.split(': ')[1]!),
+    trace: (line) => this.responses.push(line.split(': ')[1]!),
   });
 
   static async start(): Promise<ChangingCluster> {

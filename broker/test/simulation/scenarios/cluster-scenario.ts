@@ -248,12 +248,12 @@ export class ClusterScenario implements ScenarioWorld {
       minInSync: minInSync!,
       partitions,
     });
-    const hear = (line: string) => {
+    const onTraceLine = (line: string) => {
       if (isShown.test(line)) {
         this.trace.push(line);
       }
     };
-    this.#simulation = new Simulation(1, { cluster: true, change, hear });
+    this.#simulation = new Simulation(1, { cluster: true, change, onTraceLine });
   }
 
   readonly #setClock: Run = (name, minutes) => {
@@ -277,10 +277,10 @@ export class ClusterScenario implements ScenarioWorld {
   }
 
   #client(name: string | undefined): ScenarioClient {
-    const tell = (line: string) => this.trace.push(line);
+    const trace = (line: string) => this.trace.push(line);
     const client =
       this.#clients.get(name!) ??
-      new ScenarioClient(name!, { simulation: this.#built, composed: this.#composed, tell });
+      new ScenarioClient(name!, { simulation: this.#built, composed: this.#composed, trace });
     this.#clients.set(name!, client);
     return client;
   }
@@ -293,10 +293,10 @@ export class ClusterScenario implements ScenarioWorld {
     }
   }
 
-  /** Applies `tell` to each node, with a pause in between to fix the order. */
-  async #each(names: string | undefined, tell: (node: SimulatedNode) => unknown): Promise<void> {
+  /** Applies `action` to each node, with a delay in between to fix the order. */
+  async #each(names: string | undefined, act: (node: SimulatedNode) => unknown): Promise<void> {
     for (const name of names!.split(' ')) {
-      tell(this.#node(name));
+      act(this.#node(name));
       await this.#pass(100);
     }
   }

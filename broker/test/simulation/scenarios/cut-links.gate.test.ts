@@ -65,7 +65,7 @@ test('a node that is cut only from ZooKeeper refuses work after the others have 
     within 3 s ready is n1 n2 n3`);
 });
 
-test('a node that hears a peer but misses a change of the catalog is cut off, and only then', async () => {
+test('a node that receives from a peer but misses a change of the catalog is cut off, and only then', async () => {
   await run(
     `
     cut n1 from n2

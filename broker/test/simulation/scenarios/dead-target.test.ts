@@ -46,7 +46,7 @@ async function clusterWithDeadTarget() {
   }
   await simulation.pass('the cluster serves', () => simulation.isServing(founders));
 
-  const client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: () => {} });
+  const client = new ScenarioClient('carol', { simulation, composed: new Map(), trace: () => {} });
   await simulation.wait(
     'the queue',
     node('n1').call((router) => router.createQueue(actor, 'orders', {})),

@@ -30,7 +30,7 @@ export class MovedPartition {
       partitions: 1,
       ...ofShape,
     };
-    const hear = (line: string) => void this.trace.push(line);
+    const onTraceLine = (line: string) => void this.trace.push(line);
     const change = (drawn: Profile): Profile => {
       const calm = calmCluster(shape)(drawn);
       return {
@@ -39,9 +39,13 @@ export class MovedPartition {
         controller: { ...calm.controller!, drainReplicasAfterMs: 0, ...controller },
       };
     };
-    const simulation = new Simulation(1, { cluster: true, change, hear });
+    const simulation = new Simulation(1, { cluster: true, change, onTraceLine });
     this.simulation = simulation;
-    this.client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: hear });
+    this.client = new ScenarioClient('carol', {
+      simulation,
+      composed: new Map(),
+      trace: onTraceLine,
+    });
 
     for (const node of simulation.nodes.values()) {
       Object.assign(node, { keepMovedReplicasMs: keepMs, ...settings });

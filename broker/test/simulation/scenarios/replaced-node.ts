@@ -31,11 +31,11 @@ export class ReplacedNode {
         historyMs: 3_600_000,
       };
     };
-    const hear = (line: string) => {
+    const onTraceLine = (line: string) => {
       this.snapshots += Number(line.endsWith(`has partition ${partition} by snapshot`));
     };
 
-    this.simulation = new Simulation(1, { cluster: true, change, hear });
+    this.simulation = new Simulation(1, { cluster: true, change, onTraceLine });
     this.queue = new BusyQueue(this.simulation, this.node('n1'));
   }
 

@@ -38,7 +38,7 @@ export interface SharedState {
   readonly simulation: AuditedCluster;
   /** Queue → how many messages were composed for it. */
   readonly composed: Map<string, number>;
-  tell(line: string): void;
+  trace(line: string): void;
 }
 
 /**
@@ -84,11 +84,11 @@ export class ScenarioClient {
       said.push(...(await this.#responsesOf(batch, node)));
       await this.#story.simulation.world.time.wait(20);
     }
-    this.#tell(`sends to ${queue} through ${node.name}`, inRuns(said));
+    this.#trace(`sends to ${queue} through ${node.name}`, inRuns(said));
   }
 
   async receive(max: number, queue: string, node: SimulatedNode): Promise<void> {
-    this.#tell(`receives of ${queue} at ${node.name}`, await this.#receive(max, queue, node));
+    this.#trace(`receives of ${queue} at ${node.name}`, await this.#receive(max, queue, node));
   }
 
   /** Receives and acks `count` messages. Writes one trace line for all. */
@@ -106,7 +106,7 @@ export class ScenarioClient {
     const all = taken
       .map(({ number }) => ({ number, said: 'acked' }))
       .sort((a, b) => a.number - b.number);
-    this.#tell(`takes of ${queue} at ${node.name}`, inRuns(all));
+    this.#trace(`takes of ${queue} at ${node.name}`, inRuns(all));
   }
 
   async browse(queue: string, node: SimulatedNode): Promise<void> {
@@ -117,12 +117,12 @@ export class ScenarioClient {
       const { items } = await this.#call('browses', node, (router) =>
         router.queues.browse(actor, queue, query),
       );
-      this.#tell(
+      this.#trace(
         what,
         inRuns(items.map(({ payload }) => ({ number: numberIn(payload), said: '' }))),
       );
     } catch (error) {
-      this.#tell(what, saidOfError(error));
+      this.#trace(what, saidOfError(error));
     }
   }
 
@@ -136,7 +136,7 @@ export class ScenarioClient {
     );
     this.#feed = cursor;
     const seen = inRuns(messages.map(({ payload }) => ({ number: numberIn(payload), said: '' })));
-    this.#tell(
+    this.#trace(
       `watches ${queue} at ${node.name}`,
       `${gap ? 'a gap, ' : ''}${messages.length === 0 ? 'nothing' : seen}`,
     );
@@ -149,9 +149,9 @@ export class ScenarioClient {
       await this.#call('deletes', node, (router) =>
         router.deleteQueue(actor, queue, { ifEmpty: true }),
       );
-      this.#tell(what, 'done');
+      this.#trace(what, 'done');
     } catch (error) {
-      this.#tell(what, saidOfError(error));
+      this.#trace(what, saidOfError(error));
     }
   }
 
@@ -162,14 +162,14 @@ export class ScenarioClient {
     const purging = this.#call('purges', node, ({ queues }) => queues.purge(actor, queue, 'all'));
     const said = await purging.then(() => 'done', saidOfError);
 
-    this.#tell(`purges ${queue} through ${node.name}`, said);
+    this.#trace(`purges ${queue} through ${node.name}`, said);
     return said === 'done';
   }
 
   /** Acks the oldest `count` deliveries. */
   async ack(count: number, node: SimulatedNode): Promise<void> {
     const held = this.#held.splice(0, count);
-    this.#tell(`acks through ${node.name}`, inRuns(await this.#ack(held, node)));
+    this.#trace(`acks through ${node.name}`, inRuns(await this.#ack(held, node)));
   }
 
   #compose(count: number, queue: string, isNumbered: boolean): Batch {
@@ -196,7 +196,7 @@ export class ScenarioClient {
 
   async #sendBatch(batch: Batch, node: SimulatedNode): Promise<void> {
     const said = await this.#responsesOf(batch, node);
-    this.#tell(`sends to ${batch.queue} through ${node.name}`, inRuns(said));
+    this.#trace(`sends to ${batch.queue} through ${node.name}`, inRuns(said));
   }
 
   async #responsesOf({ messages, identity }: Batch, node: SimulatedNode) {
@@ -240,7 +240,7 @@ export class ScenarioClient {
       });
       return said.length === 0 ? 'nothing' : inRuns(said);
     } catch (error) {
-      if (!(error instanceof ResponseLost && !error.wasHeard)) {
+      if (!(error instanceof ResponseLost && !error.wasReceived)) {
         ledger.receiveForgotten(queue, askedAt);
       }
       return saidOfError(error);
@@ -283,8 +283,8 @@ export class ScenarioClient {
     );
   }
 
-  #tell(what: string, said: string): void {
-    this.#story.tell(`${this.#name} ${what}: ${said}`);
+  #trace(what: string, said: string): void {
+    this.#story.trace(`${this.#name} ${what}: ${said}`);
   }
 }
 

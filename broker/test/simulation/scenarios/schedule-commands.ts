@@ -8,7 +8,7 @@ import type { Simulation } from '../simulation.ts';
  */
 export function scheduleCommands(
   simulation: () => Simulation,
-  tell: (line: string) => void,
+  trace: (line: string) => void,
 ): CommandRule[] {
   const node = (name = '') => simulation().nodes.get(name)!;
   const logOf = (name?: string) => node(name).runtime!.runner(1)!.log;
@@ -36,7 +36,7 @@ export function scheduleCommands(
     const { id, sent, skipped } = (await simulation().wait('an answer', paused))!;
     const { dueTimes } = simulation().models.get(1)!.schedules.standing.get(id)!;
     const seconds = (dueTimes.at(-1)! - dueTimes[0]!) / 1_000 + 1;
-    tell(`${queue} was due in ${seconds} seconds: ${sent} sent, ${skipped} skipped`);
+    trace(`${queue} was due in ${seconds} seconds: ${sent} sent, ${skipped} skipped`);
   };
   const isStored = (name?: string) =>
     hasOpenRun(name) &&

@@ -104,7 +104,11 @@ class SlowCluster {
 
   async #keepSending(): Promise<void> {
     const { simulation } = this;
-    const client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: () => {} });
+    const client = new ScenarioClient('carol', {
+      simulation,
+      composed: new Map(),
+      trace: () => {},
+    });
     const send = async () => {
       const begunAt = simulation.time.now;
       await client.send(1, 'orders', this.node('n1'));

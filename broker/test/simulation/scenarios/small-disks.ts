@@ -11,9 +11,9 @@ export class SmallDisks extends MovedPartition {
 
   constructor(nodes: number, changes: Changes = {}) {
     super(nodes, {}, changes);
-    const tell = (line: string) => void this.trace.push(line);
+    const trace = (line: string) => void this.trace.push(line);
     const { simulation } = this;
-    this.#filler = new ScenarioClient('filler', { simulation, composed: new Map(), tell });
+    this.#filler = new ScenarioClient('filler', { simulation, composed: new Map(), trace });
     this.#filler.payloadBytes = fillingBytes;
   }
 

@@ -74,7 +74,11 @@ class SmallCluster {
 
   async keepSending(): Promise<void> {
     const { simulation } = this;
-    const client = new ScenarioClient('carol', { simulation, composed: new Map(), tell: () => {} });
+    const client = new ScenarioClient('carol', {
+      simulation,
+      composed: new Map(),
+      trace: () => {},
+    });
     for (;;) {
       await simulation.time.wait(200);
       await client.send(1, 'orders', this.node('n1'));

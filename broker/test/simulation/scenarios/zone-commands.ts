@@ -32,9 +32,9 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
       node(`n${index + 1}`).zone = zone;
     }
   };
-  const loseZone = (zone = '', isHeard = true) => {
+  const loseZone = (zone = '', isNoticed = true) => {
     for (const lost of nodesIn(zone)) {
-      lost.crash(isHeard);
+      lost.crash(isNoticed);
     }
   };
   const cutOff = (zone = '', from = '') => {

@@ -33,7 +33,7 @@ class FakeNode implements ChildNode {
 }
 
 function given(...names: readonly string[]) {
-  const told: string[] = [];
+  const reported: string[] = [];
   const nodes = names.map(() => new FakeNode());
   const members = new ClusterMembers(
     names.map((name, index) => ({
@@ -46,20 +46,20 @@ function given(...names: readonly string[]) {
     })),
     {
       secret: { file: 'secret' },
-      lost: (...sentences) => void told.push(...sentences),
+      lost: (...sentences) => void reported.push(...sentences),
       spawned: () => {},
       serves: async () => {},
     },
   );
-  return { members, nodes, told };
+  return { members, nodes, reported };
 }
 
 test('the exit of a node is reported with its restart command, and the last exit ends the cluster', async () => {
-  const { members, nodes, told } = given('n1', 'n2');
+  const { members, nodes, reported } = given('n1', 'n2');
   await nodes[0]!.fail('no power');
   await nodes[1]!.fail('no disk');
   assert.match((await members.over).message, 'No node is left; the last was n2: no disk');
-  assert.equal(told, [
+  assert.equal(reported, [
     'n1 is down, the others continue: no power',
     `to start it again: ${members.commands.get('n1')}`,
     'n2 is down, and no node is left: no disk',
@@ -79,19 +79,19 @@ test('a node that runs is not started a second time', async () => {
 });
 
 test('a node that the user stops is not reported as lost, and the last one is not stopped', async () => {
-  const { members, told } = given('n1', 'n2');
+  const { members, reported } = given('n1', 'n2');
   await members.end('n1', 'stop');
   const refusalOf = (name: string) =>
     members.end(name, 'stop').catch((error: Error) => error.message);
   assert.is(await refusalOf('n1'), 'n1 does not run.');
   assert.is(await refusalOf('n2'), 'n2 is the last node that runs. Quit to stop the cluster.');
-  assert.equal([members.runs('n1'), members.runs('n2'), told], [false, true, []]);
+  assert.equal([members.runs('n1'), members.runs('n2'), reported], [false, true, []]);
 });
 
 test('a planned stop reports no lost nodes', async () => {
-  const { members, told } = given('n1', 'n2');
+  const { members, reported } = given('n1', 'n2');
   await members.stop();
-  assert.equal(told, []);
+  assert.equal(reported, []);
 });
 
 test.run();

@@ -24,23 +24,23 @@ class Server implements LocalZooKeeper {
 /** Supervises a fake ZooKeeper. Records every started server and every note. */
 function keep(startAgain?: () => Promise<LocalZooKeeper>) {
   const servers = [new Server()];
-  const told: string[] = [];
+  const reported: string[] = [];
   const next = async (): Promise<LocalZooKeeper> => {
     servers.push(new Server());
     return servers.at(-1)!;
   };
   const kept = keepZooKeeper(servers[0]!, {
     startAgain: startAgain ?? next,
-    tell: (text) => void told.push(text),
+    report: (text) => void reported.push(text),
   });
-  return { kept, servers, told };
+  return { kept, servers, reported };
 }
 
 test('ZooKeeper is restarted after a crash, but not after a stop', async () => {
-  const { kept, servers, told } = keep();
+  const { kept, servers, reported } = keep();
   servers[0]!.end();
-  await waitUntil('it serves again', () => told.length === 2);
-  assert.equal(told, [
+  await waitUntil('it serves again', () => reported.length === 2);
+  assert.equal(reported, [
     'ZooKeeper is down and will restart; the nodes continue: why',
     'ZooKeeper serves again at 127.0.0.1:2181',
   ]);
@@ -49,20 +49,20 @@ test('ZooKeeper is restarted after a crash, but not after a stop', async () => {
     servers.map(({ hasEnded }) => hasEnded),
     [true, true],
   );
-  assert.is(told.length, 2);
+  assert.is(reported.length, 2);
 });
 
 test('restarts end with a note if ZooKeeper cannot start or keeps crashing', async () => {
   const refused = keep(() => Promise.reject(new Error('no port')));
   refused.servers[0]!.end();
-  await waitUntil('it is given up', () => refused.told.length === 2);
-  assert.match(refused.told[1]!, /^ZooKeeper stays down, .*: no port$/);
+  await waitUntil('it is given up', () => refused.reported.length === 2);
+  assert.match(refused.reported[1]!, /^ZooKeeper stays down, .*: no port$/);
   await refused.kept.stop();
 
-  const { kept, servers, told } = keep();
+  const { kept, servers, reported } = keep();
   await waitUntil('it is given up', () => {
     servers.at(-1)!.end();
-    return told.some((text) => text.startsWith('ZooKeeper stays down'));
+    return reported.some((text) => text.startsWith('ZooKeeper stays down'));
   });
   assert.is(servers.length, 6);
   await kept.stop();
@@ -70,9 +70,9 @@ test('restarts end with a note if ZooKeeper cannot start or keeps crashing', asy
 
 test('a stop also ends a ZooKeeper that is just restarting', async () => {
   const starting = Promise.withResolvers<LocalZooKeeper>();
-  const { kept, servers, told } = keep(() => starting.promise);
+  const { kept, servers, reported } = keep(() => starting.promise);
   servers[0]!.end();
-  await waitUntil('it is being started', () => told.length === 1);
+  await waitUntil('it is being started', () => reported.length === 1);
   const stopped = kept.stop();
   const late = new Server();
   starting.resolve(late);

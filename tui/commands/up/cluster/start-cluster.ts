@@ -103,7 +103,7 @@ function startingAgain(
   { claim, context, lost }: StartClusterOptions,
 ): Parameters<typeof keepZooKeeper>[1] {
   return {
-    tell: lost,
+    report: lost,
     async startAgain(signal) {
       const port = Number(first.address.split(':')[1]);
       const place = { program: provideZooKeeper(context), data: first.data, port, signal };

@@ -169,18 +169,20 @@ interface ZooKeeperHooks {
    * abort.
    */
   readonly startAgain: (signal: AbortSignal) => Promise<LocalZooKeeper>;
-  readonly tell: (sentence: string) => void;
+  readonly report: (sentence: string) => void;
 }
 
 /**
  * Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders.
  */
-export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: ZooKeeperHooks) {
+export function keepZooKeeper(first: LocalZooKeeper, { startAgain, report }: ZooKeeperHooks) {
   return keepRunning(first, {
     startAgain,
-    hasEnded: (why) => tell(`ZooKeeper is down and will restart; the nodes continue: ${why}`),
-    servesAgain: ({ address }) => tell(`ZooKeeper serves again at ${address}`),
+    hasEnded: (why) => report(`ZooKeeper is down and will restart; the nodes continue: ${why}`),
+    servesAgain: ({ address }) => report(`ZooKeeper serves again at ${address}`),
     isGivenUp: (why) =>
-      tell(`ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`),
+      report(
+        `ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`,
+      ),
   });
 }

@@ -125,7 +125,7 @@ function stopAction(screen: Screen, name: string): Action {
   const { nodesHere } = connection.broker;
   const end = (how: 'stop' | 'kill', done: string) => async () => {
     await nodesHere!.end(name, how);
-    activity.tell('ok', `${done} ${name}. Z starts it again.`);
+    activity.report('ok', `${done} ${name}. Z starts it again.`);
     connection.polls.refresh();
   };
   const answers = [
@@ -156,8 +156,8 @@ function startAction({ activity, connection, options }: Screen, name: string): A
   const command = nodesHere?.commands.get(name);
   const start = async (): Promise<boolean> => {
     await nodesHere!.start(name).then(
-      () => activity.tell('ok', `Started ${name}. It is catching up.`, { command }),
-      (error: unknown) => activity.tell('error', errorText(error), { command }),
+      () => activity.report('ok', `Started ${name}. It is catching up.`, { command }),
+      (error: unknown) => activity.report('error', errorText(error), { command }),
     );
     return true;
   };

@@ -33,7 +33,7 @@ export async function connectTo(
       const next = screen.connect(broker, keepsView ? view : undefined);
       const shells =
         current === contextName ? '' : ` Shells stay with ${current}. 6 lists all contexts.`;
-      next.activity.tell(
+      next.activity.report(
         'ok',
         `This screen is connected to ${contextName} as ${username}.${shells}`,
       );

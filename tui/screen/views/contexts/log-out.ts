@@ -70,10 +70,10 @@ async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
   const onDone = ({ sentence }: VerbOutcome) => {
     const target = leaving.connection.loginTarget;
     const next = leaving.connect({ ...broker, target, hasNoLogin: true });
-    next.activity.tell('ok', sentence);
+    next.activity.report('ok', sentence);
   };
   await runVerb(leaving, { verb: 'logout', label: 'log out', onDone }, signal).catch(
     (error: unknown) =>
-      leaving.connect(broker, screen.view).activity.tell('error', errorText(error)),
+      leaving.connect(broker, screen.view).activity.report('error', errorText(error)),
   );
 }

@@ -48,7 +48,7 @@ export function announceIncidents(screen: Screen): void {
 export function bellAction(screen: Screen): Action {
   const run = (): void => {
     screen.hasBell = !screen.hasBell;
-    screen.activity.tell(
+    screen.activity.report(
       'ok',
       screen.hasBell ? 'A new failure now rings the bell.' : 'The bell is off.',
     );

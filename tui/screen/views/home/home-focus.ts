@@ -146,7 +146,7 @@ export class HomeFocus {
   }
 
   #recordEnd(incident: SeenIncident): void {
-    // A stand-in has not ended: the node's list tells of the same trouble.
+    // A stand-in has not ended: the node's list reports the same trouble.
     if (incident.isStandIn && !this.#panes.incidents.isStandIn) {
       this.#jumpedAt = this.#screen.steadyNow();
     } else {

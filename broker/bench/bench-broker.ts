@@ -174,11 +174,11 @@ export function mqttUrlOf({ folder }: BenchBroker, node = ''): string {
 
 /** Waits until every partition has a leader and all its replicas. */
 export function inSync(client: Chasqui): Promise<Cluster> {
-  const look = async () => {
+  const check = async () => {
     const map = await client.cluster();
     return map.underReplicated === 0 && map.nodes.every(({ live }) => live) && map;
   };
-  return waitUntil('all copies are in sync', look, { deadlineMs: 120_000 });
+  return waitUntil('all copies are in sync', check, { deadlineMs: 120_000 });
 }
 
 export function startCluster(scale: Scale, ...cluster: Parameters<typeof clusterSettings>) {

@@ -45,12 +45,12 @@ async function sendFlood(client: Chasqui, queue: string): Promise<void> {
 
 /** Waits until `why` offers to postpone, and returns the words of that command. */
 function offerFor(client: Chasqui, name: string): Promise<readonly string[]> {
-  const look = async () => {
+  const check = async () => {
     const verdict = await client.queues.why(name, { compare: true });
     const advice = verdict.map((one) => adviceOf(one, { noun: 'queue', name }, undefined, verdict));
     return advice.map(({ repair }) => repair?.command).find((words) => words?.[1] === 'postpone');
   };
-  return waitUntil('why offers to postpone', look, { everyMs: 1_000, deadlineMs: 60_000 });
+  return waitUntil('why offers to postpone', check, { everyMs: 1_000, deadlineMs: 60_000 });
 }
 
 /** Floods a queue, follows the advice of `why`, and measures the time after it. */

@@ -120,7 +120,7 @@ export class ControllerDriver {
   registered(incarnation: string, now: number): void {
     this.#now = now;
     this.#incarnation = incarnation;
-    this.#lookForSeat();
+    this.#checkSeat();
   }
 
   handleEvent(event: CoordinatorEvent, now: number): void {
@@ -135,7 +135,7 @@ export class ControllerDriver {
         return;
       case 'controller':
         this.#occupied = event.seat;
-        this.#lookForSeat();
+        this.#checkSeat();
         return;
       case 'nodes':
         this.#nodes = event.nodes;
@@ -250,7 +250,7 @@ export class ControllerDriver {
     }
   }
 
-  #lookForSeat(): void {
+  #checkSeat(): void {
     const occupied = this.#occupied;
     const isMine = occupied !== undefined && occupied.incarnation === this.#incarnation;
     if (isMine && this.#seat?.controllerEpoch === occupied.controllerEpoch) {

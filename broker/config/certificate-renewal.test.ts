@@ -18,7 +18,7 @@ interface Rig {
 }
 
 /** Watches a certificate whose reload fails when its key file says "rubbish". */
-function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): Promise<void> {
+function withRenewal(pollMs: number, body: (rig: Rig) => Promise<void> | void): Promise<void> {
   return withTemporaryDirectory(async (directory) => {
     const { cert, key } = makeDevCertificates({
       directory,
@@ -27,7 +27,7 @@ function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): 
     }).nodes.get('n1')!;
     const logged: string[] = [];
     const log = { info: (text: string) => logged.push(text) };
-    const renewal = new CertificateRenewal(log as never, (code) => logged.push(code), lookMs);
+    const renewal = new CertificateRenewal(log as never, (code) => logged.push(code), pollMs);
     const taken: string[] = [];
     const reload = () => {
       const text = readFileSync(key, 'utf8');
@@ -48,7 +48,7 @@ function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): 
 test('a certificate is reloaded when a file changes, and an invalid one is reported', () =>
   withRenewal(20, async ({ key, logged, taken }) => {
     await waitUntil('it is told', () => {
-      // A change before the watcher's first look goes unnoticed.
+      // A change before the watcher's first poll goes unnoticed.
       writeFileSync(key, 'rubbish');
       return logged.length > 0;
     });

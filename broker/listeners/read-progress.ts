@@ -39,9 +39,9 @@ export class ReadProgress {
   readonly #socket: object;
   #taken = Number.NaN;
   #takenAt = 0;
-  /** The bytes in the system's buffer at the last look. */
+  /** The bytes in the system's buffer at the last check. */
   #queued = 0;
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  #checkedAt = Number.NEGATIVE_INFINITY;
   #drainedAt = 0;
 
   constructor(socket: object) {
@@ -69,12 +69,12 @@ export class ReadProgress {
    */
   isDraining(now: number): boolean {
     const queued = sendQueueOf(tcpHandleOf(this.#socket).fd);
-    const isNewWatch = now - this.#lookedAt > readPatienceMs;
+    const isNewWatch = now - this.#checkedAt > readPatienceMs;
     if (isNewWatch || queued < this.#queued) {
       this.#drainedAt = now;
     }
     this.#queued = queued;
-    this.#lookedAt = now;
+    this.#checkedAt = now;
     return now - this.#drainedAt < readPatienceMs;
   }
 }

@@ -324,8 +324,8 @@ test('a reader that stops for a while holds the sender of a snapshot up', () =>
     };
     const chunks = a.network.snapshot('b', 1)[Symbol.asyncIterator]();
     await chunks.next();
-    const looks: number[] = [];
-    const isAtRest = () => looks.at(-2) === looks[looks.push(made) - 1];
+    const samples: number[] = [];
+    const isAtRest = () => samples.at(-2) === samples[samples.push(made) - 1];
     await waitUntil('nothing more is made', isAtRest, { everyMs: 100 });
     assert.ok(made < 300, `${made} chunks were made for a reader of one`);
     let read = 1;

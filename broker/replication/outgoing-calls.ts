@@ -157,7 +157,7 @@ class PeerChannel {
 function isReady(client: Client, deadline: number): Promise<boolean> {
   const channel = client.getChannel();
   return new Promise((resolve) => {
-    const look = (late?: Error) => {
+    const check = (late?: Error) => {
       if (late !== undefined) {
         return resolve(false);
       }
@@ -168,9 +168,9 @@ function isReady(client: Client, deadline: number): Promise<boolean> {
       if (state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
         return resolve(false);
       }
-      channel.watchConnectivityState(state, deadline, look);
+      channel.watchConnectivityState(state, deadline, check);
     };
-    look();
+    check();
   });
 }
 

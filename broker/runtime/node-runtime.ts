@@ -509,8 +509,8 @@ export class NodeRuntime {
 
   #tick(): void {
     const { steadyNow } = this;
-    this.reach.look();
-    this.membership.clocks.look();
+    this.reach.check();
+    this.membership.clocks.check();
     for (const runner of this.#hosted.all) {
       runner.tick(steadyNow);
     }

@@ -13,7 +13,7 @@ interface DamagedNode {
   readonly cluster?: ClusterSettings | undefined;
 }
 
-const lookMs = 500;
+const pollMs = 500;
 
 /**
  * Whether SQLite itself finds a node's file damaged, so that replacing single partitions does not
@@ -53,7 +53,7 @@ export async function setDamagedStoreAside(
     if (!said) {
       onWaiting(damageText(store, cluster!.coordinator));
     }
-    await setTimeout(lookMs, undefined, signal && { signal });
+    await setTimeout(pollMs, undefined, signal && { signal });
   }
   return setStoreAside(store, { data, now: new Date(clock.now()), label: 'damaged' });
 }

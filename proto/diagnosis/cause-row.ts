@@ -40,8 +40,8 @@ export interface Reason {
    */
   readonly findings?: readonly WaitFinding[];
   /**
-   * Set if `causes` or `findings` come from the record of the incident: the time of that look
-   * (RFC 3339). The other fields are live.
+   * Set if `causes` or `findings` come from the record of the incident: the time of that
+   * examination (RFC 3339). The other fields are live.
    */
   readonly examinedAt?: string;
   /** Only in the first reason of a `why` call: the latest incident that has ended. */
@@ -111,9 +111,9 @@ export type AdvisedKey = readonly [key: CauseKey, effect: string, field?: string
 
 /** The way out of a cause. */
 export interface Advice {
-  /** The first command. It only looks. */
+  /** The first command. It changes nothing. */
   readonly look?: Command | undefined;
-  /** A second command that only looks. */
+  /** A second command that changes nothing. */
   readonly alsoLook?: Command;
   /**
    * The next step for a person, as an imperative sentence. A repair that is not safe must wait for
@@ -269,7 +269,7 @@ interface Disk {
 
 /** The state of a cluster, as one node sees it. */
 export interface ClusterHealth {
-  /** The node that looks. */
+  /** The node that observes the cluster. */
   readonly node?: string;
   readonly coordinatorReachable: boolean;
   readonly coordinatorServers?: readonly {

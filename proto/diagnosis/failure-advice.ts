@@ -52,7 +52,7 @@ export function adviseOnFailures(state: State, asked: Asked): Advice {
     return { ...mend, ...adviseOnMoved(facts.deadTo, asked) };
   }
 
-  const look = firstLook(state, asked);
+  const look = inspectionCommand(state, asked);
   const command = own(states[state].verb, ...searchOfError(asked));
   // One success says nothing about a burst. Retries come by themselves, each at its own time.
   if (isThrottled) {
@@ -116,7 +116,7 @@ function toMend(asked: Asked): string {
     : 'Make the workers accept such messages.';
 }
 
-function firstLook(state: State, asked: Asked): Command {
+function inspectionCommand(state: State, asked: Asked): Command {
   const { failure, own } = asked;
   const shared = failure?.shared[0];
   if (shared) {

@@ -10,7 +10,7 @@ export interface Incident {
   readonly since: string;
   /** Absent while the incident lasts. */
   readonly until?: string;
-  /** The time of the look that gave `facts`, `findings` and `causes`. */
+  /** The time of the examination that gave `facts`, `findings` and `causes`. */
   readonly examinedAt: string;
   /** For `late`: the longest wait that was seen. */
   readonly worstWaitMs?: number;

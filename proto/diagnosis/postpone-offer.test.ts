@@ -179,14 +179,14 @@ test('more consumers are advised for more arrivals only after the messages were 
 
 test('the row of a rule lists all its searches and conditions, also after its time', () => {
   const rowFor = (rule: Partial<Health>) => verdictOn(undefined, { ...rule, postponed: 9 }).at(-1)!;
-  const lookAt = (rule: Partial<Health>) =>
+  const advisedState = (rule: Partial<Health>) =>
     adviceOf(rowFor(rule), { noun: 'queue', name: 'q' }).look!.at(-1);
 
   assert.is(
     rowFor(ruleWith({ or: ['b:2'], whenIdle: true, maxLeased: 6, until: now - 1 })).sentence,
     '9 postponed: matches of a:1 or b:2 run when no other message can be delivered, at most 6 at once. ana set this rule. It covers no new messages. The postponed ones get at least every tenth delivery.',
   );
-  assert.equal([lookAt({}), lookAt({ featureLevel: 8 })], ['postponed', 'scheduled']);
+  assert.equal([advisedState({}), advisedState({ featureLevel: 8 })], ['postponed', 'scheduled']);
 });
 
 test('arrivals that a rule postpones give no early warning', () => {

@@ -10,7 +10,7 @@ import {
 } from './node-problems.ts';
 import { runTimeWords } from './words.ts';
 
-/** Advice that begins with a look at the nodes. */
+/** Advice that begins with a check of the nodes. */
 export const checkNodes = (text: string): Advice => ({
   look: ['cluster', 'status'],
   text,

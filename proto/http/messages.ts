@@ -5,9 +5,9 @@ import { messageOptions, queueMessageOptions, topicMessageOptions } from '../opt
 import {
   Counter,
   component,
+  ExaminedCount,
   exact,
   Instant,
-  Looked,
   MessageFields,
   oneOf,
   optionalBoolean,
@@ -421,7 +421,7 @@ export const BrowsedMessage = component('BrowsedMessage', {
 export type BrowsedMessage = Static<typeof BrowsedMessage>;
 export const BrowsePage = component('BrowsePage', {
   messages: Type.Array(Type.Ref('BrowsedMessage')),
-  looked: Looked,
+  looked: ExaminedCount,
   cursor: optionalString(),
 });
 export type BrowsePage = { messages: BrowsedMessage[]; looked?: number; cursor?: string };

@@ -188,7 +188,7 @@ export const SearchQuery = Type.String({
     'Only messages that match every term: `words` or `"two words"` (anywhere, ignoring case), `json.customer.id:4711`, `json.total:>1000`, `!json.note:*` (the field is missing), `exact.json.id:4711` (only this type), `exact.json.total:100..200`, `size:>64KiB`, `name:resize`, `dedup:remind-42`, `error:timeout`, `sender:ana`, `consumer:web-*`, `attempts:>2`, `priority:9`, `key:order-42`, `key:order-*`, `address:orders/#`, `header.NAME:value`, `after:2h`, `before:2030-01-31T12:00:00Z`. `!` negates a term. JSON in base64 is searched too. One call examines a limited number of messages, so a page may be empty and still have a `cursor` to continue with',
   examples: ['key:order-* "card declined" !test'],
 });
-export const Looked = optionalInteger({
+export const ExaminedCount = optionalInteger({
   minimum: 0,
   description: 'With `search`: the number of messages examined for this page',
 });

@@ -6,11 +6,11 @@ import {
   Counter,
   component,
   Duplicates,
+  ExaminedCount,
   exact,
   Instant,
   ListPlace,
   ListQuery,
-  Looked,
   MessageFields,
   oneOf,
   optionalBoolean,
@@ -155,7 +155,7 @@ export const TopicMessage = component('TopicMessage', { ...MessageFields, offset
 export type TopicMessage = Static<typeof TopicMessage>;
 export const TopicMessages = component('TopicMessages', {
   messages: Type.Array(Type.Ref('TopicMessage')),
-  looked: Looked,
+  looked: ExaminedCount,
   cursor: optionalString(),
   hint: optionalString({ description: 'On an empty last page: why the filter may match nothing' }),
 });

@@ -84,7 +84,7 @@ const literalOf = (text: string): string =>
   `convert_from(decode('${Buffer.from(text).toString('hex')}', 'hex'), 'utf8')`;
 
 /**
- * SQL that selects the `name` of the store's schema. It looks at `lastUsed`, and then at the search
+ * SQL that selects the `name` of the store's schema. It checks `lastUsed`, and then the search
  * path. It takes the first schema that has a store, or else the first that exists.
  */
 const selectSchema = (lastUsed: string): string =>

@@ -367,7 +367,7 @@ export class ServerDialect implements Dialect {
     if (this.#checkTimer === undefined || this.#failure !== undefined) {
       return;
     }
-    const look = async (connection: ServerConnection) => {
+    const check = async (connection: ServerConnection) => {
       const [rows] = await Promise.all([
         connection.run(sql.readLoss().sql, []),
         this.#server.requireWritable(connection),
@@ -380,7 +380,7 @@ export class ServerDialect implements Dialect {
       }
     };
 
-    this.#checking ??= this.#runSequentially(() => this.#retries.run(() => this.#attempt(look)));
+    this.#checking ??= this.#runSequentially(() => this.#retries.run(() => this.#attempt(check)));
     try {
       await this.#checking;
     } catch (error) {

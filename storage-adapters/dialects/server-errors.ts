@@ -10,7 +10,7 @@ import { StorageError, type StorageErrorCode } from '../storage-adapter.ts';
  * - `full`: rolled back, because the disk is full.
  * - `damaged`: the server's disk has failed, or its files are damaged.
  * - `fenced`: rolled back, because the guard of a write did not find its row.
- * - `moved`: the same, but the guard has only looked at the row's last address.
+ * - `moved`: the same, but the guard has only checked the row's last address.
  * - `refused`: the login, a privilege or TLS is wrong. The stored data is not in doubt.
  * - `unlisted`: the cause and the outcome are unknown, as for a code that the table below lacks. It
  *   may be a failover, so an open store retries for a limited time.

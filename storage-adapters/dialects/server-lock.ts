@@ -12,7 +12,7 @@ const startWaitsMs = 3_000;
 const startPauseMs = 50;
 /**
  * How long a standby leaves the lock alone after an outage. Only the holder knows which writes the
- * database had confirmed, so it must get the first look.
+ * database had confirmed, so it must check the database first.
  */
 const holderReturnsMs = 20_000;
 

@@ -72,7 +72,7 @@ test('a full disk is `full`: nothing was written, reading goes on, and so does w
 async function gainOfPruning({ adapter }: OpenStore): Promise<number> {
   await adapter.append([sampleBatch({ partition: 1, from: 0, count: 1_000, size: 1_000 })]);
   await adapter.completeCheckpoint(1, 1_000, new Uint8Array(8));
-  await adapter.stats(); // The first look fills the reserve.
+  await adapter.stats(); // The first check fills the reserve.
   const before = (await adapter.stats()).freeBytes!;
   const rows = Array.from({ length: 1_000 }, (_, offset) => offset);
   await adapter.prune(1, { ...emptySlice, rows, floor: 1_000 });
@@ -172,7 +172,7 @@ async function strandLog(disk: string, path: string): Promise<void> {
     await adapter.append([{ ...batch, baseOffset }]);
   }
   await adapter.completeCheckpoint(1, 50, new Uint8Array(8));
-  await adapter.stats(); // The first look fills the reserve.
+  await adapter.stats(); // The first check fills the reserve.
   await adapter.close();
   backup.close();
   writeFileSync(join(disk, 'other'), new Uint8Array(freeBytesOf(disk)));

@@ -17,7 +17,7 @@ interface Powered {
   readonly file: string;
   readonly disk: SyncedDisk;
   writer(environment?: Readonly<Record<string, string>>): ChildProgram;
-  /** Looks at a copy, so that the next writer finds what the cut left. */
+  /** Inspects a copy, so that the next writer finds what the cut left. */
   verify(confirmed: number): Promise<number>;
 }
 

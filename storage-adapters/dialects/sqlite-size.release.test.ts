@@ -171,7 +171,7 @@ test('pages are released after five seconds without use', () => {
     [9, 90_000],
     [10, 80_000],
     [11, 10_000],
-  ].map(([seconds, free]) => spare.look(free!, seconds! * 1_000));
+  ].map(([seconds, free]) => spare.observe(free!, seconds! * 1_000));
   const reserve = 16_384;
   assert.equal(seen, [0, 0, 0, 50_000 - reserve, 90_000 - reserve, 80_000 - reserve, 0]);
 });

@@ -234,7 +234,7 @@ export class SqliteDialect implements Dialect {
         freePages,
         Math.ceil((walHeadroomBytes.wanted - walHeadroom) / pageSize),
       );
-      const spare = Math.max(needed, this.#sparePages.look(freePages, performance.now()));
+      const spare = Math.max(needed, this.#sparePages.observe(freePages, performance.now()));
       if (performance.now() >= (this.#clearAt ?? Number.POSITIVE_INFINITY)) {
         this.#releasing ??= this.#clearRemains(freePages);
       }
@@ -436,7 +436,7 @@ export class SparePages {
   #seen: { readonly free: number; readonly at: number }[] = [];
 
   /** Records the number of free SQLite pages, and returns how many to give back to the disk. */
-  look(free: number, now: number): number {
+  observe(free: number, now: number): number {
     this.#seen.push({ free, at: now });
     const first = this.#seen.findLastIndex(({ at }) => now - at >= spareMs);
     if (first < 0) {

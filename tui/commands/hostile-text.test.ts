@@ -28,7 +28,7 @@ test('no command passes control characters of other users to a terminal', () =>
     const [taken] = (await run(['queue', 'receive', 'orders', '--consumer', hostile])).rows;
     await run(['queue', 'reject', 'orders', taken.lease, '--reason', hostile]);
     await run(['queue', 'receive', 'orders', '--consumer', hostile]);
-    const looks = [
+    const readCommands = [
       'queue browse orders',
       'queue browse orders --state dead',
       'queue browse orders --state leased',
@@ -42,9 +42,9 @@ test('no command passes control characters of other users to a terminal', () =>
       `queue info ${hostile.replaceAll(' ', '')}`,
     ];
     let shown = 0;
-    for (const look of looks) {
-      const { out, err } = await run(look, { terminal });
-      assert.not.match(out + err, obeyed, look);
+    for (const readCommand of readCommands) {
+      const { out, err } = await run(readCommand, { terminal });
+      assert.not.match(out + err, obeyed, readCommand);
       if (out.includes('␛[2J')) {
         shown += 1;
       }

@@ -24,7 +24,7 @@ export async function missingName(
     return undefined;
   }
   const [name = ''] = typed.split('/');
-  // A list is cut after 100 names, so the second one looks closer to the typed name.
+  // A list is cut after 100 names, so the second one searches closer to the typed name.
   const lists = ['', name.slice(0, name.length / 2)].map((prefix) =>
     liveNames(found![1].names!, prefix, context),
   );

@@ -1,7 +1,7 @@
 /** An index into the terminal's sixteen colours, a CSS colour, or undefined for the default. */
 export type Colour = number | string | undefined;
 
-/** The look of a terminal cell. */
+/** The style of a terminal cell. */
 interface CellStyle {
   readonly foreground: Colour;
   readonly background: Colour;

@@ -119,7 +119,7 @@ class Walk {
     return namesIn([...commands.map(({ command }) => command), ...asked].join(' '));
   }
 
-  /** Presses a key after a long look at the screen. */
+  /** Presses a key after watching the screen for a long time. */
   #press(key: string): Promise<string[]> {
     this.#ui.advance(20_000);
     return this.#strike(key);

@@ -4,7 +4,7 @@ import type { ScreenOptions, Terminal } from './screen.ts';
 import { ScreenSession } from './screen-session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
 import { plainText, styledText } from './terminal/components/picture-text.tsx';
-import { lookOf } from './terminal/look.ts';
+import { detectTerminalStyle } from './terminal/look.ts';
 import { views } from './views/views.ts';
 
 const noTerminal: Terminal = {
@@ -41,7 +41,7 @@ export async function takeSnapshot(
     session.update();
     const { picture } = await promise;
     return hasColor
-      ? styledText(picture, { ...lookOf(process.env, 8), colors: 256, isAscii: false })
+      ? styledText(picture, { ...detectTerminalStyle(process.env, 8), colors: 256, isAscii: false })
       : plainText(picture);
   } finally {
     await session.stop();

@@ -70,20 +70,22 @@ const essence = (text: string): string =>
 
 const inBackticks = (text = ''): string[] => text.split('`').filter((_, index) => index % 2 === 1);
 
-/** The number of looks after which the screen has answered a key, and still shows its notice. */
-const earlyLooks = 15;
+/**
+ * The number of polls after which the screen has responded to a key, and still shows its notice.
+ */
+const earlyPolls = 15;
 
 /**
  * Waits until a terminal shows these words. The error contains what it showed instead: soon after
  * the start of the wait, and at its end.
  */
 async function see(terminal: TmuxTerminal, words: string): Promise<void> {
-  let looks = 0;
+  let polls = 0;
   let early = '';
   const isShown = async () => {
     const shown = await terminal.screen();
-    looks += 1;
-    if (looks === earlyLooks) {
+    polls += 1;
+    if (polls === earlyPolls) {
       early = shown;
     }
     return essence(shown).includes(essence(words));

@@ -140,7 +140,7 @@ const withHistory = ({ source }: RegExp) =>
     'm',
   );
 
-/** Charts grow and their times move while the test looks. */
+/** Charts grow and their times move while the test reads the screen. */
 const withoutCharts = (screen: string): string =>
   screen.replace(/[▁-█\u2800-\u28ff·]+|└?\d\d:\d\d(:\d\d)?/g, '').replace(/ +/g, ' ');
 

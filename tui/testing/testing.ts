@@ -113,7 +113,7 @@ async function untilEmpty(
 ): Promise<Queue['counts']> {
   // A signal measures the time, because a test may fake `performance.now()`.
   const late = AbortSignal.timeout(timeoutMs);
-  const look = async () => {
+  const check = async () => {
     const { counts } = await group.info();
     const { ready, leased, scheduled } = counts;
     if (ready + leased + scheduled === 0) {
@@ -128,7 +128,7 @@ async function untilEmpty(
       detail: `${group.name} is not empty after ${timeoutMs} ms: ${left}. ${why}`,
     });
   };
-  return (await pollUntil(look, {
+  return (await pollUntil(check, {
     deadlineMs: Number.POSITIVE_INFINITY,
     signal: new AbortController().signal,
   }))!;

@@ -27,7 +27,7 @@ const otherProgram = new URL(`./other-program${extname(import.meta.filename)}`, 
 const secondsSince = (since: number) => (performance.now() - since) / 1_000;
 
 /**
- * One broker's way through a backlog: it is sent, backed up, looked at, drained, restarted,
+ * One broker's way through a backlog: it is sent, backed up, inspected, drained, restarted,
  * drained again and purged.
  */
 export class BacklogRows {

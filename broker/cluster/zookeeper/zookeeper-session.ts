@@ -24,10 +24,10 @@ export interface SessionOptions {
 
 /**
  * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended`: time
- * without a response until the session is in doubt. `look`: how often the responses are checked.
+ * without a response until the session is in doubt. `check`: how often the responses are checked.
  * `stall`: a longer time between two checks means that this process stood still.
  */
-const shares = { heartbeat: 1 / 6, suspended: 1 / 3, look: 1 / 24, stall: 1 / 8 };
+const shares = { heartbeat: 1 / 6, suspended: 1 / 3, check: 1 / 24, stall: 1 / 8 };
 /**
  * The time without a response until a reconnect, as fractions of the session timeout. A server of
  * an ensemble is left early: its machine may be lost, together with a node whose partitions now
@@ -56,12 +56,12 @@ export class ZooKeeperSession {
   #timeoutMs: number;
   #confirmedAt = 0;
   #askedAt = 0;
-  #lookedAt = 0;
+  #checkedAt = 0;
   /** The end of this process's last stall. The silence before it is not ZooKeeper's fault. */
   #resumedAt = 0;
   #isReachable = false;
   #isOver = false;
-  readonly #lookTimer: NodeJS.Timeout;
+  readonly #checkTimer: NodeJS.Timeout;
   #nextTimer: NodeJS.Timeout | undefined;
 
   constructor(options: SessionOptions) {
@@ -69,7 +69,10 @@ export class ZooKeeperSession {
     this.#timeoutMs = options.timeoutMs;
     this.#roundRobin = new RoundRobinServers(options.servers);
     this.#connect();
-    this.#lookTimer = setInterval(() => this.#look(), Math.max(5, options.timeoutMs * shares.look));
+    this.#checkTimer = setInterval(
+      () => this.#check(),
+      Math.max(5, options.timeoutMs * shares.check),
+    );
   }
 
   get isReachable(): boolean {
@@ -176,14 +179,14 @@ export class ZooKeeperSession {
    * Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last request
    * that got a response.
    */
-  #look(): void {
+  #check(): void {
     // Time is measured rather than counted in ticks, because timers can be late.
     const connection = this.#connection;
     const now = performance.now();
-    if (now - this.#lookedAt > this.#options.timeoutMs * shares.stall) {
+    if (now - this.#checkedAt > this.#options.timeoutMs * shares.stall) {
       this.#resumedAt = now;
     }
-    this.#lookedAt = now;
+    this.#checkedAt = now;
 
     if (connection.isOpen) {
       this.#watchOver(connection, now);
@@ -242,7 +245,7 @@ export class ZooKeeperSession {
 
   #stop(): void {
     this.#isOver = true;
-    clearInterval(this.#lookTimer);
+    clearInterval(this.#checkTimer);
     clearTimeout(this.#nextTimer);
   }
 }

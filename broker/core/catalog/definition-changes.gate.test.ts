@@ -322,7 +322,7 @@ test('a leader with an older catalog cannot restore a removed definition', () =>
   assert.is(rig.fold.catalogApplied, 3, 'nothing was written');
 });
 
-test('a leader looks at recent changes only, where they reach back far enough', () => {
+test('a leader checks recent changes only, where they reach back far enough', () => {
   const rig = new Rig(100, 100);
   for (const name of names) {
     rig.entries.push(group(name));

@@ -17,7 +17,7 @@ test('records come in the code-unit order of their names, in every locale', () =
 test('records stay sorted through changes before and after the first listing', () => {
   const step = fc.record({
     name: fc.stringMatching(/^[ab._Z0-]{1,3}$/),
-    look: fc.boolean(),
+    reads: fc.boolean(),
     removes: fc.boolean(),
   });
   fc.assert(
@@ -27,8 +27,8 @@ test('records stay sorted through changes before and after the first listing', (
       (steps, from) => {
         const present = new Map<string, { name: string; version: number }>();
         const records = new NamedRecords();
-        steps.forEach(({ name, look, removes }, version) => {
-          if (look) {
+        steps.forEach(({ name, reads, removes }, version) => {
+          if (reads) {
             records.sorted();
           }
           const record = { name, version };

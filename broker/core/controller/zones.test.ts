@@ -155,7 +155,7 @@ test('the replicas of a node that is gone or drained are replaced in the zones t
       fc.pre(letters.length > 3);
       const world = zonedWorld(letters);
       const lost = nodesFrom(letters)[pick % letters.length]!;
-      // Only the repair is looked at, so no later move may mend its choice.
+      // Only the repair is checked, so no later move may fix its choice.
       world.featureLevel = zonesFeatureLevel - 1;
       if (isDrained) {
         world.live(lost, { isDraining: true });

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { PrefixFilter } from './prefix-filter.ts';
 
 const candidatesOf = (filter: PrefixFilter, prefix: string) =>
-  filter.candidates(prefix, 0, 1e6, { rows: 1e6, looks: 1e6 }).offsets;
+  filter.candidates(prefix, 0, 1e6, { rows: 1e6, checks: 1e6 }).offsets;
 
 test('a job is a candidate for every prefix of its id', () => {
   const ids = fc.string({ unit: 'binary', minLength: 1, maxLength: 128, size: 'max' });

@@ -69,17 +69,17 @@ export class PrefixFilter {
   }
 
   /** Lists the first candidates in [from, below), and the offset at which the search goes on. */
-  candidates(prefix: string, from: number, below: number, max: { rows: number; looks: number }) {
+  candidates(prefix: string, from: number, below: number, max: { rows: number; checks: number }) {
     const mayMatch = prefixTest(prefix);
     const offsets: number[] = [];
 
-    let looks = 0;
+    let scanned = 0;
     for (const row of this.#rows.from([from])) {
       const offset = row[0]!;
-      if (offset >= below || offsets.length === max.rows || looks === max.looks) {
+      if (offset >= below || offsets.length === max.rows || scanned === max.checks) {
         return { offsets, end: Math.min(offset, below) };
       }
-      looks += 1;
+      scanned += 1;
       if (mayMatch(row)) {
         offsets.push(offset);
       }

@@ -63,7 +63,7 @@ function changeAfter(
     until: 0,
     worst: Math.max(known.worst, seen.worst),
     ...(isNewProblem && { problem }),
-    // The looks update the figures of the other kinds.
+    // The inspections update the stats of the other kinds.
     ...(kind === 'backlog' && { figures: encodeStats(seen.changes, known) }),
   };
 }
@@ -92,8 +92,8 @@ export const isExpired = ({ until }: StoredIncident, { now }: Keeping): boolean 
   until > 0 && now - until > limits.incidentKeptMs;
 
 /**
- * Whether the findings must go: the history was shortened since their look, or they are too old. A
- * history that is shorter than the default asks for erasure, so it limits their age too.
+ * Whether the findings must go: the history was shortened since their inspection, or they are too
+ * old. A history that is shorter than the default asks for erasure, so it limits their age too.
  */
 export function mustBeErased(incident: StoredIncident, { now, historyMs }: Keeping): boolean {
   if (incident.findings === '') {

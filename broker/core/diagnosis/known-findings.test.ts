@@ -23,7 +23,7 @@ const cause = (id: string, searches: string[], workers: string[] = []) =>
 const wonka = finding('flood', 'json.tenant:wonka');
 const acme = finding('slow', 'json.tenant:acme');
 
-test('a look that names nobody does not replace a culprit, and no comparison replaces none', () => {
+test('an inspection that names nobody does not replace a culprit, and no comparison replaces none', () => {
   const after = (fresh: WaitFinding, recorded: WaitFinding) =>
     mergeFindings({ findings: [fresh] }, { findings: [recorded] }).merged.findings;
   const alike = finding('alike');
@@ -41,7 +41,7 @@ test('a record keeps one starving priority, and the latest rank of a culprit', (
   assert.equal(mergeFindings({ findings: fresh }, { findings: recorded }).merged.findings, fresh);
 });
 
-test('a second culprit joins the first, and a look that names both replaces them', () => {
+test('a second culprit joins the first, and an inspection that names both replaces them', () => {
   assert.equal(mergeFindings({ findings: [acme] }, { findings: [wonka] }), {
     merged: { findings: [acme, wonka] },
     hasOld: true,
@@ -50,7 +50,7 @@ test('a second culprit joins the first, and a look that names both replaces them
   assert.is(mergeFindings({ findings: both }, { findings: [wonka] }).hasOld, false);
 });
 
-test('a look that has forgotten a sick worker does not accuse its messages', () => {
+test('an inspection that has forgotten an unhealthy worker does not accuse its messages', () => {
   const unhealthy = cause('a', [], ['mailer-3']);
   const { merged } = mergeFindings({ causes: [cause('a', ['key:7'])] }, { causes: [unhealthy] });
   assert.equal(merged.causes, [unhealthy]);

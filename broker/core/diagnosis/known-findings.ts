@@ -1,13 +1,13 @@
-// Chooses between the findings of a new look and those of an incident's record. Evidence only ever
-// fades: messages leave the history, and a new leader knows no earlier run times. So a look that
-// names fewer culprits is taken to know less, and not to prove them innocent.
+// Chooses between the findings of a new inspection and those of an incident's record. Evidence only
+// ever fades: messages leave the history, and a new leader knows no earlier run times. So an
+// inspection that names fewer culprits is taken to know less, and not to prove them innocent.
 import { type Changes, changeDates, changeFacts } from '../../../proto/diagnosis/changes.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
 
-/** The result of a look, in the form of the REST answer. */
+/** The result of an inspection, in the form of the REST response. */
 export interface Findings {
   readonly findings?: readonly WaitFinding[];
   readonly causes?: readonly FailureCause[];
@@ -81,7 +81,10 @@ export function knowsLessOfCause(fresh: FailureCause, recorded: FailureCause): b
     : isLess(termsOfCause(fresh), termsOfCause(recorded));
 }
 
-/** The findings that a record has after a new look. `hasOld` if some come from an earlier look. */
+/**
+ * The findings that a record has after a new inspection. `hasOld` if some come from an earlier
+ * inspection.
+ */
 export function mergeFindings(
   fresh: Findings,
   recorded: Findings = {},

@@ -1,5 +1,5 @@
-// The examiner's timetable: when the next survey and each look are due, and whether the node has
-// time for them. Times are monotonic ms.
+// The examiner's schedule: when the next survey and each inspection are due, and whether the node
+// has time for them. Times are monotonic ms.
 import { sumOf } from '../../../proto/sum.ts';
 import type { IncidentKind } from '../groups/incident-records.ts';
 
@@ -9,10 +9,10 @@ import type { IncidentKind } from '../groups/incident-records.ts';
  */
 const surveyPause = { ms: 5_000, factor: 100, msMax: 60_000 };
 /** The pause after a look doubles from `ms` up to `msMax`. */
-const lookPause = { ms: 10_000, msMax: 300_000 };
+const inspectionInterval = { ms: 10_000, msMax: 300_000 };
 /**
- * No look begins if the looks of the last minute have cost this much. The rest of 5 % is left for
- * the look that runs, the surveys, and the store's thread.
+ * No inspection begins if the inspections of the last minute have cost this much. The rest of 5 %
+ * is left for the inspection that runs, the surveys, and the store's thread.
  */
 const budget = { ms: 1_300, inMs: 60_000 };
 
@@ -21,12 +21,12 @@ export interface Trouble {
   readonly kind: IncidentKind;
 }
 
-/** The next look at a lasting incident. */
-export interface Look extends Trouble {
+/** The next inspection of a lasting incident. */
+export interface Inspection extends Trouble {
   dueAt: number;
   /** The pause before this look. 0 for the first one. */
   pauseMs: number;
-  /** The state of the group at the last look whose result is in the record. */
+  /** The state of the group at the last inspection whose result is in the record. */
   state?: string;
 }
 
@@ -34,9 +34,9 @@ const keyOf = ({ group, kind }: Trouble): string => `${group} ${kind}`;
 
 export class Timetable {
   #surveyAt: number;
-  #looks = new Map<string, Look>();
-  /** The earliest time at which a look may be due. It saves a search at each tick. */
-  #lookAt = 0;
+  #inspections = new Map<string, Inspection>();
+  /** The earliest time at which an inspection may be due. It saves a search at each tick. */
+  #nextDueAt = 0;
   #costs: { readonly at: number; readonly ms: number }[] = [];
 
   constructor(now: number) {
@@ -47,25 +47,28 @@ export class Timetable {
     return now >= this.#surveyAt;
   }
 
-  /** The look to take now. An incident without a look goes before those that have had one. */
-  dueLook(now: number): Look | undefined {
-    if (now < this.#lookAt || this.#spentBy(now) >= budget.ms) {
+  /**
+   * The inspection to run now. An incident without an inspection goes before those that have had
+   * one.
+   */
+  dueInspection(now: number): Inspection | undefined {
+    if (now < this.#nextDueAt || this.#spentBy(now) >= budget.ms) {
       return undefined;
     }
 
-    let next: Look | undefined;
-    this.#lookAt = Number.POSITIVE_INFINITY;
-    for (const look of this.#looks.values()) {
-      this.#lookAt = Math.min(this.#lookAt, look.dueAt);
-      if (look.dueAt <= now && look.dueAt < (next?.dueAt ?? Number.POSITIVE_INFINITY)) {
-        next = look;
+    let next: Inspection | undefined;
+    this.#nextDueAt = Number.POSITIVE_INFINITY;
+    for (const inspection of this.#inspections.values()) {
+      this.#nextDueAt = Math.min(this.#nextDueAt, inspection.dueAt);
+      if (inspection.dueAt <= now && inspection.dueAt < (next?.dueAt ?? Number.POSITIVE_INFINITY)) {
+        next = inspection;
       }
     }
     return next;
   }
 
   /** Charges a task, and sets the time of its repetition. */
-  done(task: 'survey' | Look, beganAt: number, costMs: number): void {
+  done(task: 'survey' | Inspection, beganAt: number, costMs: number): void {
     if (task === 'survey') {
       const { ms, factor, msMax } = surveyPause;
       this.#surveyAt = beganAt + Math.min(Math.max(ms, factor * costMs), msMax);
@@ -75,16 +78,16 @@ export class Timetable {
     if (costMs > 0) {
       this.#costs.push({ at: beganAt + costMs, ms: costMs });
     }
-    task.pauseMs = Math.min(2 * task.pauseMs || lookPause.ms, lookPause.msMax);
+    task.pauseMs = Math.min(2 * task.pauseMs || inspectionInterval.ms, inspectionInterval.msMax);
     task.dueAt = beganAt + task.pauseMs;
   }
 
-  /** Plans looks at these incidents, and forgets all others. */
+  /** Plans inspections of these incidents, and forgets all others. */
   keep(lasting: readonly Trouble[]): void {
-    const lookOf = (trouble: Trouble): Look =>
-      this.#looks.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, pauseMs: 0 };
-    this.#looks = new Map(lasting.map((trouble) => [keyOf(trouble), lookOf(trouble)]));
-    this.#lookAt = 0;
+    const inspectionOf = (trouble: Trouble): Inspection =>
+      this.#inspections.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, pauseMs: 0 };
+    this.#inspections = new Map(lasting.map((trouble) => [keyOf(trouble), inspectionOf(trouble)]));
+    this.#nextDueAt = 0;
   }
 
   #spentBy(now: number): number {

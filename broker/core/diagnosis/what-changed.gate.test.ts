@@ -10,7 +10,7 @@ import {
   risesWithoutCulprit,
 } from './test/queue-plans.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
-import { type Extends, type Look, replay } from './test/replay-timings.ts';
+import { type Extends, type Observation, replay } from './test/replay-timings.ts';
 import { sendTimes, start } from './test/simulated-queue.ts';
 
 const minuteMs = 60_000;
@@ -21,7 +21,7 @@ const never: Extends = () => false;
 type Planner = (random: Random) => Planned;
 
 /** The changes that a finding would name. There is none without lateness or a backlog. */
-function named({ late, ready, changes }: Look): string[] {
+function named({ late, ready, changes }: Observation): string[] {
   if (!changes || (!late && ready < 10)) {
     return [];
   }
@@ -86,22 +86,24 @@ const healthy: readonly (readonly [name: string, plan: Planner, ...happens: stri
   ['a rolling deploy', healthyQueues['a rolling deploy']!, 'workers'],
 ];
 
-test('a healthy queue is accused in at most 1 % of the looks: of lost workers, a change or a wait that it never has', () => {
+test('a healthy queue is accused in at most 1 % of the observations: of lost workers, a change or a wait that it never has', () => {
   const accused: string[] = [];
   let total = 0;
   for (const [name, planner, ...happens] of healthy) {
     shareOf(runs, (random) => {
       const plan = planner(random);
-      const looks = replay(plan, random() < 0.5 ? always : never);
+      const observations = replay(plan, random() < 0.5 ? always : never);
       const isOverloaded =
-        name === 'an autoscaler' || looks.some(({ waitedMs }) => waitedMs > 45_000);
+        name === 'an autoscaler' || observations.some(({ waitedMs }) => waitedMs > 45_000);
       const mayBeLate = isOverloaded && name !== 'a batch that takes an hour';
-      const isWrong = (look: Look) =>
-        look.areHoldersSilent ||
-        (look.late && !mayBeLate) ||
-        named(look).some((one) => !happens.includes(one));
-      total += looks.length;
-      accused.push(...looks.filter(isWrong).map((look) => `${name}: ${named(look)}`));
+      const isWrong = (observation: Observation) =>
+        observation.areHoldersSilent ||
+        (observation.late && !mayBeLate) ||
+        named(observation).some((one) => !happens.includes(one));
+      total += observations.length;
+      accused.push(
+        ...observations.filter(isWrong).map((observation) => `${name}: ${named(observation)}`),
+      );
       return true;
     });
   }
@@ -124,8 +126,8 @@ const incidents: readonly (readonly [name: string, plan: Planner, changed: strin
   ['most workers leave', workersLeave, 'workers'],
 ];
 
-const isFound = (look: Look, changed: string) =>
-  look.late !== undefined && named(look).join() === changed;
+const isFound = (observation: Observation, changed: string) =>
+  observation.late !== undefined && named(observation).join() === changed;
 
 test('95 % of the planted incidents are late, with the one thing that changed', () => {
   const shares = incidents.map(([, planner, changed]) =>
@@ -155,9 +157,9 @@ test('a new leader that finds an incident calls no stat "as before"', () => {
     shareOf(runs / 2, (random) => {
       const plan = planner(random);
       const failoverAt = plan.changeAt + 3 * minuteMs;
-      const looks = replay({ ...plan, failoverAt }, always);
-      const wasLate = looks.findLast(({ at }) => at < failoverAt)!.late !== undefined;
-      const lines = looks
+      const observations = replay({ ...plan, failoverAt }, always);
+      const wasLate = observations.findLast(({ at }) => at < failoverAt)!.late !== undefined;
+      const lines = observations
         .filter(({ at }) => wasLate && at > failoverAt)
         .flatMap(({ changes, at }) => changeLines({ ...changes }, at));
       assert.not.match(lines.join(), 'as before', `${name}: ${lines}. ${repeat}`);

@@ -112,7 +112,7 @@ function changesOf(
   return (hasStood ? changesOnBacklog(trouble) : undefined) ?? compareWith(trouble, end);
 }
 
-/** Looks further back than `end` if the minutes before it were not usual. */
+/** Searches further back than `end` if the minutes before it were not usual. */
 function compareWithUsual(trouble: Trouble, end: Reading): Changes | undefined {
   const { readings } = trouble;
   const changes = compare(trouble, end);

@@ -137,17 +137,17 @@ export class BacklogReader {
   }
 
   #pickReleased(picked: Candidate[], wanted: number): void {
-    let looked = 0;
+    let scanned = 0;
     for (const candidate of this.#released) {
       if (picked.length >= wanted) {
         break;
       }
-      looked += 1;
+      scanned += 1;
       if (this.#isWanted(candidate)) {
         picked.push(candidate);
       }
     }
-    this.#released.splice(0, looked);
+    this.#released.splice(0, scanned);
   }
 
   #pickNew(picked: Candidate[], wanted: number): 'stored' | undefined {

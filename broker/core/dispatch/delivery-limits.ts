@@ -39,7 +39,7 @@ interface KeyLimit {
   keptBack(limited: Limited, context: LimitContext): number;
 }
 
-/** A count of the messages beyond `maxLeasedPerKey` looks at this many keys. */
+/** A count of the messages beyond `maxLeasedPerKey` checks this many keys. */
 const countedKeysMax = 1_000;
 
 const unlimited = Number.POSITIVE_INFINITY;

@@ -1,11 +1,12 @@
 // Which limit keeps a group's ready messages back.
 //
-// One look at the limits is not enough. A rate that has just opened, or a place that an ack has just
-// freed, stays unused until a consumer polls. And under a rate, `maxLeased` or the workers may be the
-// limit during each burst, although more of them would deliver no more. So the leader remembers the
-// limits that consumers have run into. A limit is in the way if it has just turned a poll away, if
-// consumers have lately waited for it for a tenth of the time, or if it allows nothing now. The first
-// such limit of `delivery-limits.ts` is named. Without one, the messages wait for workers.
+// One check of the limits is not enough. A rate that has just opened, or a slot that an ack has
+// just freed, stays unused until a consumer polls. And under a rate, `maxLeased` or the workers may
+// be the limit during each burst, although more of them would deliver no more. So the leader
+// remembers the limits that consumers have run into. A limit is in the way if it has just turned a
+// poll away, if consumers have lately waited for it for a tenth of the time, or if it allows
+// nothing now. The first such limit of `delivery-limits.ts` is named. Without one, the messages
+// wait for workers.
 import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';

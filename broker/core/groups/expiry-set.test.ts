@@ -33,8 +33,8 @@ function assertDue(
   const isFree = (offset: number) => offset % 3 !== 0;
   const due = list.filter(({ at, offset }) => at <= now && isFree(offset)).sort(byOffset);
   assert.equal(set.due(now, max, isFree), due.slice(0, max));
-  const looksAtAll = due.length < max;
-  if (looksAtAll) {
+  const scansAll = due.length < max;
+  if (scansAll) {
     assert.is(set.nextAt, Math.min(...list.map(({ at }) => at)));
   }
 }

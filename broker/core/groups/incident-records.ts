@@ -47,7 +47,7 @@ export const decodeIncident = (stored: IIncident): StoredIncident => ({
   isErased: stored.isErased ?? false,
 });
 
-/** Removes all values and error texts. No later look can add any to this incident. */
+/** Removes all values and error texts. No later inspection can add any to this incident. */
 export const erased = (incident: StoredIncident): StoredIncident => ({
   ...incident,
   findings: '',

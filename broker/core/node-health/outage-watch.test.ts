@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { sicknessesOf } from '../../../proto/diagnosis/node-problems.ts';
 import { type Heartbeat, OutageWatch } from './outage-watch.ts';
 
-const lookMs = 100;
+const checkMs = 100;
 const silentMs = 1_800;
 const names = ['n1', 'n2', 'n3'];
 
@@ -24,7 +24,7 @@ class World {
   isServing = true;
   /** Whether the nodes are short of CPU during their pauses, and not frozen. */
   isBusy = false;
-  readonly watches = new Map(names.map((name) => [name, new OutageWatch(name, lookMs, 0)]));
+  readonly watches = new Map(names.map((name) => [name, new OutageWatch(name, checkMs, 0)]));
   /** All sicknesses that any node has ever known. */
   readonly accused = new Set<string>();
   readonly #heartbeats = new Map(names.map((name) => [name, new Map<string, Heartbeat>()]));
@@ -34,7 +34,7 @@ class World {
   }
 
   run(ms: number): void {
-    for (const end = this.now + ms; this.now < end; this.now += lookMs) {
+    for (const end = this.now + ms; this.now < end; this.now += checkMs) {
       const running = names.filter((name) => !this.isPaused(this.now, name));
       for (const name of running) {
         this.#step(name, running);
@@ -43,7 +43,7 @@ class World {
   }
 
   restart(name: string): void {
-    this.watches.set(name, new OutageWatch(name, lookMs, this.now));
+    this.watches.set(name, new OutageWatch(name, checkMs, this.now));
   }
 
   sicknessesAt(name: string): string[] {
@@ -70,7 +70,7 @@ class World {
     }
     this.watches
       .get(name)!
-      .look(received, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
+      .check(received, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
     for (const problem of this.sicknessesAt(name)) {
       this.accused.add(problem);
     }
@@ -81,7 +81,7 @@ class World {
 function expectSteady(world: World, wanted: string): void {
   for (let ms = 0; ms < 60_000; ms += 500) {
     world.run(500);
-    for (const name of names.filter((name) => !world.isPaused(world.now - lookMs, name))) {
+    for (const name of names.filter((name) => !world.isPaused(world.now - checkMs, name))) {
       assert.equal(world.sicknessesAt(name), [wanted], `${name} at ${world.now}`);
     }
   }
@@ -105,7 +105,7 @@ for (const [forMs, everyMs, foundMs] of [
 test('a node that is short of CPU is named if the others are not', () => {
   const world = new World();
   world.isBusy = true;
-  world.run(lookMs);
+  world.run(checkMs);
   world.isPaused = (now, node) => node === 'n3' && periodic(2_000, 6_000)(now);
   world.run(21_000);
   expectSteady(world, 'node_pauses n3');
@@ -153,7 +153,7 @@ const harmless: Readonly<Record<string, (world: World) => void>> = {
   },
   'all nodes are short of CPU, and stall for 2 s of every 6'(world) {
     world.isBusy = true;
-    world.run(lookMs);
+    world.run(checkMs);
     world.isPaused = (now, node) => periodic(2_000, 6_000)(now + 2_000 * names.indexOf(node));
   },
   'a node stalls for half a second all the time'(world) {
@@ -170,7 +170,7 @@ const harmless: Readonly<Record<string, (world: World) => void>> = {
   'a node of an older release pauses, and cannot say so'(world) {
     world.older = ['n3'];
     world.isPaused = (now, node) => node === 'n3' && periodic(2_000, 6_000)(now);
-    world.watches.get('n3')!.look = () => {};
+    world.watches.get('n3')!.check = () => {};
   },
   'a node is restarted again and again'(world) {
     for (let round = 0; round < 10; round++) {

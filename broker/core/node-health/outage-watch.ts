@@ -51,21 +51,21 @@ interface Peer extends Heartbeat {
  */
 export class OutageWatch {
   readonly #self: string;
-  readonly #lookMs: number;
+  readonly #checkMs: number;
   readonly #pauses = new RepeatedOutages();
   readonly #peers = new Map<string, Peer>();
-  #lookedAt: number;
+  #checkedAt: number;
   #runningSince: number;
   #runnableMs = 0;
 
   /**
-   * `lookMs` is the interval at which `look` is called. A later call means that the process has
+   * `checkMs` is the interval at which `check` is called. A later call means that the process has
    * paused.
    */
-  constructor(self: string, lookMs: number, now: number) {
+  constructor(self: string, checkMs: number, now: number) {
     this.#self = self;
-    this.#lookMs = lookMs;
-    this.#lookedAt = now;
+    this.#checkMs = checkMs;
+    this.#checkedAt = now;
     this.#runningSince = now;
   }
 
@@ -73,19 +73,19 @@ export class OutageWatch {
    * The pauses of a node that does not serve yet are normal, because it loads its code and its
    * data.
    */
-  look(
+  check(
     heartbeats: ReadonlyMap<string, Heartbeat>,
     { isServing, runnableMs }: ProcessState,
     now: number,
   ): void {
     if (this.#hasPaused(now)) {
-      const isSuspect = this.#isSuspect(now - this.#lookedAt, runnableMs - this.#runnableMs);
+      const isSuspect = this.#isSuspect(now - this.#checkedAt, runnableMs - this.#runnableMs);
       if (isServing && isSuspect) {
-        this.#pauses.add(this.#lookedAt + this.#lookMs, now);
+        this.#pauses.add(this.#checkedAt + this.#checkMs, now);
       }
       this.#runningSince = now;
     }
-    this.#lookedAt = now;
+    this.#checkedAt = now;
     this.#runnableMs = runnableMs;
     for (const [name, heartbeat] of heartbeats) {
       this.#receiveHeartbeat(name, heartbeat);
@@ -100,7 +100,7 @@ export class OutageWatch {
 
   /**
    * The time since this node's start or last pause. It is also right directly after a pause, before
-   * the next `look`.
+   * the next `check`.
    */
   runningMs(now: number): number {
     return this.#hasPaused(now) ? 0 : Math.floor(now - this.#runningSince);
@@ -145,7 +145,7 @@ export class OutageWatch {
   }
 
   #hasPaused(now: number): boolean {
-    return now - this.#lookedAt - this.#lookMs >= outageMsMin;
+    return now - this.#checkedAt - this.#checkMs >= outageMsMin;
   }
 
   /**
@@ -153,7 +153,7 @@ export class OutageWatch {
    * node wanted to run.
    */
   #isSuspect(stallMs: number, busyMs: number): boolean {
-    const wasFrozen = stallMs - Math.max(busyMs, this.#lookMs) >= outageMsMin;
+    const wasFrozen = stallMs - Math.max(busyMs, this.#checkMs) >= outageMsMin;
     const peers = [...this.#peers.values()].filter(({ isSeen }) => isSeen);
     return (
       wasFrozen ||

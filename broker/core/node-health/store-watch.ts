@@ -33,7 +33,7 @@ export interface StoreState {
  */
 export class StoreWatch {
   #slowForMs = 0;
-  #lookedAt: number | undefined;
+  #checkedAt: number | undefined;
   #stalls = new RepeatedOutages();
   #stallEndedAt = Number.NEGATIVE_INFINITY;
 
@@ -41,13 +41,13 @@ export class StoreWatch {
    * `runningMs` is the time since the process last paused. A write that spans a pause says nothing
    * about the store.
    */
-  look(
+  check(
     { waitedMs, typical, restedMs, lastStall, compared }: StoreState,
     runningMs: number,
     now: number,
   ): NodeProblem | undefined {
-    const passedMs = Math.min(now - (this.#lookedAt ?? now), runningMs);
-    this.#lookedAt = now;
+    const passedMs = Math.min(now - (this.#checkedAt ?? now), runningMs);
+    this.#checkedAt = now;
     this.#recordStall(lastStall, now - runningMs);
     if (Math.min(waitedMs, runningMs) >= hungMs) {
       return { kind: 'store_hung', waitedMs: Math.round(waitedMs) };

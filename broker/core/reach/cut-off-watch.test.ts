@@ -23,13 +23,13 @@ function around(now: number, peerEnd?: number, more: Partial<Surroundings> = {})
 }
 
 /**
- * Looks every 100 ms from time 0, when the node was in contact. Returns when it is first cut off.
+ * Checks every 100 ms from time 0, when the node was in contact. Returns when it is first cut off.
  */
 function cutOffAt(at: (now: number) => Surroundings): number | undefined {
   const watch = new CutOffWatch();
-  watch.look(around(0, 10), 0);
+  watch.check(around(0, 10), 0);
   for (let now = 100; now < 60_000; now += 100) {
-    watch.look(at(now), now);
+    watch.check(at(now), now);
     if (watch.isCutOff(now)) {
       return now;
     }
@@ -39,9 +39,9 @@ function cutOffAt(at: (now: number) => Surroundings): number | undefined {
 
 test('a starting node is cut off until it has as much of the catalog as its peers', () => {
   const watch = new CutOffWatch();
-  watch.look(around(0, 11), 0);
+  watch.check(around(0, 11), 0);
   assert.is(watch.isCutOff(0), true);
-  watch.look(around(50, 11, { catalogEnd: 11 }), 50);
+  watch.check(around(50, 11, { catalogEnd: 11 }), 50);
   assert.is(watch.isCutOff(50), false);
 });
 
@@ -64,20 +64,20 @@ test('a node without peers is cut off sooner if it has lost several, or its sess
 
 test('a node whose peers hung up during a short freeze has time to reconnect', () => {
   const watch = new CutOffWatch();
-  watch.look(around(0, 10), 0);
-  watch.look(around(4_000), 4_000);
-  watch.look(around(5_000), 5_000);
+  watch.check(around(0, 10), 0);
+  watch.check(around(4_000), 4_000);
+  watch.check(around(5_000), 5_000);
   assert.is(watch.isCutOff(5_000), false);
 });
 
 test('a node that was frozen is cut off at once, and does not believe the heartbeats that waited for it', () => {
   const watch = new CutOffWatch();
-  watch.look(around(0, 10), 0);
+  watch.check(around(0, 10), 0);
   assert.is(watch.isCutOff(20_000), true);
-  watch.look(around(20_000, 10), 20_000);
-  watch.look(around(20_100, 10), 20_100);
+  watch.check(around(20_000, 10), 20_000);
+  watch.check(around(20_100, 10), 20_100);
   assert.is(watch.isCutOff(20_100), true);
-  watch.look(around(21_000, 10), 21_000);
+  watch.check(around(21_000, 10), 21_000);
   assert.is(watch.isCutOff(21_000), false);
 });
 

@@ -88,7 +88,7 @@ export class CutOffWatch {
     }
   }
 
-  look(around: Surroundings, now: number): void {
+  check(around: Surroundings, now: number): void {
     if (around.catalog?.leader !== around.self) {
       this.#ledAt = Number.NEGATIVE_INFINITY;
     }

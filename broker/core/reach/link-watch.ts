@@ -31,7 +31,7 @@ export class LinkWatch {
   #hadPeerAt = Number.NEGATIVE_INFINITY;
 
   /** `timerFactor` lengthens the waits for other nodes. */
-  look(around: Surroundings, now: number, timerFactor = 1): void {
+  check(around: Surroundings, now: number, timerFactor = 1): void {
     const { self, others, peers } = around;
     const bridged = others.filter((node) => !peers.has(node) && isSeenByPeer(around, node));
     this.#bridgedSince = new Map(

@@ -11,7 +11,7 @@ const syncOf = (ms: number, changes: Partial<Sync> = {}): Sync => ({
 const fast = syncOf(3);
 const slow = syncOf(250);
 
-/** A watch that looks ten times a second. */
+/** A watch that checks ten times per second. */
 class WatchedStore {
   readonly watch = new SlowStoreWatch();
   now = 0;
@@ -22,11 +22,11 @@ class WatchedStore {
    */
   changesAfter(seconds: number, own: Sync, peersMs = [3, 4]): number | undefined {
     const { isSlow } = this.watch;
-    for (let look = 1; look <= seconds * 10; look++) {
+    for (let check = 1; check <= seconds * 10; check++) {
       this.now += 100;
-      this.watch.look(own, peersMs, this.now);
+      this.watch.check(own, peersMs, this.now);
       if (this.watch.isSlow !== isSlow) {
-        return Math.round(look / 10);
+        return Math.round(check / 10);
       }
     }
     return undefined;

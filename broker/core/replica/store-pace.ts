@@ -51,10 +51,10 @@ export const slowStoreSettings = {
   /** The share of fast time that pays off debt. */
   payOffShare: 1 / 4,
   /**
-   * A longer time between two looks means that the process stood still, which says nothing about
+   * A longer time between two checks means that the process stood still, which says nothing about
    * its store.
    */
-  lookMsMax: 500,
+  checkGapMsMax: 500,
   /** How long a slow store must be fast before its node returns. Each relapse doubles the time. */
   returnAfterMs: 20_000,
   returnAfterMsMax: 600_000,
@@ -87,7 +87,7 @@ export const slowStoreSettings = {
  */
 export class SlowStoreWatch {
   #debtMs = 0;
-  #lookedAt: number | undefined;
+  #checkedAt: number | undefined;
   /** When the store was found slow. Undefined unless it counts as slow. */
   #slowSince: number | undefined;
   /** When the wait for the return last began. */
@@ -100,25 +100,25 @@ export class SlowStoreWatch {
     return this.#slowSince !== undefined;
   }
 
-  /** The facts as of the last look. Undefined unless the store counts as slow. */
+  /** The facts as of the last check. Undefined unless the store counts as slow. */
   get slowStore(): SlowStore | undefined {
     if (this.#slowSince === undefined) {
       return undefined;
     }
 
-    const now = this.#lookedAt!;
+    const now = this.#checkedAt!;
     const returnsInMs = this.#waitsSince === now ? undefined : this.#returnsAt - now;
     return { ...this.#times, forMs: now - this.#slowSince, returnsInMs };
   }
 
   /**
-   * Judges the time since the last look. `own` is a typical sync of this store, and `peersMs` has
+   * Judges the time since the last check. `own` is a typical sync of this store, and `peersMs` has
    * the peers' sync times.
    */
-  look(own: Sync, peersMs: readonly number[], now: number): void {
-    const { debtMsMax, relapseDebtMs, payOffShare, lookMsMax } = slowStoreSettings;
-    const passedMs = Math.min(now - (this.#lookedAt ?? now), lookMsMax);
-    this.#lookedAt = now;
+  check(own: Sync, peersMs: readonly number[], now: number): void {
+    const { debtMsMax, relapseDebtMs, payOffShare, checkGapMsMax } = slowStoreSettings;
+    const passedMs = Math.min(now - (this.#checkedAt ?? now), checkGapMsMax);
+    this.#checkedAt = now;
 
     const othersMs = usualOf(peersMs);
     this.#times = { syncMs: own.ms, othersMs };

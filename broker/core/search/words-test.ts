@@ -65,7 +65,7 @@ class WordFinder {
   #rawTail = '';
   #unescapedTail = '';
 
-  /** Without an `unescaper`, it looks only in the raw text. */
+  /** Without an `unescaper`, it searches only in the raw text. */
   constructor(words: readonly string[], unescaper: Unescaper | undefined) {
     this.missing = new Set(words);
     this.#longest = Math.max(...words.map(({ length }) => length));
@@ -76,16 +76,16 @@ class WordFinder {
     const raw = this.#rawTail + piece;
     const unescaped = this.#unescapedTail + (this.#unescaper?.read(piece) ?? piece);
 
-    this.#lookIn(raw);
+    this.#searchIn(raw);
     if (unescaped !== raw) {
-      this.#lookIn(unescaped);
+      this.#searchIn(unescaped);
     }
 
     this.#rawTail = raw.slice(-this.#longest);
     this.#unescapedTail = unescaped.slice(-this.#longest);
   }
 
-  #lookIn(text: string): void {
+  #searchIn(text: string): void {
     const lowerCase = text.toLowerCase();
     for (const word of this.missing) {
       if (lowerCase.includes(word)) {

@@ -178,7 +178,7 @@ export class WebSocketEnd {
     let position = socket.bytesRead;
     let movedAt = performance.now();
 
-    const look = () => {
+    const check = () => {
       if (socket.bytesRead !== position || socket.isPaused()) {
         movedAt = performance.now();
       }
@@ -191,7 +191,7 @@ export class WebSocketEnd {
       }
     };
 
-    const timer = setInterval(look, Math.min(heartbeatMs, idleMs / 2)).unref();
+    const timer = setInterval(check, Math.min(heartbeatMs, idleMs / 2)).unref();
     socket.once('close', () => clearInterval(timer));
   }
 }

@@ -126,7 +126,7 @@ test('after a restart, a value that had not changed is measured again', () =>
     },
   ));
 
-test('a look that knows less keeps the finding, and a fresh comparison falls back on it', () =>
+test('an inspection that knows less keeps the finding, and a fresh comparison falls back on it', () =>
   withQueue(async (q, { runtime, router }) => {
     await flood(q);
     const runner = runtime.queueRunners.find(({ log }) => log.fold.incidents.groups.size > 0)!;
@@ -304,7 +304,7 @@ test('a queue keeps its last five incidents for three days, and a short pause en
     assert.is(stored(rig).length, 0);
   }));
 
-test('a purge that commits during a look keeps its values out of the log', () =>
+test('a purge that commits during an inspection keeps its values out of the log', () =>
   withQueue(async (q, rig) => {
     const { runtime, router } = rig;
     const { query } = runtime;
@@ -359,7 +359,7 @@ test('a late queue in which nothing moves writes ever more seldom', () =>
     }
 
     const [before] = stored(rig);
-    for (let look = 0; look < 6; look++) {
+    for (let inspection = 0; inspection < 6; inspection++) {
       await q.pass(300_000);
     }
     assert.is(stored(rig)[0], before);

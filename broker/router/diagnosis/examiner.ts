@@ -42,7 +42,7 @@ import {
   findingsIn,
   mergeFindings,
 } from '../../core/diagnosis/known-findings.ts';
-import { type Look, Timetable, type Trouble } from '../../core/diagnosis/timetable.ts';
+import { type Inspection, Timetable, type Trouble } from '../../core/diagnosis/timetable.ts';
 import {
   changeOf,
   type IncidentChange,
@@ -121,10 +121,11 @@ export class Examiner {
       this.#start('nodes', () => this.#surveyNodes());
     }
 
-    const look = this.#mayWrite && !this.#running.has('look') && timetable.dueLook(steadyNow);
-    if (look) {
-      const charge = (ms: number) => timetable.done(look, steadyNow, ms);
-      this.#start('look', (survey) => this.#look(survey, look), charge);
+    const inspection =
+      this.#mayWrite && !this.#running.has('look') && timetable.dueInspection(steadyNow);
+    if (inspection) {
+      const charge = (ms: number) => timetable.done(inspection, steadyNow, ms);
+      this.#start('look', (survey) => this.#inspect(survey, inspection), charge);
     }
   }
 
@@ -191,7 +192,7 @@ export class Examiner {
       .map(({ kind, facts }) => ({ cause: kind, node: String(facts?.node ?? '') }));
   }
 
-  /** Brings the records up to date with the open trouble, and plans the looks at them. */
+  /** Brings the records up to date with the open trouble, and plans their inspections. */
   async #updateRecords(
     { timeSlicer }: LeaderSurvey,
     comparable: readonly Trouble[],
@@ -216,9 +217,9 @@ export class Examiner {
     return record && runner && incident && { record, runner, incident };
   }
 
-  async #look(survey: LeaderSurvey, look: Look): Promise<void> {
+  async #inspect(survey: LeaderSurvey, inspection: Inspection): Promise<void> {
     const { ports, runtime } = this.#catalog;
-    const stored = this.#stored(look);
+    const stored = this.#stored(inspection);
     if (!stored) {
       return;
     }
@@ -231,8 +232,8 @@ export class Examiner {
 
     // A group in which nothing moves has nothing new to report, so an idle node stops writing.
     const state = stateOf(judged);
-    const isCured = metricOf(look.kind, survey.health(record, parts)) === undefined;
-    if (survey.missing.size > 0 || state === look.state || (isCured && incident.findings)) {
+    const isCured = metricOf(inspection.kind, survey.health(record, parts)) === undefined;
+    if (survey.missing.size > 0 || state === inspection.state || (isCured && incident.findings)) {
       return;
     }
 
@@ -247,7 +248,7 @@ export class Examiner {
     const found = {
       ...taken,
       ...(hasOld && { examinedAt: incident.examinedAt, historyMs: incident.historyMs }),
-      figures: look.kind === 'late' ? encodeStats(changes, incident) : '',
+      figures: inspection.kind === 'late' ? encodeStats(changes, incident) : '',
       findings: encodeFindings(merged),
     };
 
@@ -258,7 +259,7 @@ export class Examiner {
         .map((present) => ({ ...changeOf(record.id, present), ...found })),
     );
     if (isUpToDate) {
-      look.state = state;
+      inspection.state = state;
     }
   }
 

@@ -1,5 +1,5 @@
-// Adds the findings of a comparison to a verdict. They come from a fresh look, or from the record
-// of the incident. The counts are always live.
+// Adds the findings of a comparison to a verdict. They come from a fresh inspection, or from the
+// record of the incident. The counts are always live.
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import {
   failureCauses,
@@ -122,7 +122,7 @@ function withRecordedFindings(
     return reasons;
   }
 
-  // Stuck workers need no comparison, so a look that has found them may still know less.
+  // Stuck workers need no comparison, so an inspection that has found them may still know less.
   const { stuck = [], compared = [] } = Object.groupBy(wait.findings ?? [], ({ workers }) =>
     workers ? 'stuck' : 'compared',
   );

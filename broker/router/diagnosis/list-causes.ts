@@ -369,7 +369,9 @@ class ProblemSorter {
     return { kind, name, ...effect, ...age, paused: options.paused, mayChange };
   }
 
-  /** The time of the recorded look at a group's problem, if the actor may see its findings. */
+  /**
+   * The time of the recorded inspection of a group's problem, if the actor may see its findings.
+   */
   #ageOfFindings(record: GroupRecord, parts: readonly GroupPart[], cause: string) {
     const { catalog } = this.#survey;
     const incident = keptOf(catalog, openIncidentsIn(parts)).find(

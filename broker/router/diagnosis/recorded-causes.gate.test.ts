@@ -83,7 +83,7 @@ test('a hung worker heads the record, although a flood came too', () =>
     assert.not.match(JSON.stringify(await q.incidents(watcher)), 'web-4');
   }));
 
-test('a look after the flood has left keeps its evidence', () =>
+test('an inspection after the flood has left keeps its evidence', () =>
   withQueue(async (q) => {
     await flood(q);
     await q.work(330);

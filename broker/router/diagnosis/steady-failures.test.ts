@@ -69,9 +69,9 @@ const scenario = (
     }),
   );
 
-scenario('a steady failure shows in every look, although no message waits', {}, async (q) => {
+scenario('a steady failure shows in every check, although no message waits', {}, async (q) => {
   await q.work(30);
-  for (let look = 0; look < 15; look++) {
+  for (let check = 0; check < 15; check++) {
     await q.work(3);
     assert.equal(await q.troubles(), failing);
   }
@@ -208,7 +208,7 @@ test('a new leader continues a steady failure from the first failure that it see
       await q.pass(20_000);
       assert.equal((await metricsOf(rig)).causes, ['failing']);
 
-      for (let look = 0; look < 6; look++) {
+      for (let check = 0; check < 6; check++) {
         await q.work(3);
         assert.equal(await q.troubles(), failing);
         await q.pass(20_000);

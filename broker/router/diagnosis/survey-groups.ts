@@ -27,8 +27,8 @@ export function runnerOf({ ports, runtime }: CatalogService, record: GroupRecord
 }
 
 /**
- * Updates the open trouble of the partitions that are led here. Returns the incidents in which a
- * look has something to compare, and whether every group was judged.
+ * Updates the open trouble of the partitions that are led here. Returns the incidents in which an
+ * inspection has something to compare, and whether every group was judged.
  */
 export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknown) => void) {
   const { catalog } = survey;

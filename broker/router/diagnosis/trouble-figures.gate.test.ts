@@ -120,7 +120,7 @@ test('a healthy queue is unknown after three minutes without a survey', () =>
     assert.equal(await troubleOf(rig), [undefined]);
   }));
 
-test('a queue that is deleted during a look is no failure', () =>
+test('a queue that is deleted during an inspection is no failure', () =>
   withQueue(async (q, rig) => {
     await flood(q);
     await q.send(1);
@@ -130,7 +130,7 @@ test('a queue that is deleted during a look is no failure', () =>
     assert.equal([rig.router.examiner.failures.count, (await metricsOf(rig)).name], [0, 'private']);
   }));
 
-test('a slow look delays no survey, and does not reopen an incident that has ended', () =>
+test('a slow inspection delays no survey, and does not reopen an incident that has ended', () =>
   withQueue(async (q, rig) => {
     await flood(q);
     const began = Promise.withResolvers<void>();

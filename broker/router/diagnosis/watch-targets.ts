@@ -11,25 +11,25 @@ import type { CatalogService } from '../directory.ts';
  */
 const pause = { part: 0.02, msMin: 1_000 };
 
-/** The monotonic time of each group's next look. */
-const nextLooks = new WeakMap<DeliveryGroup, number>();
+/** The monotonic time of each group's next check. */
+const nextChecks = new WeakMap<DeliveryGroup, number>();
 
-/** Starts the looks that are due in a partition. */
+/** Starts the checks that are due in a partition. */
 export function watchTargets(catalog: CatalogService, runner: QueueRunner): void {
   const { attempts } = runner.machine!;
   const { runtime } = catalog;
   for (const group of runner.log.fold.moving) {
     const moved = attempts.movedOf(group.id, runtime.now);
-    if (moved === undefined || runtime.steadyNow < (nextLooks.get(group) ?? 0)) {
+    if (moved === undefined || runtime.steadyNow < (nextChecks.get(group) ?? 0)) {
       continue;
     }
     const { count, lastAt } = moved;
-    nextLooks.set(group, Number.POSITIVE_INFINITY);
+    nextChecks.set(group, Number.POSITIVE_INFINITY);
     const end = (isEmptied: boolean) => {
       if (isEmptied && moved.count === count) {
         attempts.forgetMoved(group.id);
       }
-      nextLooks.set(
+      nextChecks.set(
         group,
         runtime.steadyNow + Math.max(pause.msMin, pause.part * (runtime.now - lastAt)),
       );
@@ -40,7 +40,7 @@ export function watchTargets(catalog: CatalogService, runner: QueueRunner): void
 
 /**
  * Whether a queue is empty or gone. A queue with a consumer is always empty, which does not mean
- * that somebody has looked.
+ * that somebody has seen its messages.
  */
 async function isEmptiedByHand({ state, ports }: CatalogService, name: string): Promise<boolean> {
   const target = state.queues.get(name);

@@ -188,20 +188,20 @@ test('why responds if the hour of the moved letters ends at any moment of the ca
     await createQueues(rig);
     const presentTime = clock.now.bind(clock);
     let wasInTime = false;
-    for (let looksInTime = 0; !wasInTime; looksInTime++) {
+    for (let readsInTime = 0; !wasInTime; readsInTime++) {
       // A new letter outdates what the leader has cached.
       await send(rig, 'a');
       await kill(rig);
       await deadAre(rig, 0);
-      let looks = 0;
-      clock.now = () => presentTime() + (looks++ < looksInTime ? 0 : recentDeadMs);
+      let clockReads = 0;
+      clock.now = () => presentTime() + (clockReads++ < readsInTime ? 0 : recentDeadMs);
       const reasons = await router.overview.why(ana, 'queue', 'q');
       clock.now = presentTime;
       const found = reasons.find(({ cause }) => cause === 'dead_letters');
       if (found) {
         assert.is(found.facts.error, 'bad');
       }
-      wasInTime = looks <= looksInTime;
+      wasInTime = clockReads <= readsInTime;
       assert.ok(found || !wasInTime);
     }
   }));

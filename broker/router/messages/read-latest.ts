@@ -12,8 +12,8 @@ const bytesMax = 1024 * 1024;
 
 /**
  * Reads the latest messages of a queue, subscription or topic, or of all, newest first. The actor
- * sees a message if it may look at the message's queue or topic. Without a name, partitions that do
- * not answer are left out.
+ * sees a message if it may browse the message's queue or topic. Without a name, partitions that do
+ * not respond are left out.
  */
 export async function readLatest(
   catalog: CatalogService,

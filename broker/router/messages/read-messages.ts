@@ -300,7 +300,7 @@ interface PageQuery<Row, Item> {
  * A search scans at most this many messages and bytes for one page of results, whether they match
  * or not.
  */
-const looksMax = 10_000;
+const scannedMax = 10_000;
 const bytesMax = 8 * 1024 * 1024;
 
 /**
@@ -312,10 +312,10 @@ async function pageOverPartitions<Row, Item>(
   { ports, start, rows, kind, isSearch, ask, toItem }: PageQuery<Row, Item>,
 ): Promise<SearchedPage<Item>> {
   const items: Item[] = [];
-  let left: PageLimits = { rows, looks: looksMax, bytes: bytesMax };
+  let left: PageLimits = { rows, looks: scannedMax, bytes: bytesMax };
   const endPage = (cursor?: string) => ({
     items,
-    looked: isSearch ? looksMax - left.looks : undefined,
+    looked: isSearch ? scannedMax - left.looks : undefined,
     cursor,
   });
   let isKnown = false;

@@ -111,12 +111,12 @@ export function limitedQueue({ router, runtime, clock }: RuntimeRig, kind: Consu
       await queues.settle(ann, 'q', { ...nothing, nack: [{ lease: job!.lease, ...failure }] });
     },
 
-    /** Lets the workers run, and calls `look` after each step. Returns the number of acks. */
-    async work(ms: number, look?: () => Promise<void>): Promise<number> {
+    /** Lets the workers run, and calls `afterStep` after each step. Returns the number of acks. */
+    async work(ms: number, afterStep?: () => Promise<void>): Promise<number> {
       const before = acked;
       for (let passedMs = 0; passedMs < ms; passedMs += stepMs) {
         await step();
-        await look?.();
+        await afterStep?.();
       }
       return acked - before;
     },

@@ -50,7 +50,7 @@ const placeholder: IMessage = { stream: 0, address: '-' };
  */
 const numberingCodes: readonly ErrorCode[] = ['sequence_stale', 'unknown_producer'];
 
-/** How often waiting messages look whether their owner's quota has room again. */
+/** How often waiting messages check whether their owner's quota has capacity again. */
 const quotaCheckMs = 200;
 /** A stored message has its QoS plus one. */
 const storedQos0 = 1;

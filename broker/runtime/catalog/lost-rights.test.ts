@@ -16,8 +16,8 @@ const grant = (...rights: string[]): IEntry => ({
 async function withHolder(
   body: (rig: {
     apply(entry: IEntry): void;
-    /** Looks for lost rights, and catches up with `missed` before it acts. */
-    look(missed?: IEntry | BrokerError): Promise<void>;
+    /** Checks for lost permissions, and catches up with `missed` before it acts. */
+    check(missed?: IEntry | BrokerError): Promise<void>;
     ended: LeaseHolder[];
     changes: () => number;
   }) => Promise<void>,
@@ -55,38 +55,38 @@ async function withHolder(
   } as never);
   let changes = 0;
   revoker.onChange = () => changes++;
-  const look = async (later?: IEntry | BrokerError) => {
+  const check = async (later?: IEntry | BrokerError) => {
     missed = later;
     revoker.tick([runner as never]);
     await new Promise((resolve) => setImmediate(resolve));
   };
-  await look();
-  await body({ apply, look, ended, changes: () => changes });
+  await check();
+  await body({ apply, check, ended, changes: () => changes });
 }
 
 test('leases end once when their holder has lost the permission, and not before', () =>
-  withHolder(async ({ apply, look, ended, changes }) => {
+  withHolder(async ({ apply, check, ended, changes }) => {
     assert.equal(ended, []);
     apply(grant());
-    await look();
-    await look();
+    await check();
+    await check();
     assert.equal(ended, [{ group: 1, user: 'bob', token: undefined, hasOtherToken: false }]);
     assert.is(changes(), 2, 'once at the start, once for the grant');
   }));
 
 test("leases stay when their holder's grant has only not reached this node yet", () =>
-  withHolder(async ({ apply, look, ended }) => {
+  withHolder(async ({ apply, check, ended }) => {
     apply(grant());
-    await look(grant('consume'));
+    await check(grant('consume'));
     assert.equal(ended, []);
   }));
 
 test('while the catalog is unavailable no lease ends, and the node checks again', () =>
-  withHolder(async ({ apply, look, ended }) => {
+  withHolder(async ({ apply, check, ended }) => {
     apply(grant());
-    await look(new BrokerError('catalog_unavailable'));
+    await check(new BrokerError('catalog_unavailable'));
     assert.equal(ended, []);
-    await look();
+    await check();
     assert.is(ended.length, 1);
   }));
 

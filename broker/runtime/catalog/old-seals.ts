@@ -8,7 +8,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions.ts';
  * exists.
  */
 const sealMs = 10_000;
-const lookMs = 1_000;
+const checkIntervalMs = 1_000;
 
 /**
  * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished,
@@ -20,7 +20,7 @@ export class OldSeals {
   readonly #appendToCatalog: (entry: IEntry) => Promise<number>;
   /** Ids of the queues that are being reopened to sends after an unfinished deletion. */
   readonly #ending = new Set<number>();
-  #lookAt = 0;
+  #checkAt = 0;
 
   constructor(
     hosted: Pick<HostedPartitions, 'catalog' | 'data'>,
@@ -35,26 +35,26 @@ export class OldSeals {
    * `now` is the date.
    */
   tick(steadyNow: number, now: number): void {
-    if (steadyNow < this.#lookAt) {
+    if (steadyNow < this.#checkAt) {
       return;
     }
-    this.#lookAt = steadyNow + lookMs;
+    this.#checkAt = steadyNow + checkIntervalMs;
     for (const { isServing, log } of this.#hosted.data) {
       if (isServing) {
         for (const group of log.fold.sealed) {
-          this.#look(group, now);
+          this.#check(group, now);
         }
       }
     }
   }
 
-  #look({ id, seal }: DeliveryGroup, now: number): void {
+  #check({ id, seal }: DeliveryGroup, now: number): void {
     if (seal === undefined || now - seal.at < sealMs || this.#ending.has(id)) {
       return;
     }
     const record = this.#hosted.catalog.log.fold.groupById(id);
     // The queue was removed or changed, which ends the seal anyway. Or this node's catalog is
-    // behind, and a later tick looks again.
+    // behind, and a later tick checks again.
     if (record?.catalogOffset !== seal.definedAt) {
       return;
     }

@@ -1,7 +1,7 @@
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { EventLog } from './event-log.ts';
 
-const lookMs = 2_000;
+const checkIntervalMs = 2_000;
 /** A burst is at least this many dead letters of one group within a minute. */
 const burstMin = 10;
 const minuteMs = 60_000;
@@ -26,7 +26,7 @@ interface Burst {
 export class ActivityWatch {
   readonly #events: EventLog;
   readonly #bursts = new Map<number, Burst>();
-  #lookedAt = 0;
+  #checkedAt = 0;
   #minuteBeganAt = 0;
   #reports = 0;
 
@@ -41,11 +41,11 @@ export class ActivityWatch {
     date: number,
     calmMs = Number.POSITIVE_INFINITY,
   ): void {
-    const passedMs = steadyNow - this.#lookedAt;
-    if (passedMs < lookMs) {
+    const passedMs = steadyNow - this.#checkedAt;
+    if (passedMs < checkIntervalMs) {
       return;
     }
-    this.#lookedAt = steadyNow;
+    this.#checkedAt = steadyNow;
     const leaders = runners.flatMap(({ machine }) => machine ?? []);
     if (steadyNow - this.#minuteBeganAt >= minuteMs) {
       this.#minuteBeganAt = steadyNow;

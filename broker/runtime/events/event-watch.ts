@@ -31,7 +31,7 @@ export interface ClusterState {
 }
 
 /** Interval between two checks of node and cluster for changes to report to operators. */
-const lookMs = 250;
+const checkIntervalMs = 250;
 /**
  * A gap between two health checks above this means that the process was frozen long enough for its
  * peers to drop it.
@@ -53,7 +53,7 @@ export class EventWatch {
   readonly #own: OwnWatch;
   readonly #peers: PeerWatch;
   #placement: PlacementWatch | undefined;
-  #lookedAt: number | undefined;
+  #checkedAt: number | undefined;
   #graceUntil = Number.NEGATIVE_INFINITY;
 
   constructor(node: string, events: EventLog) {
@@ -74,11 +74,11 @@ export class EventWatch {
     cluster: () => ClusterState | undefined,
     isLinkToBlame = (_peer: string) => false,
   ): void {
-    const gapMs = this.#lookedAt === undefined ? lookMs : now - this.#lookedAt;
-    if (gapMs < lookMs) {
+    const gapMs = this.#checkedAt === undefined ? checkIntervalMs : now - this.#checkedAt;
+    if (gapMs < checkIntervalMs) {
       return;
     }
-    this.#lookedAt = now;
+    this.#checkedAt = now;
     // A single node may have rested during the gap.
     if (gapMs > pausedMs && (gapMs > pausedMs + restMs || cluster() !== undefined)) {
       this.#events.record('node_paused', { seconds: Math.round(gapMs / 1_000) });
@@ -87,12 +87,12 @@ export class EventWatch {
     if (now < this.#graceUntil) {
       return;
     }
-    this.#own.look(own(), now);
+    this.#own.check(own(), now);
     const state = cluster();
     if (state === undefined) {
       return;
     }
-    this.#peers.look(state, now, isLinkToBlame);
+    this.#peers.check(state, now, isLinkToBlame);
     const { records, firstRecords, nodes, connected } = state;
     if (records === undefined || firstRecords === undefined) {
       return;
@@ -100,7 +100,12 @@ export class EventWatch {
     if (this.#placement?.firstRecords !== firstRecords) {
       this.#placement = new PlacementWatch(this.#events, firstRecords);
     }
-    this.#placement.look(records, nodes, (node) => node === this.#node || connected.has(node), now);
+    this.#placement.check(
+      records,
+      nodes,
+      (node) => node === this.#node || connected.has(node),
+      now,
+    );
   }
 }
 
@@ -134,7 +139,7 @@ class PeerWatch {
     this.#events = events;
   }
 
-  look(state: ClusterState, now: number, isLinkToBlame: (peer: string) => boolean): void {
+  check(state: ClusterState, now: number, isLinkToBlame: (peer: string) => boolean): void {
     const { nodes, seat } = state;
     // The state at the start is not an event.
     const isFirst = this.#peers === undefined;
@@ -161,20 +166,20 @@ class PeerWatch {
         nodes.has(peer) &&
         isLinkToBlame(peer);
       if (!isExcused) {
-        this.#lookAt(peer, known, state, now);
+        this.#checkPeer(peer, known, state, now);
       }
     }
-    this.#lookAtSeat(seat);
+    this.#checkSeat(seat);
   }
 
-  #lookAt(
+  #checkPeer(
     peer: string,
     known: KnownPeer,
     { nodes, connected, stopped }: ClusterState,
     now: number,
   ): void {
     known.wasReached ||= connected.has(peer);
-    const change = known.silent.look(known.wasReached && !connected.has(peer), now);
+    const change = known.silent.check(known.wasReached && !connected.has(peer), now);
     if (change === undefined) {
       return;
     }
@@ -198,7 +203,7 @@ class PeerWatch {
     }
   }
 
-  #lookAtSeat(seat: ControllerSeat | undefined): void {
+  #checkSeat(seat: ControllerSeat | undefined): void {
     if (seat === undefined || seat.node === this.#controller) {
       return;
     }
@@ -257,20 +262,20 @@ class PlacementWatch {
    * Reports changes of the partitions' leaders and replicas as events. `isUp` tells whether a node
    * responds.
    */
-  look(
+  check(
     records: Records,
     nodes: RegisteredNodes,
     isUp: (node: string) => boolean,
     now: number,
   ): void {
     const all = [...records.values()].map(({ record }) => record);
-    this.#lookAtLeaders(records, now);
+    this.#checkLeaders(records, now);
     for (const [node, { storageId }] of nodes) {
-      this.#lookAtCopies(all, { node, storageId }, isUp(node), now);
+      this.#checkReplicas(all, { node, storageId }, isUp(node), now);
     }
 
     const isMoving = all.some(({ target }) => target !== undefined);
-    const moving = this.#moving.look(isMoving, now);
+    const moving = this.#moving.check(isMoving, now);
     if (moving === 'began') {
       this.#events.record('copies_moving', {});
     }
@@ -281,7 +286,7 @@ class PlacementWatch {
     const partitions = all.filter(
       ({ leader }) => leader === undefined || !nodes.has(leader),
     ).length;
-    const leaderless = this.#leaderless.look(partitions > 0, now);
+    const leaderless = this.#leaderless.check(partitions > 0, now);
     if (leaderless === 'began') {
       this.#events.record('leaders_missing', { partitions });
     }
@@ -291,7 +296,7 @@ class PlacementWatch {
   }
 
   /** Reports leaders once an election is over, in one line and not one for each partition. */
-  #lookAtLeaders(records: Records, now: number): void {
+  #checkLeaders(records: Records, now: number): void {
     const leaders = leadersOf(records);
     const seen = JSON.stringify([...leaders].sort(([a], [b]) => a - b));
     if (seen !== this.#seen) {
@@ -316,7 +321,7 @@ class PlacementWatch {
   }
 
   /** Reports when a node with lagging replicas is up and catching up, and when it has caught up. */
-  #lookAtCopies(
+  #checkReplicas(
     records: readonly PartitionRecord[],
     member: Member,
     isUp: boolean,
@@ -336,7 +341,7 @@ class PlacementWatch {
         (target === undefined || behind.condition.isReported) && !isMember(inSync, member),
     ).length;
 
-    const change = behind.condition.look(partitions > 0, now);
+    const change = behind.condition.check(partitions > 0, now);
     if (change === 'ended' && held.length > 0) {
       this.#events.record('node_in_sync', { peer });
     }
@@ -365,7 +370,7 @@ export interface OwnState {
   /** The disk is too full for new messages. */
   readonly isDiskFull: boolean;
   /**
-   * Finds what takes the most space in the store. It looks at every queue, so it runs only when the
+   * Finds what takes the most space in the store. It scans every queue, so it runs only when the
    * disk becomes full.
    */
   readonly findLargestPart?: () => Filler | undefined;
@@ -424,7 +429,7 @@ class OwnWatch {
     this.#events = events;
   }
 
-  look(state: OwnState, now: number): void {
+  check(state: OwnState, now: number): void {
     const {
       isCoordinatorReachable,
       isStoreUnavailable,
@@ -433,7 +438,7 @@ class OwnWatch {
       fetching,
     } = state;
     const events = this.#events;
-    const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
+    const coordinator = this.#coordinator.check(!isCoordinatorReachable, now);
     if (coordinator === 'began') {
       events.record('coordinator_away', {});
     }
@@ -441,7 +446,7 @@ class OwnWatch {
       events.record('coordinator_back', { seconds: this.#coordinator.seconds(now) });
     }
 
-    const store = this.#store.look(isStoreUnavailable, now);
+    const store = this.#store.check(isStoreUnavailable, now);
     if (store === 'began') {
       events.record('store_away', {});
     }
@@ -449,9 +454,9 @@ class OwnWatch {
       events.record('store_back', { seconds: this.#store.seconds(now) });
     }
 
-    this.#lookAtDisk(state, now);
+    this.#checkDisk(state, now);
 
-    const clock = this.#clock.look(clockAheadMs !== 0, now);
+    const clock = this.#clock.check(clockAheadMs !== 0, now);
     if (clock === 'began') {
       events.record('clock_off', { gap: formatClockGap(clockAheadMs) });
     }
@@ -459,7 +464,7 @@ class OwnWatch {
       events.record('clock_right', {});
     }
 
-    this.#lookAtSends(state, now);
+    this.#checkSends(state, now);
 
     for (const name of state.miscounted) {
       if (!this.#miscounted.has(name)) {
@@ -469,20 +474,20 @@ class OwnWatch {
     }
 
     const partitions = fetched - this.#fetchedBefore;
-    if (this.#fetched.look(partitions > 0 && fetching === 0, now) !== 'began') {
+    if (this.#fetched.check(partitions > 0 && fetching === 0, now) !== 'began') {
       return;
     }
     this.#fetchedBefore = fetched;
     events.record('copies_fetched', { partitions });
   }
 
-  #lookAtSends({ refusing, isLeader, isOverloaded = false }: OwnState, now: number): void {
-    const overload = this.#overload.look(isOverloaded, now);
+  #checkSends({ refusing, isLeader, isOverloaded = false }: OwnState, now: number): void {
+    const overload = this.#overload.check(isOverloaded, now);
     if (overload !== undefined) {
       this.#events.record(overload === 'began' ? 'node_overloaded' : 'overload_ended', {});
     }
 
-    const sends = this.#refusing.look(refusing > 0, now);
+    const sends = this.#refusing.check(refusing > 0, now);
     if (sends === 'began') {
       this.#events.record('sends_refused', { partitions: refusing });
     }
@@ -491,8 +496,8 @@ class OwnWatch {
     }
   }
 
-  #lookAtDisk({ isDiskFull, freeBytes, findLargestPart }: OwnState, now: number): void {
-    const disk = this.#disk.look(isDiskFull, now);
+  #checkDisk({ isDiskFull, freeBytes, findLargestPart }: OwnState, now: number): void {
+    const disk = this.#disk.check(isDiskFull, now);
     if (disk === 'ended') {
       this.#events.record('disk_has_room', { freeMiB: toMiB(freeBytes) });
     }
@@ -528,7 +533,7 @@ class Condition {
    * Feeds the current value into a debounced flag. Returns `began` or `ended` once for each change
    * that has lasted.
    */
-  look(isSo: boolean, now: number): 'began' | 'ended' | undefined {
+  check(isSo: boolean, now: number): 'began' | 'ended' | undefined {
     if (isSo === this.isReported) {
       this.#otherSince = undefined;
       return undefined;

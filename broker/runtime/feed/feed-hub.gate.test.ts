@@ -73,7 +73,7 @@ test('partitions report messages only while a feed wants them', () => {
   assert.equal(notified.slice(2), ['leave 1', 'leave addresses']);
 });
 
-test('each feed gets what it looks at, and nothing else', () => {
+test('each feed gets what it watches, and nothing else', () => {
   const { hub, accept } = rig();
   const one = hub.open('ann', queue(1));
   const two = hub.open('ann', queue(2));

@@ -257,11 +257,11 @@ async function chooseGroups(
       subscriptions.set(group.id, load);
     }
   };
-  let looked = 0;
+  let scanned = 0;
   for (const runner of led) {
     for (const group of runner.log.fold.groups.values()) {
-      looked += 1;
-      if (looked % sliceSize === 0) {
+      scanned += 1;
+      if (scanned % sliceSize === 0) {
         await nextTurn();
       }
       // Another node leads the partition by now.

@@ -58,8 +58,8 @@ export class Leaders {
     if (known === undefined || versioned.version >= known.version) {
       this.#records.set(partition, versioned);
     }
-    for (const lookAgain of this.#waiting.get(partition) ?? []) {
-      lookAgain();
+    for (const checkAgain of this.#waiting.get(partition) ?? []) {
+      checkAgain();
     }
   }
 
@@ -86,8 +86,8 @@ export class Leaders {
     // This runs at every change and very many may wait, so the others stay asleep.
     for (const [partition, waiting] of this.#waiting) {
       if (isServing(partition)) {
-        for (const lookAgain of waiting) {
-          lookAgain();
+        for (const checkAgain of waiting) {
+          checkAgain();
         }
       }
     }

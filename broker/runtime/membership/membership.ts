@@ -368,7 +368,7 @@ export class Membership {
     this.peerInfo.disconnected(node);
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
-    this.reach.look();
+    this.reach.check();
     this.#options.hosted.notify({ type: 'disconnected', node });
     // Elections wait for reports, so report soon. The short delay lets a peer reconnect first.
     this.#reportedAt = Math.min(this.#reportedAt, now - reportMs + reconnectMs);
@@ -512,12 +512,12 @@ export class Membership {
 
   /** Runs the cluster controller's timers, and sends it this node's health report when due. */
   tick(now: number, space: OwnSpace): void {
-    this.speed.lookAtCpu(now);
+    this.speed.checkCpu(now);
     this.admission?.tick(now);
     this.peerInfo.tick(now);
     if (now - this.#decidedAt >= decideMs * this.speed.cpu.timerFactor) {
       this.#decidedAt = now;
-      this.speed.look(now);
+      this.speed.checkStore(now);
       this.#controller?.tick(now, this.speed.slowNodes);
     }
     if (!this.isAlone && now - this.#reportedAt >= reportMs) {

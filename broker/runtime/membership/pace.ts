@@ -85,7 +85,7 @@ export class SpeedMonitor {
   }
 
   /** Judges this node's CPU anew, and adapts the failure timers. Call it at each tick. */
-  lookAtCpu(now: number): void {
+  checkCpu(now: number): void {
     const { cluster, hosted, cpuMs } = this.#tools;
     if (cluster === undefined || cpuMs === undefined) {
       return;
@@ -102,7 +102,7 @@ export class SpeedMonitor {
   }
 
   /** Judges this node's store anew, and notifies the replicas when the slow nodes have changed. */
-  look(now: number): void {
+  checkStore(now: number): void {
     const { name, cluster, syncs, hosted } = this.#tools;
     if (cluster === undefined) {
       return;
@@ -112,7 +112,7 @@ export class SpeedMonitor {
     const own = this.#typicalSync;
     // The timed writes wait behind those of a snapshot, whose bytes are not counted.
     if (own !== undefined && hosted.fetching === 0) {
-      this.#watch.look(own, peersMs, now);
+      this.#watch.check(own, peersMs, now);
     }
     this.#updateSlowNodes(all, cluster.network.vitals);
     const isRested = syncs.restedMs >= testWriteMs * this.cpu.timerFactor;

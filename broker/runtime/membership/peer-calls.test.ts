@@ -10,9 +10,9 @@ const call: PeerCall = { type: 'catalogEnd' };
 /** The calls of the single node `a`, which responds to its own calls with 7. */
 function callsOfOneNode() {
   const leaders = new Leaders({ read: () => {} }, () => 0);
-  const node = { isServing: false, looks: 0, giveUp: () => {} };
+  const node = { isServing: false, checks: 0, giveUp: () => {} };
   const isServing = (): boolean => {
-    node.looks += 1;
+    node.checks += 1;
     return node.isServing;
   };
   const calls = new PeerCalls({
@@ -44,9 +44,9 @@ test('a change costs one check, even while a thousand calls wait for a leader', 
   const { calls, leaders, node, elect, isServing } = callsOfOneNode();
   const responses = Array.from({ length: 1_000 }, () => calls.askLeader(1, call));
   elect('a');
-  node.looks = 0;
+  node.checks = 0;
   leaders.stirred(isServing);
-  assert.is(node.looks, 1);
+  assert.is(node.checks, 1);
   node.isServing = true;
   leaders.stirred(isServing);
   assert.equal(await Promise.all(responses), Array(1_000).fill(7));

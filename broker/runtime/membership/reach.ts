@@ -20,7 +20,7 @@ import type { SpeedMonitor } from './pace.ts';
 
 /** The shortest time between two requests to the coordinator for a proof of contact. */
 const askMs = 1_000;
-const startLookMs = 10;
+const startPollMs = 10;
 /** The silence after which a node with enough CPU has given up on a peer. */
 const overdueMs = 1_800;
 
@@ -151,11 +151,11 @@ export class Reach {
     }
     this.#stage = 'starting';
     const deadline = clock.steady() + cutOffMs;
-    for (this.look(); this.#watch.isCutOff(clock.steady()); this.look()) {
+    for (this.check(); this.#watch.isCutOff(clock.steady()); this.check()) {
       if (!isStarting() || clock.steady() > deadline) {
         break;
       }
-      await pause(after, startLookMs);
+      await pause(after, startPollMs);
     }
     this.#stage = 'watching';
   }
@@ -163,7 +163,7 @@ export class Reach {
   /**
    * Judges the node's contact anew. Call it at each tick, and before replicas learn of a lost peer.
    */
-  look(): void {
+  check(): void {
     const { cluster, clock, hosted, membership } = this.#tools;
     if (cluster === undefined) {
       return;
@@ -171,12 +171,12 @@ export class Reach {
     const now = clock.steady();
     this.#peers = cluster.network.vitals;
     const around = this.#around;
-    this.#links.look(around, now, membership.speed.cpu.timerFactor);
+    this.#links.check(around, now, membership.speed.cpu.timerFactor);
     hosted.limitShrinking(this.#links.mayShrink);
     if (this.#stage === 'idle') {
       return;
     }
-    this.#watch.look(around, now);
+    this.#watch.check(around, now);
     if (this.#watch.needsCoordinator(now)) {
       this.#askCoordinator(now);
     }

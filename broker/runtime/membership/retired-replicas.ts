@@ -53,7 +53,7 @@ interface RetiringTools {
   readonly onFailure: (error: Error) => void;
 }
 
-const lookMs = 1_000;
+const checkIntervalMs = 1_000;
 /** The time between two comparisons of a retired replica with its leader's log. */
 const showMs = 10_000;
 /** An attempt to delete reads all records, so the attempts pause for this share of `keepMs`. */
@@ -67,7 +67,7 @@ export class RetiredReplicas {
   readonly #tools: RetiringTools;
   /** Partition → the monotonic time since which its replica is closed. */
   readonly #since = new Map<number, number>();
-  #lookAt = 0;
+  #checkAt = 0;
   #showAt = 0;
   #deleteAt = 0;
 
@@ -88,10 +88,10 @@ export class RetiredReplicas {
 
   /** Begins the work that is due. `now` is monotonic time. */
   tick(now: number): void {
-    if (now < this.#lookAt) {
+    if (now < this.#checkAt) {
       return;
     }
-    this.#lookAt = now + lookMs;
+    this.#checkAt = now + checkIntervalMs;
 
     const { hosted, membership, onFailure } = this.#tools;
     for (const runner of hosted.data) {

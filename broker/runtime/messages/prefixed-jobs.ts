@@ -10,7 +10,7 @@ import { groupIn, type QuerySource } from '../queries/query-source.ts';
 /** The most reads for one page. A page also ends with the first read that has a match. */
 const readsMax = 20;
 /** The most candidates of one read, and the most jobs that are examined for it. */
-const stepMax = { rows: batchSize.rows, looks: 5_000 };
+const stepMax = { rows: batchSize.rows, checks: 5_000 };
 
 export async function prefixedJobs(
   source: QuerySource,

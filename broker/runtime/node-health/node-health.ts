@@ -18,7 +18,7 @@ import { runnableMs } from './runnable-time.ts';
  * The interval between the checks of a cluster node. A single node checks less often, so that it
  * can rest.
  */
-const lookMs = 100;
+const checkIntervalMs = 100;
 
 interface HealthTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
   readonly syncs: Pick<SyncTimer, 'typical' | 'restedMs' | 'lastStall'>;
@@ -39,7 +39,7 @@ export class NodeHealth {
   sicknesses: readonly HealthProblem[] = [];
   readonly #node: WatchedNode;
   readonly #tools: HealthTools;
-  readonly #lookMs: number;
+  readonly #checkIntervalMs: number;
   readonly #outages: OutageWatch;
   readonly #store = new StoreWatch();
   /** The functions that end the waits of `unlessStoreHangs`. */
@@ -51,8 +51,8 @@ export class NodeHealth {
   constructor(node: WatchedNode, tools: HealthTools) {
     this.#node = node;
     this.#tools = tools;
-    this.#lookMs = tools.cluster === undefined ? restMs : lookMs;
-    this.#outages = new OutageWatch(tools.name, this.#lookMs, tools.clock.steady());
+    this.#checkIntervalMs = tools.cluster === undefined ? restMs : checkIntervalMs;
+    this.#outages = new OutageWatch(tools.name, this.#checkIntervalMs, tools.clock.steady());
   }
 
   /**
@@ -60,7 +60,7 @@ export class NodeHealth {
    * that stops them.
    */
   watch(): () => void {
-    return this.#tools.clock.every(this.#lookMs, () => this.#look());
+    return this.#tools.clock.every(this.#checkIntervalMs, () => this.#check());
   }
 
   /** The facts for this node's next heartbeat. */
@@ -125,11 +125,11 @@ export class NodeHealth {
     return this.#outages.isIntermittent(peer, this.#tools.clock.steady());
   }
 
-  #look(): void {
+  #check(): void {
     const { name, clock, cluster } = this.#tools;
     const now = clock.steady();
     const state = { isServing: this.#node.notServing === undefined, runnableMs: runnableMs() };
-    this.#outages.look(cluster?.network.vitals ?? new Map(), state, now);
+    this.#outages.check(cluster?.network.vitals ?? new Map(), state, now);
     this.#own = this.#findOwnProblems(now);
     const reported = [[name, this.#own] as const, ...this.#outages.peerProblems(now)];
     const nodes = reported.map(([node, report]) => ({
@@ -150,7 +150,7 @@ export class NodeHealth {
     const waitedMs = this.#tools.spaceWatch.waitedMs(now);
     const compared = this.#node.membership.speed.own;
     const state = { waitedMs, typical, restedMs, lastStall, compared };
-    const ofStore = this.#store.look(state, this.#outages.runningMs(now), now);
+    const ofStore = this.#store.check(state, this.#outages.runningMs(now), now);
     const ofOutages = this.#outages.problems(now);
     // The writes of a node that keeps pausing look slow.
     const isExplained =

@@ -37,7 +37,7 @@ import { reportReplica } from './report-store.ts';
 import { catalogText, fullText, notKeptText, restoredText, waitText } from './wait-text.ts';
 
 /** Pause between two looks of a waiting node at the coordinator. */
-const lookMs = 500;
+const pollMs = 500;
 /**
  * A changed commit position is stored within this time (docs/internals/replication.md, rule 12).
  */
@@ -107,7 +107,7 @@ export class Admission {
   isStamped = false;
   readonly #tools: AdmissionTools;
   readonly #store: MemberStore;
-  readonly #looking = new CoalescedTask(() => this.#lookWhileRunning());
+  readonly #checking = new CoalescedTask(() => this.#checkWhileRunning());
   readonly #stamping = new CoalescedTask(() => this.#stamp());
   /**
    * One write at a time, because a slow store would otherwise collect more of them than it can
@@ -165,7 +165,7 @@ export class Admission {
         this.#say(fullText);
       }
       if (verdict !== 'adopt' || !isDone) {
-        await pause(after, lookMs);
+        await pause(after, pollMs);
       }
     }
   }
@@ -191,7 +191,7 @@ export class Admission {
     }
     await this.#mark(view);
     this.#stage = 'joined';
-    this.#looking.run().catch(this.#failed);
+    this.#checking.run().catch(this.#failed);
     return this.#stamping.run();
   }
 
@@ -223,7 +223,7 @@ export class Admission {
       this.#failed(new RecordsDistrusted());
     } else if (event.type === 'recovery') {
       this.#recoverySigns += 1;
-      this.#looking.run().catch(this.#failed);
+      this.#checking.run().catch(this.#failed);
     } else if (['record', 'placement', 'nodes', 'cluster'].includes(event.type)) {
       this.#stampAt = 0;
     }
@@ -520,7 +520,7 @@ export class Admission {
    * Checks the records again after a recovery has begun or ended, and reports the replicas that a
    * revival asks for.
    */
-  async #lookWhileRunning(): Promise<void> {
+  async #checkWhileRunning(): Promise<void> {
     const judged = this.#judged();
     const view = await this.#inspect();
     if (judgeStore(judged, view) !== 'join') {

@@ -34,7 +34,7 @@ export interface RecoveryOptions extends OperatorFacts {
   say(sentence: string): void;
 }
 
-const lookMs = 250;
+const pollMs = 250;
 /** The operator learns which nodes are awaited only after this time. */
 const quietMs = 2_000;
 
@@ -155,8 +155,8 @@ async function collectReports(
   const { calls, after, waitMs, say } = options;
   let reports: readonly StoreReport[] = [];
   let said = '';
-  for (let waitedMs = 0; ; waitedMs += lookMs) {
-    await pause(after, lookMs);
+  for (let waitedMs = 0; ; waitedMs += pollMs) {
+    await pause(after, pollMs);
     const view = await inspect(calls);
     const { announcements } = view;
     if (view.request?.id !== request.id) {

@@ -14,10 +14,10 @@ const ledByB = () => recordOn(['b'], { leaderEpoch: 2 });
 const unchanged = { isStored: true, doubtful: [1] };
 
 /**
- * Lets node a look once at its doubtful copy of partition 1, and then stops it. `led` lists the
- * partitions that node b says it leads, and is undefined if b does not answer.
+ * Lets node a check its doubtful replica of partition 1 once, and then stops it. `led` lists the
+ * partitions that node b says it leads, and is undefined if b does not respond.
  */
-async function afterOneLook(
+async function afterOneCheck(
   recordFor: (storageId: string) => VersionedRecord | undefined,
   led?: readonly object[],
 ) {
@@ -27,15 +27,15 @@ async function afterOneLook(
   const rows = { entries, streams: [0], crcs: [crc32(entries[0]!)] };
   await storage.append([{ partition: 1, baseOffset: 0, leaderEpoch: 1, ...rows }]);
   await store.save({ doubtful: [1] });
-  let looks = 0;
+  let checks = 0;
   await replaceDoubtful(1, {
     name: 'a',
     store,
     events: { record() {} },
-    isClosed: () => looks > 1,
+    isClosed: () => checks > 1,
     calls: { describe: async () => led && { led } } as Tools['calls'],
     async read() {
-      looks += 1;
+      checks += 1;
       return recordFor(store.storageId);
     },
     after(_delayMs, callback) {
@@ -47,7 +47,7 @@ async function afterOneLook(
 }
 
 test('a doubtful replica is deleted once another node leads its partition', async () => {
-  assert.equal(await afterOneLook(ledByB, [{ partition: 1, leaderEpoch: 2 }]), {
+  assert.equal(await afterOneCheck(ledByB, [{ partition: 1, leaderEpoch: 2 }]), {
     isStored: false,
     doubtful: [],
   });
@@ -60,20 +60,20 @@ test('a doubtful replica is kept until the leader confirms this partition in the
     [{ partition: 2, leaderEpoch: 2 }],
     [{ partition: 1, leaderEpoch: 1 }],
   ]) {
-    assert.equal(await afterOneLook(ledByB, led), unchanged);
+    assert.equal(await afterOneCheck(ledByB, led), unchanged);
   }
 });
 
 test('a doubtful replica is kept while its partition has no record, or only the former store of its node', async () => {
   const led = [{ partition: 1, leaderEpoch: 1 }];
   for (const record of [undefined, recordOn(['a'])]) {
-    assert.equal(await afterOneLook(() => record, led), unchanged);
+    assert.equal(await afterOneCheck(() => record, led), unchanged);
   }
 });
 
 test('a doubtful replica that a recovery has chosen is kept, and is trusted again', async () => {
   const chosen = (storageId: string) => recordOn(['a'], { inSync: [{ node: 'a', storageId }] });
-  assert.equal(await afterOneLook(chosen), { isStored: true, doubtful: [] });
+  assert.equal(await afterOneCheck(chosen), { isStored: true, doubtful: [] });
 });
 
 test.run();

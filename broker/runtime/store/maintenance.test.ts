@@ -18,7 +18,7 @@ const message = {
 /** A store that can be told to fail with a full disk, or to stall, when a floor is raised. */
 class StubbornStorage extends MemoryStorageAdapter {
   keepsFloor = false;
-  looks: Promise<void> = Promise.resolve();
+  stall: Promise<void> = Promise.resolve();
   readonly scannedFrom: number[] = [];
   /**
    * If set, collects a copy of the store before each checkpoint write, as a crash there would leave
@@ -27,7 +27,7 @@ class StubbornStorage extends MemoryStorageAdapter {
   ends: MemoryStorageAdapter[] | undefined;
 
   override async readStreams(...asked: Parameters<MemoryStorageAdapter['readStreams']>) {
-    await this.looks;
+    await this.stall;
     this.scannedFrom.push(asked[1]);
     return super.readStreams(...asked);
   }
@@ -80,7 +80,7 @@ test('a queue that is removed during its checkpoint leaves no index blocks', asy
       assert.is.not(await blocksOf(storage, stored), 0);
       storage.keepsFloor = false;
       const { promise, resolve } = Promise.withResolvers<void>();
-      storage.looks = promise;
+      storage.stall = promise;
       await round();
       await router.deleteQueue(ann, 'orders', { ifEmpty: false });
       resolve();

@@ -14,7 +14,7 @@ const reportAfterMs = 5_000;
 const obviousMs = 60_000;
 /** How long a starting node waits for the confirmation of its time before it takes clients. */
 const startMs = 5_000;
-const startLookMs = 50;
+const startPollMs = 50;
 
 export interface ClockTools {
   readonly name: string;
@@ -66,7 +66,7 @@ export class ClusterClocks {
   }
 
   /** Compares the clocks anew. Call it at each tick. */
-  look(): void {
+  check(): void {
     const { cluster, members: readMembers, canCommitAlone } = this.#tools;
     if (cluster === undefined) {
       return;
@@ -90,7 +90,7 @@ export class ClusterClocks {
    */
   onPeerHeartbeat(): void {
     if (this.#tools.cluster?.clock.doubtMs === Number.POSITIVE_INFINITY) {
-      this.look();
+      this.check();
     }
   }
 
@@ -104,9 +104,9 @@ export class ClusterClocks {
       return;
     }
     const deadline = clock.steady() + startMs;
-    this.look();
+    this.check();
     while (!clock.isConfirmed && hasPeers() && clock.steady() < deadline) {
-      await pause(this.#tools.after, startLookMs);
+      await pause(this.#tools.after, startPollMs);
     }
   }
 

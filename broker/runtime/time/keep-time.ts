@@ -2,14 +2,14 @@ import type { EventLog } from '../events/event-log.ts';
 import { formatClockSpan } from './clock-gap.ts';
 import type { NodeClock } from './node-clock.ts';
 
-const lookMs = 1_000;
+const checkIntervalMs = 1_000;
 
 /**
  * Lets the node's date follow the machine's clock, and reports jumps as events. Returns a function
  * that stops it.
  */
 export function keepTime(clock: NodeClock, events: Pick<EventLog, 'record'>): () => void {
-  return clock.every(lookMs, () => {
+  return clock.every(checkIntervalMs, () => {
     const news = clock.follow();
     if (news?.type === 'jumped') {
       events.record('clock_set', { change: changeOf(news.byMs) });

@@ -105,7 +105,7 @@ class Cluster {
     for (let second = 0; second < seconds; second++) {
       this.now += 1_000;
       for (const machine of this.running.values()) {
-        machine.clocks.look();
+        machine.clocks.check();
         const noticed = machine.clock.follow();
         if (noticed !== undefined) {
           machine.news.push(`${noticed.type} ${noticed.byMs / hour}`);

@@ -35,15 +35,15 @@ test('a resting node meets a deadline within 50 ms', () =>
     assert.is(await ticksIn(rig, 50), 1);
   }));
 
-test('a busy node looks for due checkpoints twice per second, and not at each tick', () =>
+test('a busy node checks for due checkpoints twice per second, and not at each tick', () =>
   withRuntime(async (rig) => {
     const { span } = rig.runtime.queueRunners[0]!.log;
-    let looks = 0;
-    span.dueTrim = () => void looks++;
+    let checks = 0;
+    span.dueTrim = () => void checks++;
 
     rig.runtime.queueRunners[0]!.notify({ type: 'tick' });
     assert.is(await ticksIn(rig, 1_000), 20);
-    assert.is(looks, 2);
+    assert.is(checks, 2);
   }));
 
 test.run();

@@ -66,7 +66,7 @@ export class BacklogNotices implements Watchers {
   readonly #node: LeadingNode;
   readonly #watchers = new Map<string, Watcher>();
   readonly #subscriptions = new Map<number, Subscription>();
-  /** The partitions that this node led at the last look. Each term has its own machine. */
+  /** The partitions that this node led at the last check. Each term has its own machine. */
   #led = new Map<number, QueuePartition>();
   #repeatAt = 0;
   #isClosed = false;

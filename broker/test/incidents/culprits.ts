@@ -131,7 +131,7 @@ const oneProjectFloods = flood(
 
 const largerThanHistory = flood(
   'a flood that is larger than the history',
-  // A record may know the culprit, if its look came before the history was trimmed.
+  // A record may know the culprit, if its scan came before the history was trimmed.
   /^Late: 1 queue[\s\S]*(so nothing could be compared|against none before the rise)\./,
   { log: 'x'.repeat(6_000) },
 );

@@ -113,7 +113,7 @@ const floodAndSlowKind: Incident = {
       await first.follow('queue postpone');
     }
 
-    // The command `chasqui why` learns of the second culprit at the next look of the broker.
+    // The command `chasqui why` learns of the second culprit at the next scan of the broker.
     const both = '(?=.*88213)(?=.*Deploy).*';
     await expectRecorded({ queue: queueName, cause: both });
 

@@ -39,7 +39,7 @@ async function stopWorker(crew: Crew, advice: Printed, verb: string): Promise<vo
   await advice.follow(`queue ${verb}`);
 }
 
-/** Looks at the messages that the advice selects, deploys a fix, and redrives them. */
+/** Inspects the messages that the advice selects, deploys a fix, and redrives them. */
 async function fixWorkers(crew: Crew, bug: WorkerBug, advice: Printed): Promise<void> {
   const selected = await advice.follow('queue browse', '--json', '--count', `${jobs.length}`);
   const rows = selected.text.split('\n').filter((line) => line.startsWith('{'));

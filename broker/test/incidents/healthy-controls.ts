@@ -194,7 +194,7 @@ interface Running extends Control {
   held: string[];
 }
 
-/** Creates the queues. Returns a function that runs one phase, and calls `look` in each step. */
+/** Creates the queues. Returns a function that runs one phase, and calls `observe` in each step. */
 export async function startControls(rig: RuntimeRig, chosen: readonly Control[] = controls) {
   const { router, clock } = rig;
   const queues = chosen.map(
@@ -207,14 +207,14 @@ export async function startControls(rig: RuntimeRig, chosen: readonly Control[] 
     }
   }
 
-  return async (phase: 'healthy' | 'broken', look?: (second: number) => Promise<void>) => {
+  return async (phase: 'healthy' | 'broken', observe?: (second: number) => Promise<void>) => {
     for (let second = 0; second < phaseMinutes * 60; second += stepSeconds) {
       clock.tick(stepSeconds * 1_000);
       const stepOf = (queue: Running) =>
         phase === 'broken' ? queue.broken : queue.healthy(second);
       await Promise.all(queues.map((queue) => runStep(rig, queue, stepOf(queue))));
       await router.examiner.tick();
-      await look?.(second);
+      await observe?.(second);
     }
   };
 }

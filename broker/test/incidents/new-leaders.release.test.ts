@@ -53,7 +53,7 @@ const unhealthyWorker: Incident = {
   async stage(scene) {
     const crew = await Crew.start(scene, 5, (_job, worker) => worker === 'web-3' && 'EROFS');
     return {
-      // The record counts the failures up to the node's last look before the restart.
+      // The record counts the failures up to the node's last scan before the restart.
       causes: [/^EROFS: 1 queue, 60 messages .*All \d+ failed attempts were on web-3\./s],
       past: { queue: 'payments', cause: 'EROFS, on web-3' },
       async repair(why) {

@@ -3,7 +3,7 @@
 // which is left alone.
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../rig/wait-until.ts';
-import { onlyLooks, type Printed, type, wordsOf } from './on-call.ts';
+import { type Printed, readOnlyCommands, type, wordsOf } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
 /**
@@ -20,14 +20,14 @@ export async function expectNoHarm(
   why: Printed,
   withTwin: WithTwin | undefined,
 ): Promise<void> {
-  const changing = await lookAround(why);
-  // Commands that only look leave the broker alone, so it is its own twin.
+  const changing = await runReadOnlyCommands(why);
+  // Commands that only read leave the broker alone, so it is its own twin.
   if (changing.length === 0) {
     return;
   }
   assert.ok(withTwin, `the row has no twin on which to try ${changing.join(' and ')}`);
   await withTwin(async (treated, itsWhy) => {
-    const commands = await lookAround(itsWhy);
+    const commands = await runReadOnlyCommands(itsWhy);
     assert.is(commands.length, changing.length, `the twin got other advice:\n${itsWhy.text}`);
     const control = await countFromNow(leftAlone);
     const outcome = await countFromNow(treated);
@@ -48,13 +48,13 @@ export async function expectNoHarm(
 }
 
 /**
- * Runs the bare commands that only look, also those that they print. Returns the bare commands that
+ * Runs the bare commands that only read, also those that they print. Returns the bare commands that
  * change something.
  */
-async function lookAround(why: Printed): Promise<string[]> {
+async function runReadOnlyCommands(why: Printed): Promise<string[]> {
   const commands = new Set(why.bareCommands);
   for (const command of commands) {
-    if (!onlyLooks.test(command)) {
+    if (!readOnlyCommands.test(command)) {
       continue;
     }
     const printed = await type(...wordsOf(command));
@@ -62,7 +62,7 @@ async function lookAround(why: Printed): Promise<string[]> {
       commands.add(further);
     }
   }
-  return [...commands].filter((command) => !onlyLooks.test(command));
+  return [...commands].filter((command) => !readOnlyCommands.test(command));
 }
 
 /** Returns a function that counts the acks and dead letters of all queues from now on. */

@@ -6,7 +6,7 @@ import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
 const terminal = { stdin: true, stdout: true, stderr: true, columns: 200 };
 
 /** The commands that change nothing. */
-export const onlyLooks =
+export const readOnlyCommands =
   /^chasqui ((queue|sub) (info|browse|consumers|why)|message status|user info|token ls|cluster (status|events))\b/;
 
 /** Runs a printed command in a shell, and returns the arguments that `chasqui` gets there. */

@@ -220,7 +220,7 @@ row(
   () =>
     onCluster(async (scene, { cluster }) => {
       const seen = new Set<string>();
-      const look = async () => {
+      const check = async () => {
         for (const problem of await problemsIn(cluster)) {
           seen.add(problem);
         }
@@ -232,7 +232,7 @@ row(
         const until = performance.now() + 16_000;
         await waitUntil(
           'the load has lasted',
-          () => look().then(() => performance.now() > until),
+          () => check().then(() => performance.now() > until),
           patiently,
         );
         assert.ok(Math.min(...load.done.values()) > 0);
@@ -242,7 +242,7 @@ row(
         await node.stop();
         node.start();
         await cluster.healthy(longPatienceMs);
-        await look();
+        await check();
         await waitUntil('the drain has ended', () => cluster.client.setDraining(node.name, false));
       }
       assert.equal([...seen], []);

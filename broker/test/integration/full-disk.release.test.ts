@@ -17,7 +17,7 @@ const mebibyte = 1024 * 1024;
 const diskBytes = limits.freeBytesReserve + 32 * mebibyte;
 
 /** Checks the calls that must work on a full disk. */
-async function lookAround(asker: QueueAsker, waiting: number): Promise<void> {
+async function checkReads(asker: QueueAsker, waiting: number): Promise<void> {
   assert.is((await asker.ask('GET', clusterPaths.readyz)).status, 200);
   assert.is((await asker.ask('GET', queuePaths.all)).body.queues[0].counts.ready, waiting);
   assert.is((await asker.browse()).body.messages.length, waiting);
@@ -89,7 +89,7 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
         return response.status !== 201 && response;
       });
       assert.equal([refused.status, refused.body.code], [503, 'storage_full']);
-      await lookAround(asker, confirmed.size - 250);
+      await checkReads(asker, confirmed.size - 250);
       const settled = held.splice(0, 25);
       const { results } = (await asker.settle(settled)).body;
       assert.equal(results, Array(25).fill({ outcome: 'acked' }));
@@ -99,7 +99,7 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
       held.push(...(await asker.receive(20)));
 
       const unsettled = await exhaust(asker, disk, held, acked);
-      await lookAround(asker, confirmed.size - 270);
+      await checkReads(asker, confirmed.size - 270);
       assert.is((await asker.receive(1)).length, 1);
       assert.is((await trySend()).body.code, 'storage_full');
 

@@ -16,7 +16,7 @@ const keepBriefly = ['--keep-moved-replicas', '2s'];
 /** Waits until the six nodes share the 15 replicas evenly, and returns each partition's nodes. */
 async function evenPlacement(operator: Operator): Promise<string[][]> {
   await using client = await operator.client();
-  const look = async () => {
+  const check = async () => {
     const { partitions, underReplicated } = await client.cluster();
     const placement = partitions.map(({ replicas }) => replicas.map(({ node }) => node).sort());
     const all = placement.flat();
@@ -24,7 +24,7 @@ async function evenPlacement(operator: Operator): Promise<string[][]> {
     const isEven = all.length === 15 && loads.every((load) => load === 2 || load === 3);
     return isEven && underReplicated === 0 && placement;
   };
-  return await waitUntil('the replicas are spread', look, slowly);
+  return await waitUntil('the replicas are spread', check, slowly);
 }
 
 async function waitForDeletions(operator: Operator): Promise<void> {

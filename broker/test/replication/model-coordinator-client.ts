@@ -281,14 +281,14 @@ export class ModelCoordinatorClient implements Coordinator {
     respond: (versioned: VersionedRecord | undefined) => void,
   ): void {
     this.#exchange(() => {
-      const { records } = this.#look(0, isCurrent);
+      const { records } = this.#readState(0, isCurrent);
       this.#later(() => respond(records.get(partition)));
     });
   }
 
   readAll(respond: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     this.#exchange(() => {
-      const { records } = this.#look(0, false);
+      const { records } = this.#readState(0, false);
       this.#shared.recordReads += records.size;
       this.#later(() => respond(records));
     });
@@ -296,7 +296,7 @@ export class ModelCoordinatorClient implements Coordinator {
 
   readPlacement(respond: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     this.#ask(() => {
-      const { records } = this.#look(0, false);
+      const { records } = this.#readState(0, false);
       const { cached } = this.#connection;
       const changed = [...records].filter(([partition, one]) => one !== cached?.get(partition));
       this.#shared.recordReads += changed.length;
@@ -343,7 +343,7 @@ export class ModelCoordinatorClient implements Coordinator {
   }
 
   #fetch(topic: Topic): void {
-    const state = this.#look(this.#noticed.get(topic) ?? 0, false);
+    const state = this.#readState(this.#noticed.get(topic) ?? 0, false);
     this.#noticed.delete(topic);
     const event = eventOf(topic, state);
     if (event !== undefined) {
@@ -368,8 +368,8 @@ export class ModelCoordinatorClient implements Coordinator {
     });
   }
 
-  #look(from: number, isCurrent: boolean): CoordinatorState {
-    const state = this.#shared.look(Math.max(from, this.#seen), isCurrent);
+  #readState(from: number, isCurrent: boolean): CoordinatorState {
+    const state = this.#shared.readState(Math.max(from, this.#seen), isCurrent);
     this.#seen = state.sequence;
     return state;
   }

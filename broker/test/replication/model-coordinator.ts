@@ -154,7 +154,7 @@ export class ModelCoordinator {
   }
 
   /** Reads the state. It may be stale, but never older than sequence `from`. */
-  look(from: number, isCurrent: boolean): CoordinatorState {
+  readState(from: number, isCurrent: boolean): CoordinatorState {
     const newest = this.#history.length - 1;
     if (isCurrent || this.isHealed || !this.random.chance(this.faults.staleRead)) {
       return this.now;

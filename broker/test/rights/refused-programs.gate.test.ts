@@ -307,7 +307,7 @@ scenario('a wrong password shows at the queues that lack this consumer', async (
   assert.equal(await scene.queueWarnings(undefined, 'vault'), []);
 });
 
-scenario('mistyped passwords, one burst and a refused look stay quiet', async (scene) => {
+scenario('mistyped passwords, one burst and a refused read stay quiet', async (scene) => {
   await keepTrying(() => scene.logIn('ana'), 2);
   await userToken(scene.rig.node.address);
   await keepTrying(() => scene.logIn('ana'), 2);

@@ -232,7 +232,7 @@ export class SimulatedStorage implements StorageAdapter {
     });
   }
 
-  #read<T>(look: () => Promise<T>): Promise<T> {
+  #read<T>(read: () => Promise<T>): Promise<T> {
     const isSlow = this.#random.chance(this.#faults().slowRead);
     if (isSlow) {
       this.#count('slow read');
@@ -240,7 +240,7 @@ export class SimulatedStorage implements StorageAdapter {
     const draw = () => this.#random.between(0, this.#faults().readMs * (isSlow ? 100 : 1));
     return new Promise((resolve, reject) => {
       this.#plan(draw(), () => {
-        const seen = look();
+        const seen = read();
         // Avoids an unhandled rejection if the process dies first.
         seen.catch(() => undefined);
         this.#plan(draw(), () => seen.then(resolve, reject));

@@ -273,12 +273,12 @@ export class Simulation {
     }
     this.#steps += 1;
     await nextTick();
-    this.#look();
+    this.#check();
   }
 
-  #look(): void {
+  #check(): void {
     if (!this.disaster?.isLossy) {
-      this.#checker.look();
+      this.#checker.check();
     }
     for (const { name, runtime } of this.nodes.values()) {
       const [group] =
@@ -477,7 +477,7 @@ export class Simulation {
       coordinators: this.coordinators,
       network: this.peers,
       failed: (node, error) => this.#failed(node, error),
-      ends: () => this.#look(),
+      ends: () => this.#check(),
       started: ({ boots }) => {
         if (isStandalone) {
           this.ledger.nodeStarted(boots);

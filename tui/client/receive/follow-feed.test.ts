@@ -100,7 +100,7 @@ test('a feed may pause between its calls, and what comes meanwhile is in the nex
   });
 });
 
-test('topics, subscriptions and filters are looked at like queues', async () => {
+test('topics, subscriptions and filters are followed like queues', async () => {
   const { script, asked } = pages();
   await withClient(script, async ({ client }) => {
     const feeds = [

@@ -27,15 +27,15 @@ export interface IdPage {
 export type PageRequest = Pick<MatchesQuery, 'limit' | 'cursor'>;
 
 /**
- * Yields the pages of a search, until it has examined `lookedMax` messages. With the number of
+ * Yields the pages of a search, until it has examined `scannedMax` messages. With the number of
  * messages at the start as that limit, it ends although others arrive.
  */
 export async function* matchPages<Page extends IdPage>(
   read: (request: PageRequest) => Promise<Page>,
-  lookedMax = Number.POSITIVE_INFINITY,
+  scannedMax = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Page, void, undefined> {
   let cursor: string | undefined;
-  for (let left = lookedMax; left > 0; ) {
+  for (let left = scannedMax; left > 0; ) {
     const page = await read({
       limit: Math.min(limits.matchesMax, left),
       ...(cursor !== undefined && { cursor }),

@@ -289,7 +289,7 @@ export class GroupMessages {
       ...(text === '' ? {} : { search: text }),
       ...(state === undefined ? {} : { state }),
     };
-    let looked = 0;
+    let scanned = 0;
     let cursor: string | undefined;
     do {
       const page = await this.browse(
@@ -297,8 +297,8 @@ export class GroupMessages {
         { ...query, ...(cursor === undefined ? {} : { cursor }) },
         call,
       );
-      looked += page.looked ?? page.messages.length;
-      printRejection('onLooked', onLooked?.(looked));
+      scanned += page.looked ?? page.messages.length;
+      printRejection('onLooked', onLooked?.(scanned));
       yield* page.messages;
       cursor = page.cursor;
     } while (cursor !== undefined);

@@ -84,7 +84,7 @@ export async function* redriveLetters(
 type Redriven = Pick<RedriveStep, 'redriven' | 'withoutId'>;
 
 export interface Redrive {
-  /** The ids to redrive. With a search, a page has fewer ids than it has looked at. */
+  /** The ids to redrive. With a search, a page has fewer ids than it has scanned. */
   readonly pages: AsyncIterable<IdPage> | Iterable<IdPage>;
   /** The number of dead letters at the start. */
   readonly total: number;
@@ -104,7 +104,7 @@ export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, 
   const batchSize = Math.min(batchMax, Math.max(1, Math.floor(perSecond / callsPerSecond)));
   let nextBatchAt = pause.now();
   let done: Redriven = { redriven: 0 };
-  let lookedBefore = 0;
+  let scannedBefore = 0;
   const progress = (looked: number) => ({ ...done, looked, total: Math.max(total, looked) });
   for await (const { ids, looked } of pages) {
     for (let start = 0; start < ids.length; start += batchSize) {
@@ -116,13 +116,13 @@ export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, 
       const batchMs = Math.ceil((1000 * batch.length) / perSecond);
       nextBatchAt = pause.now() + batchMs;
       done = sum(done, await redriveBatch(job, batch));
-      // The letters that the page has looked at are spread evenly over its batches.
-      const lookedInPage = Math.floor((looked * (start + batch.length)) / ids.length);
-      yield progress(lookedBefore + lookedInPage);
+      // The letters that the page has scanned are spread evenly over its batches.
+      const scannedInPage = Math.floor((looked * (start + batch.length)) / ids.length);
+      yield progress(scannedBefore + scannedInPage);
     }
-    lookedBefore += looked;
+    scannedBefore += looked;
     if (ids.length === 0) {
-      yield progress(lookedBefore);
+      yield progress(scannedBefore);
     }
     if (!pause.isWanted()) {
       return;

@@ -103,15 +103,15 @@ test('a subscription does what a queue does: receive, work, settle, browse, redr
       [1],
     );
     const found: unknown[] = [];
-    const looked: number[] = [];
+    const scanned: number[] = [];
     const search = sub.search('broken !key:x', {
       state: 'dead',
-      onLooked: (count) => looked.push(count),
+      onLooked: (count) => scanned.push(count),
     });
     for await (const { payload } of search) {
       found.push(payload);
     }
-    assert.equal([found, looked], [[1], [1]]);
+    assert.equal([found, scanned], [[1], [1]]);
     assert.equal(await sub.redrive([one!.id]), { redriven: 1 });
     await sub.removeMessage(one!.id);
     await sub.pause();

@@ -9,7 +9,7 @@ import { type WorkerRig, withWorker } from './with-worker.ts';
 export const roundTripMs = 60;
 
 /** How often an open poll looks for messages. */
-const lookMs = 10;
+const checkIntervalMs = 10;
 
 /** The ticks of the event loop between the end of a job and the start of the next. */
 const ticksPerJob = 3;
@@ -80,7 +80,7 @@ function receiveFrom(queue: ScriptedQueue): Receive {
     await sleep(roundTripMs / 2, signal);
     const until = performance.now() + request.waitMs!;
     while (queue.waiting === 0 && performance.now() < until) {
-      await sleep(lookMs, signal);
+      await sleep(checkIntervalMs, signal);
     }
 
     const { body } = await queue.receive({ body: { ...request, waitMs: 0 } } as Asked);

@@ -103,23 +103,23 @@ export class NodeHealth {
     let isOver = false;
     let timer: NodeJS.Timeout;
     const leftMs = () => this.#lastSeenAt + quietMs - performance.now();
-    const look = async () => {
+    const check = async () => {
       const isResponsive = leftMs() > 0 || (await this.#respondsSoon());
       if (isOver) {
         return;
       }
       if (isResponsive) {
-        lookAgain();
+        checkAgain();
       } else {
         onSilence();
       }
     };
-    const lookAgain = () => {
+    const checkAgain = () => {
       // Silence before this call counts too, or a call that failed over would wait twice. Quick
       // calls need no probe.
-      timer = setTimeout(look, Math.max(Math.min(stepMs, quietMs), leftMs()));
+      timer = setTimeout(check, Math.max(Math.min(stepMs, quietMs), leftMs()));
     };
-    lookAgain();
+    checkAgain();
     return () => {
       isOver = true;
       clearTimeout(timer);

@@ -95,20 +95,20 @@ async function obstacleNow(node: string, context: CommandContext): Promise<strin
  * An obstacle ends the wait only if it is seen this often in a row. A node that stalls for a moment
  * looks down.
  */
-const obstacleLooks = 3;
+const obstacleChecks = 3;
 
 async function waitUntilRemovable(node: string, context: CommandContext): Promise<void> {
   const client = await context.client();
   let hasRun = false;
-  let blockedLooks = 0;
+  let blockedChecks = 0;
   await waitForCluster(context, async (cluster) => {
     const isCancelled = cluster.nodes.some(({ name, draining }) => name === node && !draining);
     if (!isCancelled && isRemovable(cluster, node)) {
       return true;
     }
     const obstacle = isCancelled ? 'Somebody has cancelled it.' : drainObstacle(cluster, node);
-    blockedLooks = obstacle === undefined ? 0 : blockedLooks + 1;
-    if (blockedLooks >= obstacleLooks) {
+    blockedChecks = obstacle === undefined ? 0 : blockedChecks + 1;
+    if (blockedChecks >= obstacleChecks) {
       const stays = isCancelled ? '' : ` ${node} stays drained until you use --undo.`;
       throw new CommandError(
         'drain_blocked',

@@ -19,8 +19,8 @@ import { hasReplicasToMove, isLive, leftText, nodesAwaitedByDrain } from './drai
 import { retryUntilResponse } from './until-answered.ts';
 
 const againMs = 1_000;
-/** The remaining bytes change all the time, so a wait prints them only once in so many looks. */
-const looksPerProgress = 5;
+/** The remaining bytes change all the time, so a wait prints them only once in so many polls. */
+const pollsPerProgress = 5;
 
 /** Yields the cluster's status now, and then every second. */
 export async function* watchCluster(context: CommandContext): AsyncGenerator<ClusterReport, never> {
@@ -41,13 +41,13 @@ export async function waitForCluster(
 ): Promise<ClusterReport> {
   const statuses = watchCluster(context);
   const said = new Map<string, string>();
-  for (let look = 0; ; look++) {
+  for (let poll = 0; ; poll++) {
     const { value: cluster } = await statuses.next();
     if (await isDone(cluster)) {
       return cluster;
     }
 
-    const progress = look % looksPerProgress === 0 ? progressIn(cluster) : [];
+    const progress = poll % pollsPerProgress === 0 ? progressIn(cluster) : [];
     for (const [subject, sentence] of [...awaitedIn(cluster), ...progress]) {
       if (said.get(subject) !== sentence) {
         context.note(sentence);

@@ -11,7 +11,7 @@ import { targetOf } from '../connection/target-of.ts';
 
 /** Advice as a command prints it in JSON. */
 export interface PrintedAdvice {
-  /** The commands that only look. */
+  /** The commands that only read. */
   readonly look: readonly string[];
   readonly advice: string;
   /** The repair, if it is safe to run now. */
@@ -68,10 +68,10 @@ function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): A
 
   const offered = [advice.look, advice.alsoLook].filter((words) => words !== undefined);
   const [look, alsoLook] = offered.filter(mayRun);
-  const looks = { look, ...(alsoLook && { alsoLook }) };
+  const inspections = { look, ...(alsoLook && { alsoLook }) };
 
   const { text, more, repair } = mayChange || !advice.repair ? advice : withoutPermission(advice);
-  return { ...looks, text, more, repair };
+  return { ...inspections, text, more, repair };
 }
 
 export function printedAdvice(
@@ -81,7 +81,7 @@ export function printedAdvice(
 ): PrintedAdvice {
   const allowed = adviceFor(reader, advice);
   const { look, alsoLook, repair } = allowed;
-  const looks = [look, alsoLook]
+  const inspections = [look, alsoLook]
     .filter((words) => words !== undefined)
     .map((words) => commandLine(context, words));
   const line = repair && commandLine(context, repair.command);
@@ -89,14 +89,14 @@ export function printedAdvice(
   const allow = reader.mayChange && !isHidden && advice.allow;
 
   return {
-    look: looks,
+    look: inspections,
     advice: wholeText(allowed),
     ...(line && (repair.isSafe ? { next: line } : { afterRepair: line })),
     ...(allow && { allow: commandLine(context, allow) }),
-    command: repair?.isForScripts ? line : looks[0],
+    command: repair?.isForScripts ? line : inspections[0],
     ...(isForPerson(context) && { lines: commandLines(allowed, line) }),
   };
 }
 
-/** The commands that only look, and then the action with its further advice. */
+/** The commands that only read, and then the action with its further advice. */
 export const adviceLines = ({ lines = [], look }: PrintedAdvice): string[] => [...look, ...lines];

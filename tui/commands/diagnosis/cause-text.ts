@@ -39,7 +39,7 @@ export interface AdvisedCause extends Omit<BrokerCause, 'affected'> {
   readonly affected: readonly AdvisedGroup[];
   /** The advice for the cause as a whole. Empty if the advice for its queues says all. */
   readonly steps: readonly PrintedAdvice[];
-  /** The commands that a script may run. The first only looks. */
+  /** The commands that a script may run. The first only reads. */
   readonly commands: readonly string[];
 }
 
@@ -124,10 +124,12 @@ function advised(
   const [worst] = affected;
   const isAlone = cause.queues + cause.subscriptions === 1;
   const steps = isAlone && worst?.steps ? [] : adviceForAll(cause).map(print);
-  const looks = worst ? [commandLine(context, [groupNameOf(worst).noun, 'why', worst.name])] : [];
+  const inspections = worst
+    ? [commandLine(context, [groupNameOf(worst).noun, 'why', worst.name])]
+    : [];
   const ofSteps = (isAlone && worst?.steps) || steps;
   const commands = [
-    ...looks,
+    ...inspections,
     ...ofSteps.flatMap(({ look, command }) => [...look, command ?? []].flat()),
   ];
   const advice = (isAlone && worst?.steps?.[0]?.advice) || cause.advice;

@@ -46,12 +46,12 @@ function incidentText(
   }
 
   const { lines: [action] = [], look } = print(advice[0]!);
-  const hasLook = adviceOfBroker(incident.causes[0]!) && look.length > 0;
+  const hasInspection = adviceOfBroker(incident.causes[0]!) && look.length > 0;
   const lines = [
     fact,
     ...culprits.map(({ sentence }) => sentence),
     action,
-    [...otherFacts, ...(hasLook ? [`See: ${look.join('; ')}`] : [])].join(' '),
+    [...otherFacts, ...(hasInspection ? [`See: ${look.join('; ')}`] : [])].join(' '),
   ];
   return block(
     headline(incident, summary),

@@ -17,8 +17,8 @@ export async function countMatches(
   const { counts, retrying = 0, postponed = 0 } = await group.info(context.call);
   const total = { ...counts, retrying, postponed }[state];
   using progress = new ProgressLine(context);
-  const onLooked = (looked: number) =>
-    progress.show(looked, Math.max(total, looked), `${counted(looked, 'message')} looked at`);
+  const onLooked = (scanned: number) =>
+    progress.show(scanned, Math.max(total, scanned), `${counted(scanned, 'message')} looked at`);
   return await group.countMatches(search, { ...context.call, state, onLooked });
 }
 

@@ -1,5 +1,5 @@
 // A rule moves the matches of a search between the states `ready` and `postponed`. So a command
-// that looks at one of these states tells of the matches in the other.
+// that reads one of these states reports the matches in the other.
 import type { Matches } from '../../client/client.ts';
 import { matchPages } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';

@@ -32,7 +32,7 @@ interface Written {
 }
 
 const settling = { timeoutMs: 30_000, backoff: { baseMs: 100, maxMs: 2_000 } };
-const lookEachMs = 200;
+const checkIntervalMs = 200;
 /**
  * Time after which a message written to a stdout pipe counts as read and is acked, unless the pipe
  * is full.
@@ -79,7 +79,7 @@ export class OutputAcker {
     this.#options = options;
     this.#settler = new Settler(name, messages, settling);
     this.#leaseMs = leaseMs;
-    this.#timer = setInterval(() => this.#ackRead(), lookEachMs);
+    this.#timer = setInterval(() => this.#ackRead(), checkIntervalMs);
   }
 
   /**

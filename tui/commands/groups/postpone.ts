@@ -176,8 +176,8 @@ function searchesOf(
 function countsText(found: readonly Matches[], searches: readonly string[]): string {
   const { size } = new Set(found.flatMap(({ pages }) => pages.flatMap(({ ids }) => ids)));
   // Messages may have arrived between two searches.
-  const looked = Math.max(size, ...found.map((matches) => matches.looked));
-  const share = `${thousandsText(size)} of ${counted(looked, 'waiting message')}`;
+  const scanned = Math.max(size, ...found.map((matches) => matches.looked));
+  const share = `${thousandsText(size)} of ${counted(scanned, 'waiting message')}`;
   return `${share} match ${searches.join(' or ')}.`;
 }
 

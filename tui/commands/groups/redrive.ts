@@ -232,15 +232,15 @@ async function followRedrive(
 ): Promise<RedriveResult> {
   let redriven = 0;
   let withoutId = 0;
-  let looked = 0;
+  let scanned = 0;
   const soFar = () => `${countText(redriven, 'dead letter')} ready again`;
   try {
     using progress = new ProgressLine(context);
     for await (const step of steps) {
       redriven = step.redriven;
       withoutId = step.withoutId ?? 0;
-      progress.show(step.looked, step.total, soFar(), ids.slice(looked, step.looked));
-      looked = step.looked;
+      progress.show(step.looked, step.total, soFar(), ids.slice(scanned, step.looked));
+      scanned = step.looked;
     }
     context.signal.throwIfAborted();
     return { redriven, ...(withoutId > 0 && { withoutId }) };

@@ -142,7 +142,7 @@ export const resend = (kind: GroupKind) =>
     view: () => text(resentText),
     async *run({ args, options, context }) {
       await mustBeAllowed(needsPermission(kind, 'deleteMessage')(args), context);
-      // A payload on stdin may take long, so the original is looked at afterwards.
+      // A payload on stdin may take long, so the original is read afterwards.
       const typed = await typedPayload(args.payload, context);
       const original = await originalOf(kind, args, options.waiting, context);
       const { message: letter, queued } = original;

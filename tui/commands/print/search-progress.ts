@@ -26,7 +26,7 @@ export async function* searchWithProgress<Message extends PayloadJson>(
   search: Search<Message>,
 ) {
   using progress = new ProgressLine(context);
-  let looked = 0;
+  let scanned = 0;
   let found = 0;
   let total: number | undefined;
   const ask = async (request: PageRequest) => {
@@ -34,13 +34,17 @@ export async function* searchWithProgress<Message extends PayloadJson>(
       search.text === undefined ? request : { ...request, search: search.text },
     );
     found += page.messages.length;
-    looked += page.looked ?? 0;
+    scanned += page.looked ?? 0;
     if (page.messages.length > 0) {
       progress.clear();
     } else if (page.cursor !== undefined) {
       total ??= await search.countAll();
       // New messages may have arrived since they were counted.
-      progress.show(looked, Math.max(total, looked), `${countText(looked, 'message')} looked at`);
+      progress.show(
+        scanned,
+        Math.max(total, scanned),
+        `${countText(scanned, 'message')} looked at`,
+      );
     }
     return page;
   };

@@ -13,7 +13,7 @@ export interface Ran {
   /** The lines of stdout as JSON. */
   readonly rows: readonly Row[];
 }
-// biome-ignore lint/suspicious/noExplicitAny: rows are looked at by the tests that know them
+// biome-ignore lint/suspicious/noExplicitAny: rows are inspected by the tests that know them
 type Row = any;
 
 export interface CommandRig {

@@ -81,9 +81,9 @@ export async function startChild(
     child.disconnect();
     child.unref();
   };
-  const looking = waits && setInterval(() => reportWaiting(log, waits), 1_000);
+  const logPoller = waits && setInterval(() => reportWaiting(log, waits), 1_000);
   const serving = Promise.race([once(child, 'message', { signal }), ended]).finally(() =>
-    clearInterval(looking),
+    clearInterval(logPoller),
   );
   const first = await serving.catch(async (error: unknown) => {
     await stop();

@@ -46,7 +46,7 @@ interface Chapter {
 const calmMs = { first: 12_000, between: 6_000 };
 /** The longest wait for any step, also for the user's repair. */
 const patienceMs = 90_000;
-const lookEveryMs = 1_000;
+const pollEveryMs = 1_000;
 /** The workers need about three minutes for a flood of this size. */
 const floodSize = 1_000;
 /** The healthy jobs before the flood. A busy machine needs more time for them. */
@@ -173,7 +173,7 @@ async function comesTrue(
   check: () => boolean | Promise<boolean>,
   signal: AbortSignal,
 ): Promise<boolean> {
-  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += lookEveryMs) {
+  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += pollEveryMs) {
     signal.throwIfAborted();
     try {
       if (await check()) {
@@ -184,7 +184,7 @@ async function comesTrue(
         throw error;
       }
     }
-    await pause(lookEveryMs, signal);
+    await pause(pollEveryMs, signal);
   }
   return false;
 }

@@ -120,7 +120,7 @@ test('a new screen selects the worst incident, although its stand-in lacked that
   };
   return withScreen({ given }, async (ui, client) => {
     await ui.until(/▸ ! Late: no consumers +waiting/);
-    await ui.lookAway(async () => {
+    await ui.withPollsPaused(async () => {
       await client.queues.create({ name: 'full', maxLength: 1 });
       await client.queue('full').send({ payload: 1 });
       mock.method(client.queues, 'list', timeOut);

@@ -19,7 +19,7 @@ import type { PollCall, PollOptions, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type ListedGroup, nounOf } from '../views/queues/queues.ts';
 import { fetchWindow, words } from '../views/resource-page.ts';
-import { incidentLook, troublesIn, worstFirst } from './verdict.ts';
+import { incidentStyle, troublesIn, worstFirst } from './verdict.ts';
 
 export interface Incidents {
   readonly incidents: readonly CurrentIncident[];
@@ -60,7 +60,7 @@ export function readIncidents(screen: Screen): Reading<Incidents> {
     const listed = value?.incidents.filter((one) => error === undefined || !isOfNode(one)) ?? [];
     const incidents = withNodeCauses(listed, cluster ? causesIn(cluster) : []);
     last.sources = sources;
-    last.value = { unlisted: 0, ...value, incidents: worstFirst(incidents, incidentLook) };
+    last.value = { unlisted: 0, ...value, incidents: worstFirst(incidents, incidentStyle) };
   }
   return { ...reading, value: last.value };
 }

@@ -8,7 +8,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
-import { onlyLooks } from '../../../broker/test/incidents/on-call.ts';
+import { readOnlyCommands } from '../../../broker/test/incidents/on-call.ts';
 import { adviceOf, commandLines, generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
 import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/node-causes.ts';
@@ -48,7 +48,7 @@ const referenceRow = (cause: string) =>
   reference.find((line) => line.startsWith(`| \`${cause}\` |`)) ?? '';
 
 /** Opens a new screen of 80×24, and returns the words of home's details and of the map. */
-async function lookAtScreen(): Promise<{ home: string; map: string }> {
+async function captureScreen(): Promise<{ home: string; map: string }> {
   await using client = await connect({ context: 'ana' });
   await using ui = new TestScreen(client);
   await ui.until(/● live/);
@@ -96,14 +96,14 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   for (const line of ['queue why q', 'why --by-cause']) {
     const { out } = await run(line, onTerminal);
     expectParts(line, out, says, action!, ...more, ...reason.look);
-    assert.match(/chasqui .*/.exec(out)![0], onlyLooks);
+    assert.match(/chasqui .*/.exec(out)![0], readOnlyCommands);
   }
   if (!changedFromTheStart.includes(cause)) {
     for (const command of [reason.command, ...listed[0].commands]) {
-      assert.match(command, onlyLooks);
+      assert.match(command, readOnlyCommands);
     }
   }
-  const { home, map } = await lookAtScreen();
+  const { home, map } = await captureScreen();
   const { title } = listed[0];
   const brief = (await run('why', onTerminal)).out;
   const [headline, ...lines] = brief.trimEnd().split('\n  ');
@@ -179,10 +179,10 @@ test('each cause of the broker has the same words and the same advice everywhere
         [[cause, says, text]],
       );
       for (const command of rows[0].commands) {
-        assert.match(command, onlyLooks);
+        assert.match(command, readOnlyCommands);
       }
       expectParts('why', (await run('why', onTerminal)).out, says, text, ...rows[0].commands);
-      expectParts('home', (await lookAtScreen()).home, says, text);
+      expectParts('home', (await captureScreen()).home, says, text);
       expectParts('the reference page', referenceRow(cause), nodeRowOf(cause)!.advise({}).text);
       mock.restoreAll();
     }

@@ -31,7 +31,7 @@ import { actionText } from './advice-text.ts';
 import { isOfCluster } from './current-incidents.ts';
 import { openAction, readReport, repairsOf } from './incident-actions.ts';
 import type { IncidentRow } from './shown-incidents.ts';
-import { incidentLook } from './verdict.ts';
+import { incidentStyle } from './verdict.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
 interface Part {
@@ -76,7 +76,7 @@ export function detailsBox(
   around: Surroundings,
 ): Box {
   const { group } = row;
-  const { sign, token } = incidentLook(row);
+  const { sign, token } = incidentStyle(row);
   const { title, scope } = headingOf(screen, row, size.width, around);
 
   const chart = group && readChart(screen, undefined, group);

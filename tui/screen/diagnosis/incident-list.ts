@@ -12,7 +12,7 @@ import { type Incidents, readIncidents } from './current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
 import { detailsBox } from './incident-details.ts';
 import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
-import { incidentLook } from './verdict.ts';
+import { incidentStyle } from './verdict.ts';
 
 /** The time for which the list keeps the space of rows that have gone. */
 const keptMs = 10_000;
@@ -58,7 +58,7 @@ export class IncidentList extends List<IncidentRow> {
         },
         spoken: (row) => `${scopeText(row)} ${headlineOf(row)}`,
       },
-      rowToken: (row) => incidentLook(row).token,
+      rowToken: (row) => incidentStyle(row).token,
       empty: () => [],
       copy: (row) => [headlineOf(row), 'the incident'],
       onMove,
@@ -221,7 +221,7 @@ export class IncidentList extends List<IncidentRow> {
 
   /** The sign, the queue, the headline and the start. The headline gets the space that is left. */
   #rowLine(row: IncidentRow): Line {
-    const { sign, token } = incidentLook(row);
+    const { sign, token } = incidentStyle(row);
     const longest = Math.max(...this.#shown.map((one) => textWidth(scopeText(one))));
     const nameWidth = Math.min(longest, Math.floor(namesShare * this.#rowWidth));
     const name = truncateName(scopeText(row), nameWidth);

@@ -21,7 +21,7 @@ import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { type Line, paragraph, span } from '../terminal/line.ts';
 import { showResource, words } from '../views/resource-page.ts';
-import { harmlessLook, signedLines } from './verdict.ts';
+import { harmlessStyle, signedLines } from './verdict.ts';
 
 const everyMs = 5_000;
 const listedMax = 200;
@@ -44,7 +44,7 @@ export function lastIncidentLines(
   }
 
   const hint = `${keysOf('incidents')[0]} lists incidents`;
-  return signedLines(harmlessLook, `${lastIncidentText(last, isFine)} ${hint}`, width);
+  return signedLines(harmlessStyle, `${lastIncidentText(last, isFine)} ${hint}`, width);
 }
 
 /** The action that lists the incidents of a queue or subscription, or without one all. */

@@ -5,7 +5,7 @@ import { type GroupName, groupClient } from '../messages/message.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Line } from '../terminal/line.ts';
-import { severityLooks, signedLines } from './verdict.ts';
+import { severityStyles, signedLines } from './verdict.ts';
 
 /** The lines about a group's refused programs. They may be the only sign of its trouble. */
 export function refusalLines(screen: Screen, group: GroupName, width: number): Line[] {
@@ -15,6 +15,6 @@ export function refusalLines(screen: Screen, group: GroupName, width: number): L
 
   const { target } = screen.connection;
   return (first?.refusals ?? []).flatMap(({ details, advice }) =>
-    signedLines(severityLooks.warning, [...details, aimCommands(advice, target)].join(' '), width),
+    signedLines(severityStyles.warning, [...details, aimCommands(advice, target)].join(' '), width),
   );
 }

@@ -10,7 +10,7 @@ import { effects } from '../../../proto/diagnosis/effects.ts';
 import { effectOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';
-import { incidentLook } from './verdict.ts';
+import { incidentStyle } from './verdict.ts';
 
 export interface IncidentRow extends CurrentIncident {
   /** The queue or subscription that the details explain, and that the keys act on. */
@@ -72,7 +72,7 @@ function rowOf(incident: CurrentIncident, earlier: IncidentRow | undefined): Inc
   return { ...incident, id: earlier?.id ?? String(++rowCount), group };
 }
 
-const classOf = (row: IncidentRow): string => `${incidentLook(row).sign} ${row.harm}`;
+const classOf = (row: IncidentRow): string => `${incidentStyle(row).sign} ${row.harm}`;
 
 /**
  * Keeps the rows of equal sign and harm in the order in which they were `shown`. A row that is new,

@@ -10,7 +10,7 @@ import {
   verdict,
 } from '../../../proto/diagnosis/verdict.ts';
 import type { CurrentIncident } from '../../client/client.ts';
-import { incidentLook, lookOf, troublesIn } from './verdict.ts';
+import { incidentStyle, reasonStyle, troublesIn } from './verdict.ts';
 
 const reason = (cause: string): Reason => ({ cause, since: null, facts: {}, sentence: '' });
 const now = 10_000_000;
@@ -32,15 +32,15 @@ const withDeadLetter = (ageMs: number): Health => ({
 test('each sign has one colour, and a worse sign comes first', () => {
   const dropping = { ...reason('full'), facts: { overflow: 'drop-oldest' } };
   const troubles = troublesIn([dropping, ...causes.map(reason)]);
-  const looks = troubles.map(lookOf).map(({ sign, token }) => `${sign} ${token}`);
-  const changes = looks.filter((look, index) => look !== looks[index - 1]);
+  const styles = troubles.map(reasonStyle).map(({ sign, token }) => `${sign} ${token}`);
+  const changes = styles.filter((style, index) => style !== styles[index - 1]);
   assert.equal(changes, ['✖ danger', '! warn', '· muted']);
 });
 
 test('an incident has the sign of its worst cause, unless that only drops messages', () => {
   const signOf = (harm: Harm, ...own: [kind: string, severity: Severity][]) => {
     const incident = { harm, causes: own.map(([kind, severity]) => ({ kind, severity })) };
-    return incidentLook(incident as CurrentIncident).sign;
+    return incidentStyle(incident as CurrentIncident).sign;
   };
   assert.is(signOf('late', ['held_too_long', 'warning'], ['error', 'failure']), '✖');
   assert.is(signOf('late', ['paused', 'warning'], ['full', 'failure']), '!');
@@ -57,7 +57,7 @@ test('a failing queue sorts above a larger one without consumers', () => {
 test('old dead letters are neither red nor a trouble, also beside a warning', () => {
   const why = verdict(withDeadLetter(3_600_000), true);
   assert.equal(
-    why.map((each) => lookOf(each).token),
+    why.map((each) => reasonStyle(each).token),
     ['warn', 'muted'],
   );
   assert.equal(troublesIn(why), [why[0]]);

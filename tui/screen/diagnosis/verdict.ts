@@ -16,70 +16,70 @@ import { type Line, span } from '../terminal/line.ts';
 import { wrapWords } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 
-interface VerdictLook {
+interface VerdictStyle {
   readonly sign: string;
   readonly token: Token;
 }
 
 /** The sign and colour of each severity. */
-export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
+export const severityStyles: Readonly<Record<Severity, VerdictStyle>> = {
   failure: { sign: '✖', token: 'danger' },
   warning: { sign: '!', token: 'warn' },
   fine: { sign: '✔', token: 'ok' },
 };
 
-/** The look of a harmless fact, or of a trouble that is over. */
-export const harmlessLook: VerdictLook = { sign: '·', token: 'muted' };
+/** The style of a harmless fact, or of a trouble that is over. */
+export const harmlessStyle: VerdictStyle = { sign: '·', token: 'muted' };
 
-/** All looks, the worst first. Every list of troubles has this order. */
-const looks = [severityLooks.failure, severityLooks.warning, harmlessLook, severityLooks.fine];
+/** All styles, the worst first. Every list of troubles has this order. */
+const styles = [severityStyles.failure, severityStyles.warning, harmlessStyle, severityStyles.fine];
 
-/** The look of a trouble. A failure of the broker, or a loss of messages, is always a failure. */
-function troubleLook(harm: Harm, severity: Severity): VerdictLook {
+/** The style of a trouble. A failure of the broker, or a loss of messages, is always a failure. */
+function troubleStyle(harm: Harm, severity: Severity): VerdictStyle {
   if (harm === 'broker' || harm === 'lost') {
-    return severityLooks.failure;
+    return severityStyles.failure;
   }
-  return harm === 'dropped' ? harmlessLook : severityLooks[severity];
+  return harm === 'dropped' ? harmlessStyle : severityStyles[severity];
 }
 
 /** The sign and colour of a finding. */
-export function lookOf(reason: Reason): VerdictLook {
+export function reasonStyle(reason: Reason): VerdictStyle {
   const severity = severityOf(reason);
   if (severity !== 'fine') {
-    return troubleLook(effects[effectOf(reason)].harm, severity);
+    return troubleStyle(effects[effectOf(reason)].harm, severity);
   }
-  return harmlessLook;
+  return harmlessStyle;
 }
 
 /** The sign and colour of an incident: those of its worst cause. */
-export function incidentLook({ harm, causes: own }: CurrentIncident): VerdictLook {
+export function incidentStyle({ harm, causes: own }: CurrentIncident): VerdictStyle {
   // The harm already says whether a full queue refuses messages, or only drops them.
   const fails = own.some(({ kind, severity }) => severity === 'failure' && kind !== 'full');
-  return troubleLook(harm, fails ? 'failure' : 'warning');
+  return troubleStyle(harm, fails ? 'failure' : 'warning');
 }
 
 /** The sign and colour of a queue's or subscription's worst trouble, if it has any. */
-export function worstLook(why: readonly Reason[]): VerdictLook | undefined {
+export function worstStyle(why: readonly Reason[]): VerdictStyle | undefined {
   const [worst] = troublesIn(why);
-  return worst && lookOf(worst);
+  return worst && reasonStyle(worst);
 }
 
-const placeOf = (look: VerdictLook = severityLooks.fine): number => looks.indexOf(look);
+const placeOf = (style: VerdictStyle = severityStyles.fine): number => styles.indexOf(style);
 
 /** Sorts rows by their signs, the worst first. Rows with the same sign keep their order. */
 export function worstFirst<Row>(
   rows: readonly Row[],
-  lookOfRow: (row: Row) => VerdictLook | undefined,
+  styleOfRow: (row: Row) => VerdictStyle | undefined,
 ): Row[] {
-  return rows.toSorted((a, b) => placeOf(lookOfRow(a)) - placeOf(lookOfRow(b)));
+  return rows.toSorted((a, b) => placeOf(styleOfRow(a)) - placeOf(styleOfRow(b)));
 }
 
 /** A number above 0 that is larger for a worse trouble: by its sign, and then by its cause. */
 export const weightOf = (trouble: Reason): number =>
-  (looks.length - placeOf(lookOf(trouble))) * causes.length - rankOf(trouble);
+  (styles.length - placeOf(reasonStyle(trouble))) * causes.length - rankOf(trouble);
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
-export function signedLines({ sign, token }: VerdictLook, text: string, width: number): Line[] {
+export function signedLines({ sign, token }: VerdictStyle, text: string, width: number): Line[] {
   return wrapWords(text, width - 4).map((words, row) => [
     span(` ${row === 0 ? sign : ' '} `, token),
     span(words),
@@ -108,7 +108,7 @@ export function countToken(why: readonly Reason[], ...counts: readonly Count[]):
   const trouble = troublesIn(why).find((reason) =>
     counts.some((count) => count === countOf(reason)),
   );
-  return trouble && lookOf(trouble).token;
+  return trouble && reasonStyle(trouble).token;
 }
 
 /**

@@ -39,7 +39,7 @@ type ListSource<Row> =
       window(query: RowsQuery, call: PollCall): Promise<ListWindow<Row>>;
     };
 
-/** The look of rows that have no columns and no headings. */
+/** The style of rows that have no columns and no headings. */
 interface RowLines<Row> {
   line(row: Row, width: number): Line;
   /** The row for a screen reader. */

@@ -99,7 +99,7 @@ const tokens = {
   done: 'chart-out',
   failed: 'chart-failed',
 } as const;
-const timeLooks = {
+const timeStyles = {
   waitMs: { label: 'wait', token: 'chart-backlog' },
   runMs: { label: 'run', token: 'chart-out' },
 } as const;
@@ -188,7 +188,7 @@ function describeTimes(name: TimeMeasure, samples: Samples) {
   const unit = timeUnits.find((size) => longest >= size)!;
   const top = unit * roundUp(longest / unit);
   return {
-    ...timeLooks[name],
+    ...timeStyles[name],
     now: latest === null ? '?' : runTimeWords(latest),
     top,
     topText: runTimeWords(top),

@@ -2,8 +2,8 @@ import { type Instance, render, Text, useApp, useIsScreenReaderEnabled } from 'i
 import { useRef } from 'react';
 import type { Frame } from '../frame.ts';
 import { FullScreen } from './components/full-screen.tsx';
-import { LookContext } from './components/row.tsx';
-import { type Look, lookOf } from './look.ts';
+import { TerminalStyleContext } from './components/row.tsx';
+import { detectTerminalStyle, type TerminalStyle } from './look.ts';
 
 /** The parts of Ink that exist only inside a component. */
 interface InkParts {
@@ -17,19 +17,22 @@ export class InkDisplay {
   readonly ended: Promise<unknown>;
   readonly #parts: InkParts = { isSpoken: false, suspend: (work) => work() };
   readonly #instance: Instance;
-  #look = lookOf(process.env, process.stdout.getColorDepth());
+  #terminalStyle = detectTerminalStyle(process.env, process.stdout.getColorDepth());
   #hasEnded = false;
 
   constructor() {
-    this.#instance = render(<App frame={undefined} look={this.#look} parts={this.#parts} />, {
-      alternateScreen: true,
-      incrementalRendering: true,
-      // `FramePacer` limits the frames. The frame for a key must not wait.
-      maxFps: 1_000,
-      patchConsole: false,
-      exitOnCtrlC: false,
-      interactive: true,
-    });
+    this.#instance = render(
+      <App frame={undefined} terminalStyle={this.#terminalStyle} parts={this.#parts} />,
+      {
+        alternateScreen: true,
+        incrementalRendering: true,
+        // `FramePacer` limits the frames. The frame for a key must not wait.
+        maxFps: 1_000,
+        patchConsole: false,
+        exitOnCtrlC: false,
+        interactive: true,
+      },
+    );
     this.ended = this.#instance.waitUntilExit().finally(() => {
       this.#hasEnded = true;
     });
@@ -42,8 +45,8 @@ export class InkDisplay {
 
   /** Sets the brightness of the background for the next frames. */
   setBackground(background: number): void {
-    if (background !== this.#look.background) {
-      this.#look = { ...this.#look, background };
+    if (background !== this.#terminalStyle.background) {
+      this.#terminalStyle = { ...this.#terminalStyle, background };
     }
   }
 
@@ -55,7 +58,9 @@ export class InkDisplay {
     if (this.#hasEnded) {
       return;
     }
-    this.#instance.rerender(<App frame={frame} look={this.#look} parts={this.#parts} />);
+    this.#instance.rerender(
+      <App frame={frame} terminalStyle={this.#terminalStyle} parts={this.#parts} />,
+    );
     await this.#instance.waitUntilRenderFlush();
   }
 
@@ -71,11 +76,11 @@ export class InkDisplay {
 
 interface AppProps {
   readonly frame: Frame | undefined;
-  readonly look: Look;
+  readonly terminalStyle: TerminalStyle;
   readonly parts: InkParts;
 }
 
-function App({ frame, look, parts }: AppProps) {
+function App({ frame, terminalStyle, parts }: AppProps) {
   parts.suspend = useApp().suspendTerminal;
   parts.isSpoken = useIsScreenReaderEnabled();
   const spoken = useRef({ moment: '', text: '' });
@@ -89,8 +94,8 @@ function App({ frame, look, parts }: AppProps) {
     return <Text>{spoken.current.text}</Text>;
   }
   return (
-    <LookContext value={look}>
+    <TerminalStyleContext value={terminalStyle}>
       <FullScreen {...frame.picture} />
-    </LookContext>
+    </TerminalStyleContext>
   );
 }

@@ -1,6 +1,6 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { toAscii } from './ascii.ts';
-import type { Look } from './look.ts';
+import type { TerminalStyle } from './look.ts';
 import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text-width.ts';
 import { type Styled, showsOnBlanks, styleChange, styleOf, type Token } from './theme.ts';
 
@@ -98,12 +98,12 @@ function sliceText(text: string, from: number, to: number): string {
  * Converts a line to terminal output. All text passes through here, and no control character gets
  * past.
  */
-export function paintLine(line: Line, look: Look): string {
+export function paintLine(line: Line, terminalStyle: TerminalStyle): string {
   let painted = '';
   let blanks = '';
   let last: readonly string[] = [];
   for (const each of line.filter(({ text }) => text !== '')) {
-    const style = styleOf(each, look);
+    const style = styleOf(each, terminalStyle);
     // Ink is slow with escape sequences, so plain blanks keep the style around them if that cannot
     // be seen.
     if (/^ +$/.test(each.text) && !showsOnBlanks(style)) {
@@ -117,7 +117,8 @@ export function paintLine(line: Line, look: Look): string {
       blanks = '';
     }
     painted +=
-      styleChange(last, style) + (look.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
+      styleChange(last, style) +
+      (terminalStyle.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
     last = style;
   }
   return painted + styleChange(last, []) + blanks;

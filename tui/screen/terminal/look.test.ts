@@ -3,11 +3,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { toAscii } from './ascii.ts';
 import { paintLine, span } from './line.ts';
-import { type Look, lookOf } from './look.ts';
+import { detectTerminalStyle, type TerminalStyle } from './look.ts';
 import { textWidth } from './text-width.ts';
 
 test('the console of Linux and a locale without UTF-8 get ASCII', () => {
-  const isAscii = (env: NodeJS.ProcessEnv) => lookOf({ TERM: 'xterm-256color', ...env }, 8).isAscii;
+  const isAscii = (env: NodeJS.ProcessEnv) =>
+    detectTerminalStyle({ TERM: 'xterm-256color', ...env }, 8).isAscii;
   for (const env of [
     { TERM: 'linux', LANG: 'C.UTF-8' },
     { LANG: 'C' },
@@ -41,7 +42,8 @@ test('a curve has a gradient, and labels are a readable grey, if the terminal ha
     span('a', 'muted'),
     ...[0, 0.9].map((shade) => ({ ...span('⣿', 'chart-in'), shade })),
   ];
-  const painted = (look: Look) => paintLine(row, look).replaceAll('\u001b', '');
+  const painted = (terminalStyle: TerminalStyle) =>
+    paintLine(row, terminalStyle).replaceAll('\u001b', '');
   assert.is(painted({ colors: 256 }), '[38;5;246ma[38;5;35m⣿[38;5;155m⣿[39m');
   assert.is(painted({ colors: 256, background: 255 }), '[38;5;242ma[38;5;65m⣿[38;5;22m⣿[39m');
   assert.is(painted({ colors: 16 }), '[2ma[22m[32m⣿⣿[39m');
@@ -53,7 +55,8 @@ test('the selected row keeps its colours on a tint that suits the background', (
     ...each,
     isSelected: true,
   }));
-  const painted = (look: Look) => paintLine(row, look).replaceAll('\u001b', '');
+  const painted = (terminalStyle: TerminalStyle) =>
+    paintLine(row, terminalStyle).replaceAll('\u001b', '');
   assert.is(painted({ colors: 256 }), '[48;5;237m[97ma[38;5;221m![38;5;114m▂[39m[49m');
   assert.is(painted({ colors: 256, background: 255 }), '[48;5;254ma[38;5;130m![38;5;28m▂[39m[49m');
   assert.is(painted({ colors: 16 }), '[7ma![27m[32m▂[39m');
@@ -62,7 +65,7 @@ test('the selected row keeps its colours on a tint that suits the background', (
 
 test('a terminal has 256 colours unless its name promises fewer, or the user asks for fewer', () => {
   const colorsOf = (env: NodeJS.ProcessEnv) =>
-    lookOf(env, WriteStream.prototype.getColorDepth(env)).colors;
+    detectTerminalStyle(env, WriteStream.prototype.getColorDepth(env)).colors;
   const rich = [
     'tmux-256color',
     'screen-256color',

@@ -1,5 +1,5 @@
 /** The abilities and the background of a terminal. */
-export interface Look {
+export interface TerminalStyle {
   readonly colors: 0 | 16 | 256;
   /** The brightness of the background, from 0 to 255. The default is that of a usual dark theme. */
   readonly background?: number;
@@ -20,10 +20,10 @@ const oldNames =
 export const isConsole = ({ TERM = '' }: NodeJS.ProcessEnv): boolean => consoleNames.test(TERM);
 
 /**
- * Reads the look from the environment. `colorBits` is Node's estimate. Without any locale, as in
- * most containers, Unicode is assumed.
+ * Reads the terminal's style from the environment. `colorBits` is Node's estimate. Without any
+ * locale, as in most containers, Unicode is assumed.
  */
-export function lookOf(env: NodeJS.ProcessEnv, colorBits: number): Look {
+export function detectTerminalStyle(env: NodeJS.ProcessEnv, colorBits: number): TerminalStyle {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || 'UTF-8';
   return {
     colors: colorsOf(env, colorBits),
@@ -32,7 +32,7 @@ export function lookOf(env: NodeJS.ProcessEnv, colorBits: number): Look {
   };
 }
 
-function colorsOf(env: NodeJS.ProcessEnv, colorBits: number): Look['colors'] {
+function colorsOf(env: NodeJS.ProcessEnv, colorBits: number): TerminalStyle['colors'] {
   if (env.NO_COLOR) {
     return 0;
   }

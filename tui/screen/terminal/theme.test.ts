@@ -114,9 +114,9 @@ for (const colors of [0, 16, 256] as const) {
     const faint = new Set<string>();
     for (const terminal of emulated) {
       const [red, green, blue] = terminal.background;
-      const look = { colors, background: 0.3 * red! + 0.6 * green! + 0.1 * blue! };
+      const terminalStyle = { colors, background: 0.3 * red! + 0.6 * green! + 0.1 * blue! };
       for (const styled of everyText) {
-        const style = styleOf(styled, look);
+        const style = styleOf(styled, terminalStyle);
         const ratio = contrastOf(style, terminal);
         if (ratio < contrastMin) {
           faint.add(`${styled.token} as ${style} in ${terminal.name}: ${ratio.toFixed(1)}`);
@@ -130,22 +130,22 @@ for (const colors of [0, 16, 256] as const) {
 test('danger, warning and health differ in every theme that has colours', () => {
   for (const colors of [16, 256] as const) {
     for (const background of [0, 255]) {
-      const looks = (['danger', 'warn', 'ok'] as const).map((token) =>
+      const terminalStyles = (['danger', 'warn', 'ok'] as const).map((token) =>
         styleOf({ token }, { colors, background }).join(),
       );
-      assert.is(new Set(looks).size, 3, looks.join(' '));
+      assert.is(new Set(terminalStyles).size, 3, terminalStyles.join(' '));
     }
   }
 });
 
 test('all text in a row has the colour of the row, also under the cursor', () => {
-  const looks = ([16, 256] as const).flatMap((colors) =>
+  const terminalStyles = ([16, 256] as const).flatMap((colors) =>
     [0, 255].map((background) => ({ colors, background })),
   );
-  for (const look of looks) {
+  for (const terminalStyle of terminalStyles) {
     for (const isSelected of [false, true]) {
       const colorOf = (styled: Styled) =>
-        styleOf({ ...styled, isSelected }, look)
+        styleOf({ ...styled, isSelected }, terminalStyle)
           .filter((parameter) => parameter !== '1')
           .join();
       const colorsIn = (rowToken: Token) => tokens.map((token) => colorOf({ token, rowToken }));

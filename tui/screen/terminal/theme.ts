@@ -1,4 +1,4 @@
-import type { Look } from './look.ts';
+import type { TerminalStyle } from './look.ts';
 
 const bold = 1;
 const dim = 2;
@@ -48,11 +48,11 @@ const styles = {
   'context-cyan': [inverse, cyan],
 };
 
-/** The role of a piece of text, which decides its look. */
+/** The role of a piece of text, which decides its style. */
 export type Token = keyof typeof styles;
 export const tokens = Object.keys(styles) as Token[];
 
-/** The properties of a text that decide its look. */
+/** The properties of a text that decide its style. */
 export interface Styled {
   readonly token?: Token | undefined;
   /** Whether the text matches the search. Matches are underlined. */
@@ -120,45 +120,49 @@ const gradients: Partial<Record<Token, Record<'dark' | 'light', readonly number[
 
 /** The brightness of a usual dark background, for a terminal that does not report its own. */
 const usualBackground = 24;
-const isLight = ({ background = usualBackground }: Look): boolean => background > 127;
+const isLight = ({ background = usualBackground }: TerminalStyle): boolean => background > 127;
 const isHue = (parameter: number): boolean => parameter >= red;
 
 /** The SGR parameters of a text. Bold, dim, underline and inverse also apply without colours. */
-export function styleOf(styled: Styled, look: Look): string[] {
-  const style = rowStyleOf(styled, look) ?? ownStyleOf(styled, look);
+export function styleOf(styled: Styled, terminalStyle: TerminalStyle): string[] {
+  const style = rowStyleOf(styled, terminalStyle) ?? ownStyleOf(styled, terminalStyle);
   return styled.isMatch ? [...style, String(underline)] : style;
 }
 
-function ownStyleOf(styled: Styled, look: Look): string[] {
+function ownStyleOf(styled: Styled, terminalStyle: TerminalStyle): string[] {
   const { token = 'plain', isSelected } = styled;
   return isSelected || token === 'selected'
-    ? selectedStyleOf(token, look)
-    : usualStyleOf(styled, look);
+    ? selectedStyleOf(token, terminalStyle)
+    : usualStyleOf(styled, terminalStyle);
 }
 
 const parametersOf = (token: Token = 'plain'): readonly number[] => styles[token];
 
 /** The style of a text in a row that has a colour. Undefined in any other row. */
-function rowStyleOf({ token, rowToken, isSelected = false }: Styled, look: Look) {
+function rowStyleOf({ token, rowToken, isSelected = false }: Styled, terminalStyle: TerminalStyle) {
   if (!parametersOf(rowToken).some(isHue)) {
     return undefined;
   }
 
   // The selected row is inverse in a terminal with few colours. Its colour is then the background.
-  const isInverse = isSelected && look.colors !== 256;
-  const colored = ownStyleOf({ token: rowToken, isSelected: isSelected && !isInverse }, look);
+  const isInverse = isSelected && terminalStyle.colors !== 256;
+  const colored = ownStyleOf(
+    { token: rowToken, isSelected: isSelected && !isInverse },
+    terminalStyle,
+  );
   const hue = colored.filter((parameter) => !isWeight(parameter));
   if (isInverse) {
     return [...hue, String(inverse)];
   }
 
-  const isBold = parametersOf(token).includes(bold) && !(look.colors === 16 && isLight(look));
+  const isBold =
+    parametersOf(token).includes(bold) && !(terminalStyle.colors === 16 && isLight(terminalStyle));
   return isBold ? [...hue, String(bold)] : hue;
 }
 
-function usualStyleOf(styled: Styled, look: Look): string[] {
+function usualStyleOf(styled: Styled, terminalStyle: TerminalStyle): string[] {
   const { token = 'plain' } = styled;
-  if (look.colors === 0) {
+  if (terminalStyle.colors === 0) {
     return inPalette(token, {});
   }
   const parameters: readonly number[] = styles[token];
@@ -166,8 +170,8 @@ function usualStyleOf(styled: Styled, look: Look): string[] {
   if (hue !== undefined && parameters.includes(inverse)) {
     return [...badges[hue]!];
   }
-  const theme = isLight(look) ? 'light' : 'dark';
-  if (look.colors === 16) {
+  const theme = isLight(terminalStyle) ? 'light' : 'dark';
+  if (terminalStyle.colors === 16) {
     if (theme === 'dark') {
       return inPalette(token, palettes.dark);
     }
@@ -199,16 +203,16 @@ function styleIn256({ token = 'plain', shade }: Styled, theme: 'dark' | 'light')
  * The style in the selected row: on a grey near the background, or inverse if the terminal has no
  * such grey.
  */
-function selectedStyleOf(token: Token, look: Look): string[] {
+function selectedStyleOf(token: Token, terminalStyle: TerminalStyle): string[] {
   // An inverse chart would look upside down.
-  if (look.colors !== 256) {
-    return token.startsWith('chart') ? usualStyleOf({ token }, look) : [String(inverse)];
+  if (terminalStyle.colors !== 256) {
+    return token.startsWith('chart') ? usualStyleOf({ token }, terminalStyle) : [String(inverse)];
   }
-  const { background = usualBackground } = look;
-  const brightness = background + (isLight(look) ? -25 : 35);
+  const { background = usualBackground } = terminalStyle;
+  const brightness = background + (isLight(terminalStyle) ? -25 : 35);
   // The colours 232 to 255 are greys, in steps of 10.
   const tint = `48;5;${231 + Math.round(brightness / 10)}`;
-  if (isLight(look)) {
+  if (isLight(terminalStyle)) {
     return [tint, ...inPalette(token, palettes.light)];
   }
   const style = inPalette(token, palettes.darkSelected);

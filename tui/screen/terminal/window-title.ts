@@ -1,5 +1,5 @@
 import { toAscii } from './ascii.ts';
-import { lookOf } from './look.ts';
+import { detectTerminalStyle } from './look.ts';
 import { rowText, truncateText } from './text-width.ts';
 
 const titleWidthMax = 120;
@@ -17,7 +17,7 @@ export class WindowTitle {
   constructor(output: { write(text: string): unknown }, env: NodeJS.ProcessEnv) {
     // The Linux console has no title.
     this.#write = (sequence) => env.TERM === 'linux' || output.write(sequence);
-    this.#isAscii = lookOf(env, 1).isAscii === true;
+    this.#isAscii = detectTerminalStyle(env, 1).isAscii === true;
   }
 
   /** Saves the earlier title, and shows the screen's. */

@@ -63,7 +63,7 @@ export class TestScreen implements AsyncDisposable {
    */
   #drawn = { content: '', text: '' };
   #steadyMs = 0;
-  /** The steps of `lookAway`, for which every poll waits. */
+  /** The steps of `withPollsPaused`, for which every poll waits. */
   #absence = Promise.resolve();
 
   constructor(client: Chasqui, setup: Setup = {}) {
@@ -144,7 +144,7 @@ export class TestScreen implements AsyncDisposable {
    * Changes the broker in several steps, which the screen sees as one. Its polls run on the real
    * clock, so one of them could otherwise fall between two steps.
    */
-  async lookAway(steps: () => Promise<unknown>): Promise<void> {
+  async withPollsPaused(steps: () => Promise<unknown>): Promise<void> {
     const absence = Promise.withResolvers<void>();
     this.#absence = absence.promise;
     this.screen.connection.polls.refresh(); // Drops the requests that are on their way.

@@ -7,7 +7,7 @@ import {
 } from '../../../proto/text/list-search.ts';
 import { type Listed, type ListWindow, listWindow } from '../../operations/lists-and-totals.ts';
 import { bytesText } from '../../text/numbers.ts';
-import { advisedKeys, worstFirst, worstLook } from '../diagnosis/verdict.ts';
+import { advisedKeys, worstFirst, worstStyle } from '../diagnosis/verdict.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
 import type { Meaning } from '../keys.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
@@ -56,9 +56,9 @@ export async function fetchWindow<N extends Noun>(
  */
 function bySigns<Row extends ListedResource>(window: ListWindow<Row>): ListWindow<Row> {
   const { items, start, total } = window;
-  const lookOf = (row: Row) => ('why' in row ? worstLook(row.why) : undefined);
-  const hasAllTroubles = start === 0 && (items.length >= total || !items.every(lookOf));
-  return hasAllTroubles ? { ...window, items: worstFirst(items, lookOf) } : window;
+  const styleOfRow = (row: Row) => ('why' in row ? worstStyle(row.why) : undefined);
+  const hasAllTroubles = start === 0 && (items.length >= total || !items.every(styleOfRow));
+  return hasAllTroubles ? { ...window, items: worstFirst(items, styleOfRow) } : window;
 }
 
 /** Lowers the bars of a sparkline, so that it does not melt into the one in the row above. */
@@ -191,7 +191,7 @@ export function resourcePage<Row extends ListedResource>(
     get footerKeys(): Meaning[] {
       const row = screen.focused(screen.pages[0]) === list ? list.selected : undefined;
       const why = row && 'why' in row ? row.why : [];
-      return worstLook(why) ? [...advisedKeys(why), 'open'] : [];
+      return worstStyle(why) ? [...advisedKeys(why), 'open'] : [];
     },
     select: (name) => list.select(name),
     actions: () => [

@@ -70,7 +70,7 @@ function secretsFrom({ vault, diary, spy }: Granted): string[] {
 /**
  * Visits home and the map with the cursor in each pane, and returns all that was drawn or spoken.
  */
-async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Promise<string> {
+async function visitAllViews(client: Chasqui, meanwhile: () => Promise<void>): Promise<string> {
   await using ui = new TestScreen(client, { view: 'home' });
   const seen = new Set<string>();
   const update = ui.session.update.bind(ui.session);
@@ -97,9 +97,9 @@ async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Prom
 test('whatever permissions a user has, home and the map show no name, payload or error that the user may not see', () =>
   withNodeAndClient(async (admin, node) => {
     await createSecrets(admin);
-    const look = (client: Chasqui) => lookAround(client, () => sendSecrets(admin));
+    const visit = (client: Chasqui) => visitAllViews(client, () => sendSecrets(admin));
     const none = { vault: [], diary: [], spy: [] };
-    const byAdmin = await look(admin);
+    const byAdmin = await visit(admin);
     // The admin sees the secrets, so the same keys would find them for another user.
     for (const text of secretsFrom(none)) {
       assert.match(byAdmin, text);
@@ -113,7 +113,7 @@ test('whatever permissions a user has, home and the map show no name, payload or
         for (const name of given) {
           await admin.grants.put('eve', name, [...granted[name]]);
         }
-        const seen = await look(eve);
+        const seen = await visit(eve);
         for (const name of given) {
           await admin.grants.remove('eve', name);
         }

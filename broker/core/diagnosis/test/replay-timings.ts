@@ -15,7 +15,7 @@ import {
   start,
 } from './simulated-queue.ts';
 
-export interface Look {
+export interface Observation {
   readonly at: number;
   readonly ready: number;
   /** The true wait of the oldest ready message. */
@@ -37,15 +37,15 @@ const recordMs = 2_000;
 const extendMs = 10_000;
 const identityOf = (consumer: string) => ({ user: 'u', consumer });
 
-/** Looks at the queue every `lookMs`, and at its end. */
+/** Observes the queue every `observeMs`, and at its end. */
 export function replay(
   plan: Plan,
   isExtending: Extends,
-  lookMs = 30_000,
+  observeMs = 30_000,
   { events } = simulate(plan),
-): Look[] {
+): Observation[] {
   const leader = new Leader(plan);
-  const looks: Look[] = [];
+  const observations: Observation[] = [];
   let next = 0;
   for (let at = start + recordMs; at <= plan.now; at += recordMs) {
     while (next < events.length && events[next]!.at <= at) {
@@ -55,11 +55,11 @@ export function replay(
       leader.extend(isExtending, at);
     }
     leader.record(at);
-    if (at % lookMs === 0 || at + recordMs > plan.now) {
-      looks.push(leader.look(at));
+    if (at % observeMs === 0 || at + recordMs > plan.now) {
+      observations.push(leader.observe(at));
     }
   }
-  return looks;
+  return observations;
 }
 
 class Leader implements GroupState {
@@ -120,7 +120,7 @@ class Leader implements GroupState {
     this.#timings.record(() => this, at);
   }
 
-  look(at: number): Look {
+  observe(at: number): Observation {
     const timings = this.#timings.of(group);
     const observed = { state: this, timings, leaderSince: this.#since, now: at };
     const since = this.#ready.values().next().value?.sentAt;

@@ -6,7 +6,7 @@ import type { Random } from '../../simulation/random.ts';
 import { now } from './cluster-client.ts';
 import type { Fault, Storm } from './storm.ts';
 
-const lookMs = 300;
+const pollMs = 300;
 
 export const slowDisk: Fault = (storm, random) =>
   slowOneDisk(storm, random, 'disk: slow', async (disk, delayMs) => {
@@ -52,7 +52,7 @@ async function slowOneDisk(
       storm.map.partitions.some((one) => storm.map.isInSync(one, node.name))
     );
   };
-  const patience = { deadlineMs: slowStoreSettings.returnAfterMsMax, everyMs: lookMs };
+  const patience = { deadlineMs: slowStoreSettings.returnAfterMsMax, everyMs: pollMs };
   await waitUntil('the slow node is back', isBack, patience).catch(() =>
     storm.log(`${node.name} has not returned`),
   );
@@ -75,5 +75,5 @@ function watchReturns(storm: Storm, node: string): Disposable {
         storm.anomalies.push({ kind: 'comesAndGoes', text });
       }
     }
-  }, lookMs);
+  }, pollMs);
 }

@@ -82,11 +82,11 @@ function auditLimit({ ledger }: Audited, queue: NaiveQueue): void {
 async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void> {
   const { world, ledger } = simulation;
   const { name, isSubscription, places } = group;
-  const look = (router: Router): Promise<GroupView> =>
+  const inspect = (router: Router): Promise<GroupView> =>
     isSubscription
       ? router.subscriptions.get(world.actor, name)
       : router.getQueue(world.actor, name);
-  const view = await simulation.wait('a look', world.call('audit', look));
+  const view = await simulation.wait('a look', world.call('audit', inspect));
   if (view === undefined) {
     return;
   }

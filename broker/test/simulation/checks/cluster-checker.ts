@@ -48,19 +48,19 @@ export class ClusterChecker {
   }
 
   /** Checks the entries that each node has committed since the last call. */
-  look(): void {
+  check(): void {
     for (const { name, disk, runtime } of this.#nodes.values()) {
       if (runtime === undefined) {
         continue;
       }
-      this.#lookAt(name, disk, runtime.catalog);
+      this.#checkReplica(name, disk, runtime.catalog);
       for (const runner of runtime.queueRunners) {
-        this.#lookAt(name, disk, runner);
+        this.#checkReplica(name, disk, runner);
       }
     }
   }
 
-  #lookAt(name: string, disk: SimulatedDisk, { partition, log }: CheckedReplica): void {
+  #checkReplica(name: string, disk: SimulatedDisk, { partition, log }: CheckedReplica): void {
     const { highWatermark } = log;
     const seen = this.#seen.get(log) ?? 0;
     if (highWatermark === seen) {

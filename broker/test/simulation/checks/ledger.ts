@@ -496,7 +496,7 @@ export class Ledger extends SendLedger {
    */
   checkLog(): void {
     const seen = new Map<string, string>();
-    const look = (id: string, { payload }: { readonly payload: string }) => {
+    const check = (id: string, { payload }: { readonly payload: string }) => {
       // The model of schedules checks their messages, which repeat one payload.
       if (payload.startsWith(scheduledPayload) || this.copies.has(id)) {
         return;
@@ -511,12 +511,12 @@ export class Ledger extends SendLedger {
     };
     for (const [partition, { queues, published }] of this.partitions) {
       for (const message of published) {
-        look(`${partition}-${message.offset}`, message);
+        check(`${partition}-${message.offset}`, message);
       }
       for (const queue of queues.values()) {
         const isQueue = queue.filter === '';
         for (const message of isQueue ? queue.messages : []) {
-          look(`${partition}-${message.offset}`, message);
+          check(`${partition}-${message.offset}`, message);
         }
         for (const message of [...queue.former, ...queue.messages]) {
           this.#checkEnd(`${partition}-${message.offset}`, queue, message);

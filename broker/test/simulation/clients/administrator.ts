@@ -69,7 +69,7 @@ export class Administrator implements Participant {
       redrive: () => this.#groups.redrive(queue),
       delete: () => this.#groups.deleteOne(queue),
       browse: () => this.#groups.browse(queue),
-      look: () => this.#look(queue),
+      look: () => this.#inspect(queue),
       list: () => this.#list(),
     };
     return chores[chore]();
@@ -159,7 +159,7 @@ export class Administrator implements Participant {
   }
 
   /** Gets a queue and checks that its counts add up, even during other operations. */
-  async #look(queue: string): Promise<void> {
+  async #inspect(queue: string): Promise<void> {
     const { actor } = this.#world;
     await this.#attempt(`looks at ${queue}`, ['queue_not_found'], async (router) => {
       this.#groups.checkCounts(queue, (await router.getQueue(actor, queue)).counts);

@@ -43,7 +43,7 @@ export class Guest implements Participant {
     while (!this.#world.isEnding) {
       const actions = [
         () => this.browse(this.#random.pick(queues.names)),
-        () => this.#look(this.#random.pick(queues.names)),
+        () => this.#inspect(this.#random.pick(queues.names)),
         () => this.#list(),
         ...(topics.names.length === 0 ? [] : [() => this.#read(this.#random.pick(topics.names))]),
       ];
@@ -69,7 +69,7 @@ export class Guest implements Participant {
     return this.#ask('consume', work, topic);
   }
 
-  #look(queue: string): Promise<void> {
+  #inspect(queue: string): Promise<void> {
     return this.#ask(
       undefined,
       async (router, actor) => [(await router.getQueue(actor, queue)).name],

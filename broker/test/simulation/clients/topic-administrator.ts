@@ -93,7 +93,7 @@ export class TopicAdministrator implements Participant {
       seek: () => this.#seek(subscription),
       delete: () => this.#delete(subscription),
       browse: () => this.#groups.browse(subscription),
-      look: () => this.#look(subscription),
+      look: () => this.#inspect(subscription),
       status: () => this.#status(),
       list: () => this.#list(),
     };
@@ -307,7 +307,7 @@ export class TopicAdministrator implements Participant {
     });
   }
 
-  async #look(name: string): Promise<void> {
+  async #inspect(name: string): Promise<void> {
     await this.#attempt(`looks at ${name}`, ['subscription_not_found'], async (router) => {
       this.#groups.checkCounts(
         name,

@@ -5,7 +5,7 @@ import { nodeCauses } from '../../../router/diagnosis/node-causes.ts';
 import { ReplacedNode } from './replaced-node.ts';
 
 /** Asks n2, which does not lead, about the partition's move. */
-async function look(cluster: ReplacedNode) {
+async function observe(cluster: ReplacedNode) {
   const { simulation } = cluster;
   const asked = cluster.node('n2').call((router) => router.cluster(simulation.world.actor));
   await simulation.wait('the status', asked);
@@ -24,16 +24,16 @@ test('a move raises an alarm only while traffic outruns it, and leaves a counted
   await cluster.replace();
 
   await cluster.pass(3);
-  const early = await look(cluster);
+  const early = await observe(cluster);
   await cluster.pass(5);
-  const healthy = await look(cluster);
+  const healthy = await observe(cluster);
   assert.ok(healthy.remainingBytes! < early.remainingBytes!);
   assert.equal([healthy.causes, healthy.underReplicated], [[], 0]);
 
   // The new replica copies 25 messages per second.
   cluster.queue.messagesPerSecond = 30;
   await cluster.pass(80);
-  const stalled = await look(cluster);
+  const stalled = await observe(cluster);
   assert.equal(stalled.causes, ['The move of partition 1 to n4 is stalled']);
   assert.is(stalled.underReplicated, 1);
 
@@ -41,7 +41,7 @@ test('a move raises an alarm only while traffic outruns it, and leaves a counted
   cluster.queue.messagesPerSecond = 1;
   await cluster.within(120, 'the move ends', () => cluster.record.target === undefined);
   await cluster.pass(0.5);
-  const done = await look(cluster);
+  const done = await observe(cluster);
   assert.equal([done.causes, done.movedReplicas], [[], [0, 0, 1, 0]]);
 });
 

@@ -134,7 +134,7 @@ test('kill -9 of up leaves no process behind, and the next up waits for them and
     await using client = await rig.client(first.row.nodes[0]!.address);
     await client.queues.create({ name: 'orders' });
     await client.queue('orders').send({ payload: 'kept' });
-    // A frozen node is still there when the next `up` looks, however slowly that starts.
+    // A frozen node is still there when the next `up` checks, however slowly that starts.
     const frozen = first.row.nodes[0]!.pid;
     process.kill(frozen, 'SIGSTOP');
     first.up.child.kill('SIGKILL');

@@ -4,9 +4,9 @@ import type { DrawnPane } from '../../frame.ts';
 import { toAscii } from '../ascii.ts';
 import { borderLabel, insideOf } from '../box.ts';
 import { type Line, lineWidth } from '../line.ts';
-import type { Look } from '../look.ts';
+import type { TerminalStyle } from '../look.ts';
 import { styleChange, styleOf } from '../theme.ts';
-import { LookContext, memoByContent, Row } from './row.tsx';
+import { memoByContent, Row, TerminalStyleContext } from './row.tsx';
 
 /**
  * A pane or a dialog: a border with a title and a foot, around the rows of a table, a chart or a
@@ -20,7 +20,7 @@ export const Pane = memoByContent(function Pane({
   isFocused,
   isDialog,
 }: DrawnPane) {
-  const look = use(LookContext);
+  const terminalStyle = use(TerminalStyleContext);
   const { width, height } = insideOf(area);
   const rows = Array.from(
     { length: isDialog ? height : Math.min(height, lines.length) },
@@ -41,7 +41,7 @@ export const Pane = memoByContent(function Pane({
       position="absolute"
       {...area}
       flexDirection="column"
-      borderStyle={borderOf(look, isFocused)}
+      borderStyle={borderOf(terminalStyle, isFocused)}
     >
       {rows}
       <Label line={borderLabel(title, width)} place={{ top: -1, left: 0 }} />
@@ -54,9 +54,12 @@ export const Pane = memoByContent(function Pane({
  * The characters of a border, in the theme's style. The style of an edge begins and ends in its
  * corners.
  */
-function borderOf(look: Look, isFocused: boolean): NonNullable<BoxProps['borderStyle']> {
-  const style = styleOf({ token: isFocused ? 'border-focused' : 'border' }, look);
-  const sign = (text: string) => (look.isAscii ? toAscii(text) : text);
+function borderOf(
+  terminalStyle: TerminalStyle,
+  isFocused: boolean,
+): NonNullable<BoxProps['borderStyle']> {
+  const style = styleOf({ token: isFocused ? 'border-focused' : 'border' }, terminalStyle);
+  const sign = (text: string) => (terminalStyle.isAscii ? toAscii(text) : text);
   const start = styleChange([], style);
   const end = styleChange(style, []);
   return {

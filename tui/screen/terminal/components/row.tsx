@@ -1,10 +1,10 @@
 import { Text, Transform } from 'ink';
 import { createContext, type FunctionComponent, memo, use } from 'react';
 import { fitLine, type Line, paintLine } from '../line.ts';
-import type { Look } from '../look.ts';
+import type { TerminalStyle } from '../look.ts';
 import { isPlain } from '../text-width.ts';
 
-export const LookContext = createContext<Look>({ colors: 256 });
+export const TerminalStyleContext = createContext<TerminalStyle>({ colors: 256 });
 
 /**
  * Memoises a component by the content of its props, because views make new records for each frame.
@@ -39,7 +39,7 @@ interface RowProps {
 /** One row of a table, a chart, a text or a bar. */
 export const Row = memoByContent(function Row({ line, width, isOpaque }: RowProps) {
   const fitted = fitLine(line, width);
-  const painted = paintLine(fitted, use(LookContext));
+  const painted = paintLine(fitted, use(TerminalStyleContext));
   const text = isOpaque ? painted : painted.trimEnd() || ' ';
   if (!fitted.every((each) => isPlain(each.text))) {
     return <Text wrap="truncate">{separated(text)}</Text>;

@@ -1,5 +1,5 @@
 import { counted, shortText } from '../../../text/numbers.ts';
-import { lookOf } from '../../diagnosis/verdict.ts';
+import { reasonStyle } from '../../diagnosis/verdict.ts';
 import {
   clickable,
   fitLine,
@@ -283,7 +283,7 @@ export class Drawing {
   #group(lane: DrawnLane, group: ListedGroup, row: number): void {
     const { first, second, queue } = this.#columns;
     const troubles = troublesByEdge(lane);
-    const token = troubles.worst && lookOf(troubles.worst).token;
+    const token = troubles.worst && reasonStyle(troubles.worst).token;
     const edge: Edge = {
       rate: group.rates.inPerSecond,
       token: 'chart-in',
@@ -396,7 +396,7 @@ export class Drawing {
       ? this.#stop(
           lane,
           'dead',
-          span(`${dead ? lookOf(dead).sign : '·'} ${label.text}`, label.token),
+          span(`${dead ? reasonStyle(dead).sign : '·'} ${label.text}`, label.token),
         )
       : [];
   }

@@ -5,7 +5,7 @@ import { errorWords } from '../../../../proto/diagnosis/words.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
-import { knownText, lookOf, severityLooks } from '../../diagnosis/verdict.ts';
+import { knownText, reasonStyle, severityStyles } from '../../diagnosis/verdict.ts';
 import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
@@ -34,27 +34,32 @@ export const flows = (rate = 0): boolean => rate >= 0.05;
  */
 const gapOf = (rate = 0): number => (rate < 1 ? 24 : rate < 5 ? 12 : rate < 25 ? 6 : 3);
 
-export const wireToken = ({ trouble }: Edge): Token => (trouble ? lookOf(trouble).token : 'border');
+export const wireToken = ({ trouble }: Edge): Token =>
+  trouble ? reasonStyle(trouble).token : 'border';
 
 /**
  * Draws an edge that ends in an arrow. Its dots move one column to the right when `phase` grows by
  * one.
  */
 export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: number): Line {
-  const look = trouble && lookOf(trouble).token;
-  const isFailure = trouble && lookOf(trouble).sign === severityLooks.failure.sign;
+  const troubleToken = trouble && reasonStyle(trouble).token;
+  const isFailure = trouble && reasonStyle(trouble).sign === severityStyles.failure.sign;
   const stroke = isFailure ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
   const gap = gapOf(rate);
   // The busiest edges have one colour throughout, because Ink is slow with many changes of colour.
   const wire = (length: number) =>
-    span(stroke.repeat(length), look ?? (gap < 6 ? token : 'border'));
+    span(stroke.repeat(length), troubleToken ?? (gap < 6 ? token : 'border'));
   const line: Span[] = [];
   let drawn = 0;
   for (let at = phase % gap; flows(rate) && at < width - 1; at += gap) {
-    line.push(wire(at - drawn), span('●', look ?? token));
+    line.push(wire(at - drawn), span('●', troubleToken ?? token));
     drawn = at + 1;
   }
-  return [...line, wire(width - 1 - drawn), span('▶', look ?? (flows(rate) ? token : 'border'))];
+  return [
+    ...line,
+    wire(width - 1 - drawn),
+    span('▶', troubleToken ?? (flows(rate) ? token : 'border')),
+  ];
 }
 
 export function rateLabel({ rate, token, group }: Edge): Span {
@@ -108,7 +113,7 @@ const fitting = (texts: readonly string[], width: number): string =>
 
 /** The error of a trouble. Without one, the node's sentence, or its first words. */
 export function troubleLabel(reason: Reason, width: number, explains: boolean): Span {
-  const { sign, token } = lookOf(reason);
+  const { sign, token } = reasonStyle(reason);
   if (!explains) {
     return span(sign, token);
   }
@@ -177,7 +182,7 @@ export function receiverLabel(
     return span(fitting([webhookText(options.webhook), 'webhook'], width));
   }
   if (unhealthy) {
-    const { sign, token } = lookOf(unhealthy.reason);
+    const { sign, token } = reasonStyle(unhealthy.reason);
     return span(`${sign} ${truncateName(unhealthy.name, width - 2)}`, token);
   }
   if (names.length > 0) {
@@ -218,5 +223,5 @@ export function deadLabel(
       : [];
   const texts =
     all > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];
-  return span(fitting(texts, width), trouble ? lookOf(trouble).token : 'muted');
+  return span(fitting(texts, width), trouble ? reasonStyle(trouble).token : 'muted');
 }

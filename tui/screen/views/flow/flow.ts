@@ -4,7 +4,7 @@ import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts'
 import { errorText } from '../../broker-connection.ts';
 import { reasonText } from '../../diagnosis/advice-text.ts';
 import { readCompared } from '../../diagnosis/comparison.ts';
-import { knownText, lookOf, signedLines } from '../../diagnosis/verdict.ts';
+import { knownText, reasonStyle, signedLines } from '../../diagnosis/verdict.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import { type Action, moveActions, type Pane, reactionMs, withSpare } from '../../page.ts';
@@ -293,13 +293,13 @@ function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
       lane.group!.why,
     );
     const text = reasonText(reason, compared);
-    return signedLines(lookOf(reason), `${lane.name}: ${text}`, width);
+    return signedLines(reasonStyle(reason), `${lane.name}: ${text}`, width);
   });
   return unhealthy?.sentence === undefined
     ? lines
     : [
         ...lines,
-        ...signedLines(lookOf(unhealthy.reason), `${lane.name}: ${unhealthy.sentence}`, width),
+        ...signedLines(reasonStyle(unhealthy.reason), `${lane.name}: ${unhealthy.sentence}`, width),
       ];
 }
 

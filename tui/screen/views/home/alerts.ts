@@ -1,6 +1,6 @@
 import { headlineOf, scopeText } from '../../../operations/current-incidents.ts';
 import { readIncidents } from '../../diagnosis/current-incidents.ts';
-import { incidentLook } from '../../diagnosis/verdict.ts';
+import { incidentStyle } from '../../diagnosis/verdict.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 
@@ -23,7 +23,7 @@ export function announceIncidents(screen: Screen): void {
   const [worst] = incidents;
   const scope = worst && scopeText(worst);
   const trouble =
-    worst && `${incidentLook(worst).sign} ${headlineOf(worst)}${scope && ` (${scope})`}`;
+    worst && `${incidentStyle(worst).sign} ${headlineOf(worst)}${scope && ` (${scope})`}`;
   terminal.setTitle([isLost ? '✖ disconnected' : trouble, name].filter(Boolean).join(' - '));
   if ((value === undefined && error === undefined) || value?.isStandIn) {
     return;

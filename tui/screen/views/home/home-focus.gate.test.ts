@@ -202,7 +202,7 @@ test('L asks at its first press after the cursor has moved, because it acts on n
 
 test('a key does not follow a cause that has passed to another queue', () =>
   withHome(['orders'], async (ui, client) => {
-    await ui.lookAway(async () => {
+    await ui.withPollsPaused(async () => {
       await client.queues.purge('orders');
       await client.queue('mails').send({ payload: 1 });
     });
@@ -279,7 +279,7 @@ test('a key for a queue does not reach a subscription of the same name', () =>
   withHome(['orders'], async (ui, client) => {
     await client.topics.create({ name: 'shop' });
     await client.subscriptions.put('orders', { filter: 'shop/#', lateAfterMs: 1 });
-    await ui.lookAway(async () => {
+    await ui.withPollsPaused(async () => {
       await client.queues.purge('orders');
       await client.topic('shop').publish('paid', { payload: 1 });
       await client.topic('shop').publish('paid', { payload: 2 });
@@ -345,7 +345,7 @@ test('in a finding, only the culprit and the keys stand out', () =>
   withHome([], async (ui, client) => {
     const currencyOf = (n: number) => (n % 3 ? 'EUR' : 'JPY');
     const queue = client.queue('orders');
-    await ui.lookAway(async () => {
+    await ui.withPollsPaused(async () => {
       await queue.send(
         Array.from({ length: 96 }, (_, n) => ({ payload: { currency: currencyOf(n) } })),
       );

@@ -83,7 +83,7 @@ test('failed attempts stand above late queues, with their whole error, and R ret
   });
 });
 
-test('a new cause takes an unused cursor, also after a look at the help, and a used cursor stays', () =>
+test('a new cause takes an unused cursor, also after the help was open, and a used cursor stays', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
     await ui.press('?<escape>');
     await client.queue('orders').send({ payload: 1 });

@@ -4,7 +4,7 @@ import { waitingIn } from '../../../operations/group-view.ts';
 import { actionsOnGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';
 import { IncidentList } from '../../diagnosis/incident-list.ts';
-import { advisedKeys, knownText, troublesIn, worstLook } from '../../diagnosis/verdict.ts';
+import { advisedKeys, knownText, troublesIn, worstStyle } from '../../diagnosis/verdict.ts';
 import type { Meaning } from '../../keys.ts';
 import { type Column, countColumn, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
@@ -100,7 +100,7 @@ class Home implements Page {
       window: (query, call) => fetchWindow(screen, 'queue', query, call),
       searchHint,
       columns: (visible) => queueColumns(screen, visible),
-      rowToken: ({ why }) => worstLook(why)?.token,
+      rowToken: ({ why }) => worstStyle(why)?.token,
       empty: () => [
         'No queues yet. Each message goes to one consumer.',
         this.#chosen === this.#topics ? '' : 'c  create a queue',

@@ -2,7 +2,7 @@ import type { Subscription, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
 import { counted } from '../../../text/numbers.ts';
-import { knownText, worstFirst, worstLook } from '../../diagnosis/verdict.ts';
+import { knownText, worstFirst, worstStyle } from '../../diagnosis/verdict.ts';
 import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
@@ -23,7 +23,7 @@ export const subscriptionsMax = 100;
 const rankedTopicsMax = 100;
 
 const idOf = ({ topic, sub }: TreeRow): string => (sub ? rowIdOf(sub) : topic.name);
-const troubleOf = ({ sub }: TreeRow) => sub && worstLook(sub.why);
+const troubleOf = ({ sub }: TreeRow) => sub && worstStyle(sub.why);
 
 const topicLabel = ({ name, hiddenSubscriptions }: Topic): string =>
   hiddenSubscriptions ? `${name} (${counted(hiddenSubscriptions, 'hidden sub')})` : name;

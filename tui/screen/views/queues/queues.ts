@@ -28,12 +28,12 @@ import { readCompared } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
 import {
-  harmlessLook,
+  harmlessStyle,
   knownText,
-  lookOf,
+  reasonStyle,
   signedLines,
   troublesIn,
-  worstLook,
+  worstStyle,
 } from '../../diagnosis/verdict.ts';
 import {
   type Column,
@@ -125,7 +125,7 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
     window: (query, call) => fetchWindow(screen, noun, query, call),
     searchHint,
     columns: groupColumns(screen, noun === 'sub'),
-    rowToken: ({ why }) => worstLook(why)?.token,
+    rowToken: ({ why }) => worstStyle(why)?.token,
     empty: () => empty,
   });
   const messages = new GroupBrowser(screen, noun, list);
@@ -171,8 +171,8 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
     {
       title: '',
       minWidth: 1,
-      text: (group) => worstLook(group.why)?.sign ?? (group.paused ? '‖' : ''),
-      token: ({ why }) => worstLook(why)?.token ?? 'muted',
+      text: (group) => worstStyle(group.why)?.sign ?? (group.paused ? '‖' : ''),
+      token: ({ why }) => worstStyle(why)?.token ?? 'muted',
       spoken: ({ why }) => (troublesIn(why)[0] ?? why[0]!).sentence,
     },
     resourceColumns.name,
@@ -388,13 +388,13 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
   const waits = why.filter(({ cause }) => !failureCauses.includes(cause));
   const compared = readCompared(screen, named, waits);
   const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
-    signedLines(lookOf(reason), reasonText(reason, compared), width),
+    signedLines(reasonStyle(reason), reasonText(reason, compared), width),
   );
   const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
     verdict: [
       ...present,
-      ...(duplicates ? signedLines(harmlessLook, duplicatesSentence(duplicates), width) : []),
+      ...(duplicates ? signedLines(harmlessStyle, duplicatesSentence(duplicates), width) : []),
       ...refusalLines(screen, named, width),
       ...past,
     ],

@@ -349,7 +349,7 @@ async function openCoordination(
   const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
   const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
   const { exportReplicas } = await import('./offline/keep-copies-aside.ts');
-  const place = parseZooKeeperUrl(cluster.coordinator);
+  const location = parseZooKeeperUrl(cluster.coordinator);
   const timers = failureTimers(process.env);
   const network = await GrpcPeerNetwork.listen({
     settings: timers.peer,
@@ -374,7 +374,14 @@ async function openCoordination(
   log.info({ address: network.address }, 'other nodes reach this one');
   return {
     coordinator: () =>
-      new ZooKeeperCoordinator({ ...place, node, zone, secret, onFailure, watchesEnsemble: true }),
+      new ZooKeeperCoordinator({
+        ...location,
+        node,
+        zone,
+        secret,
+        onFailure,
+        watchesEnsemble: true,
+      }),
     cluster: {
       network,
       clock,
@@ -382,7 +389,7 @@ async function openCoordination(
       expectNodes,
       keepMovedReplicasMs: settings.keepMovedReplicasMs ?? clusterDefaults.keepMovedReplicasMs,
       replica: timers.replica,
-      place: cluster.coordinator,
+      coordinatorUrl: cluster.coordinator,
       forgetFailure: guard?.forgetFailure,
       onWaiting: (reason) => waitingPages.show(() => reason),
       given: cluster.given,

@@ -1,5 +1,5 @@
 /**
- * Counts the items at the start of a sorted list that come before a place, by binary search.
+ * Counts the items at the start of a sorted list that come before a position, by binary search.
  * `isBefore` must be true for these items, and false for all others. The count is also the index of
  * the first other item.
  */
@@ -18,8 +18,8 @@ export function countBefore(length: number, isBefore: (index: number) => boolean
 }
 
 /**
- * Finds the block of a sorted list that a place belongs to: the last one that begins at or before
- * the place, or else the first one. Returns its index.
+ * Finds the block of a sorted list that a position belongs to: the last one that begins at or
+ * before the position, or else the first one. Returns its index.
  */
 export function findBlock(length: number, beginsBefore: (index: number) => boolean): number {
   return Math.max(0, countBefore(length, beginsBefore) - 1);

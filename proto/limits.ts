@@ -95,7 +95,7 @@ export const limits = {
   workerHeartbeatMs: 1_000,
   /** The heartbeats per second of one user that do not count towards `--rate-limit`. */
   freeHeartbeatsPerSecond: 1_000,
-  /** A cancelled job keeps its place under the limits of its queue for at most this time. */
+  /** A cancelled job keeps its slot under the limits of its queue for at most this time. */
   cancelGraceMs: 10_000,
   /**
    * Message ids in one call that waits for their ends. The next limit is for all such calls of a

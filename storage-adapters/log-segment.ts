@@ -339,10 +339,10 @@ export function unpackBatches({ numbers, bytes }: PackedBatches): PackedBatch[] 
     const batch = { partition: take(), baseOffset: take(), leaderEpoch: take(), count: take() };
     const segments: LogSegment[] = [];
     for (let left = take(); left > 0; left--) {
-      const place = { firstOffset: take(), lastOffset: take(), leaderEpoch: batch.leaderEpoch };
+      const position = { firstOffset: take(), lastOffset: take(), leaderEpoch: batch.leaderEpoch };
       const lengths = { heads: take(), bodies: take() };
       segments.push({
-        ...place,
+        ...position,
         heads: takeBytes(lengths.heads),
         bodies: takeBytes(lengths.bodies),
       });

@@ -283,14 +283,14 @@ export class MemoryStorageAdapter implements StorageAdapter {
         ),
     );
     for (const rewritten of slice.blocksRewritten) {
-      const place = blocks.findIndex(
+      const index = blocks.findIndex(
         (saved) => isComplete(saved) && isSameBlock(saved.block, rewritten),
       );
-      const old = blocks[place];
+      const old = blocks[index];
       if (old === undefined) {
         throw invalid(`no index block begins at ${rewritten.firstOffset}`);
       }
-      blocks[place] = savedBlock(partition, old.checkpoint, rewritten.block);
+      blocks[index] = savedBlock(partition, old.checkpoint, rewritten.block);
     }
     const pruned = new Set(slice.rows);
     found.rows = found.rows.filter(({ offset }) => !pruned.has(offset));
@@ -376,7 +376,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
 
   /**
    * Simulates a bad disk in tests: flips a bit wherever exactly these bytes are stored. Returns the
-   * number of places.
+   * number of occurrences.
    */
   flipBit(bytes: Uint8Array): number {
     let count = 0;

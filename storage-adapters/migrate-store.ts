@@ -19,9 +19,9 @@ const ownTables: readonly string[] = [migrationsTable, `${migrationsTable}_lock`
 export function requireOwnDatabase(
   tables: readonly string[],
   applied: readonly string[],
-  place: string,
+  location: string,
 ): void {
-  refuseUnfinishedRestore(applied, place);
+  refuseUnfinishedRestore(applied, location);
   if (tables.length === 0 || applied.includes(migrations[0]!.name)) {
     return;
   }
@@ -32,7 +32,7 @@ export function requireOwnDatabase(
   }
   throw new StorageError(
     'invalid',
-    `${place} is a database of another program; give the node one of its own`,
+    `${location} is a database of another program; give the node one of its own`,
   );
 }
 
@@ -43,12 +43,12 @@ export function requireOwnDatabase(
 export function requireReplaceable(
   tables: readonly string[],
   applied: readonly string[],
-  place: string,
+  location: string,
 ): void {
   const names = applied.filter((name) => !isRestoreMark(name));
   const hasOnlyOwnTables = tables.every((name) => ownTables.includes(name));
   if (names.length > 0 || !hasOnlyOwnTables) {
-    requireOwnDatabase(tables, names, place);
+    requireOwnDatabase(tables, names, location);
   }
   isUpToDate(names); // Throws for a newer schema.
 }
@@ -113,18 +113,18 @@ export function isUpToDate(applied: readonly string[], known = migrations): bool
 }
 
 /**
- * Throws unless the store at `place` has exactly this version's tables. For commands that may not
- * migrate it.
+ * Throws unless the store at `location` has exactly this version's tables. For commands that may
+ * not migrate it.
  */
-export function requireUpToDate(applied: readonly string[], place: string): void {
+export function requireUpToDate(applied: readonly string[], location: string): void {
   if (applied.length === 0) {
-    throw new StorageError('invalid', `There is no store in ${place}.`);
+    throw new StorageError('invalid', `There is no store in ${location}.`);
   }
   if (isUpToDate(applied)) {
     return;
   }
   throw new StorageError(
     'invalid',
-    `${place} has the tables of an older version. Start a node on it once, or on a copy.`,
+    `${location} has the tables of an older version. Start a node on it once, or on a copy.`,
   );
 }

@@ -11,7 +11,7 @@ const samples = [
 test('batches come out of their two buffers as they went in', () => {
   const batches = unpackBatches(structuredClone(packBatches(samples.map(sampleBatch))));
   assert.equal(
-    batches.map(({ segments, ...place }) => place),
+    batches.map(({ segments, ...position }) => position),
     samples.map(({ partition, from, count, leaderEpoch }) => ({
       partition,
       baseOffset: from,

@@ -8,7 +8,7 @@ import { type CheckpointPart, type IndexBlock, StorageError } from './storage-ad
  */
 export type StoredChecksum = number | null;
 
-interface CheckpointPlace {
+interface CheckpointKey {
   readonly partition: number;
   /** The log offset at which the checkpoint was taken. */
   readonly checkpoint: number;
@@ -25,14 +25,14 @@ export function rowChecksum(numbers: readonly number[], bytes: Uint8Array): numb
 }
 
 export function headerChecksum(
-  { partition, checkpoint }: CheckpointPlace,
+  { partition, checkpoint }: CheckpointKey,
   header: Uint8Array,
 ): number {
   return rowChecksum([partition, checkpoint], header);
 }
 
 export function partChecksum(
-  { partition, checkpoint }: CheckpointPlace,
+  { partition, checkpoint }: CheckpointKey,
   { group, state }: CheckpointPart,
 ): number {
   return rowChecksum(
@@ -47,29 +47,32 @@ export function blockChecksum(partition: number, block: IndexBlock): number {
 }
 
 export function verifyHeader(
-  place: CheckpointPlace,
+  checkpointKey: CheckpointKey,
   header: Uint8Array,
   stored: StoredChecksum,
 ): void {
-  if (stored === null || headerChecksum(place, header) === stored) {
+  if (stored === null || headerChecksum(checkpointKey, header) === stored) {
     return;
   }
-  throw mismatch(`the checkpoint at offset ${place.checkpoint} of partition ${place.partition}`);
+  throw mismatch(
+    `the checkpoint at offset ${checkpointKey.checkpoint} of partition ${checkpointKey.partition}`,
+  );
 }
 
 /**
  * Verifies the checksum of a queue's or subscription's checkpointed state, or throws `corrupt`.
- * `place` is the checkpoint that saved the state, which may be older than the one being loaded.
+ * `checkpointKey` is the checkpoint that saved the state, which may be older than the one being
+ * loaded.
  */
 export function verifyPart(
-  place: CheckpointPlace,
+  checkpointKey: CheckpointKey,
   part: CheckpointPart,
   stored: StoredChecksum,
 ): void {
-  if (stored === null || partChecksum(place, part) === stored) {
+  if (stored === null || partChecksum(checkpointKey, part) === stored) {
     return;
   }
-  const { partition, checkpoint } = place;
+  const { partition, checkpoint } = checkpointKey;
   throw mismatch(
     `group ${part.group} in the checkpoint at offset ${checkpoint} of partition ${partition}`,
   );

@@ -34,11 +34,14 @@ export async function loadBundle(): Promise<Program | undefined> {
  */
 function nameOriginsInStackTraces(): void {
   const format = Error.prepareStackTrace;
-  const places = new RegExp(`${directory.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`, 'g');
+  const locationPattern = new RegExp(
+    `${directory.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`,
+    'g',
+  );
   Error.prepareStackTrace = (error, calls) =>
     String(format(error, calls)).replace(
-      places,
-      (place, file, line) => originOf(file, Number(line)) ?? place,
+      locationPattern,
+      (location, file, line) => originOf(file, Number(line)) ?? location,
     );
 }
 

@@ -29,7 +29,7 @@ export class BoundedWork {
     if (this.#running < this.#bounds.atOnce) {
       this.#running++;
     } else {
-      await this.#place(by);
+      await this.#waitForSlot(by);
     }
     try {
       return await work();
@@ -47,7 +47,7 @@ export class BoundedWork {
    * Queues a job of caller `by` until a slot is free, first come first served. Rejects if the queue
    * is full.
    */
-  async #place(by: string): Promise<void> {
+  async #waitForSlot(by: string): Promise<void> {
     const { waitingMax, waitingPerCallerMax } = this.#bounds;
     const ofOne = this.#waiting.filter((waiting) => waiting.by === by).length;
     if (this.#waiting.length >= waitingMax || ofOne >= waitingPerCallerMax) {

@@ -52,7 +52,7 @@ export class DeviceLogIns {
         return user;
       }
       await this.#env.catalog.catchUp().catch(() => undefined);
-      // Each network has one place in the lanes, so that no network keeps the others waiting.
+      // Each network has one slot in the lanes, so that no network keeps the others waiting.
       return mutex.run(`network ${network}`, () =>
         mutex.run(`lane ${this.#checks++ % lanes}`, check),
       );

@@ -102,11 +102,11 @@ async function cpuShare({ pid }: Screen, work: () => Promise<unknown>): Promise<
 
 async function idleFindings(screen: Screen, seconds: number): Promise<Finding[]> {
   const findings: Finding[] = [];
-  const places = [
+  const views = [
     ['queues', '1', queuesText],
     ['home', '0', homeText],
   ] as const;
-  for (const [name, keys, expected] of places) {
+  for (const [name, keys, expected] of views) {
     await screen.press(keys, expected);
     await pause(1_000 * seconds);
     const value = await cpuShare(screen, () => pause(5_000 * seconds));
@@ -122,13 +122,13 @@ async function loadFindings(
 ): Promise<Finding[]> {
   const memory = () => Number(readFileSync(`/proc/${screen.pid}/statm`, 'latin1').split(' ')[1]);
   const findings: Finding[] = [];
-  const places = [
+  const views = [
     ['home', '0', homeText],
     ['map in motion', 'F', /^(?![\s\S]*╭ Topics)[\s\S]*╭ Flow/],
     ['queues', ':queue orders\r', /▸[^\n]*orders[\s\S]*╭ orders/],
     ['the feed', 'f', /Live feed of/],
   ] as const;
-  for (const [name, keys, expected] of places) {
+  for (const [name, keys, expected] of views) {
     await screen.press(keys, expected);
     await runTraffic(node, seconds);
     const before = memory();

@@ -26,7 +26,7 @@ interface ClusterStores {
 
 interface InspectedStore extends NodeStore {
   /** The store's name in a sentence, without a password. */
-  readonly place: string;
+  readonly location: string;
   readonly lacksDatabase: boolean;
   /** The cluster whose data is in the store. */
   readonly cluster: string | undefined;
@@ -53,8 +53,8 @@ export async function prepareClusterStores(options: ClusterStores): Promise<stri
   refuseOtherCluster(stores, accepted);
   refuseLostData(stores);
 
-  for (const { node, place } of stores.filter(hasLostData)) {
-    report(`${place} has lost its data: ${node} fetches its replicas from the other nodes`);
+  for (const { node, location } of stores.filter(hasLostData)) {
+    report(`${location} has lost its data: ${node} fetches its replicas from the other nodes`);
   }
   if (base === undefined) {
     return [];
@@ -65,7 +65,7 @@ export async function prepareClusterStores(options: ClusterStores): Promise<stri
   for (const missing of stores.filter(({ lacksDatabase }) => lacksDatabase)) {
     const left = await createDatabase(serverOf(missing.store), others);
     if (left.length === 0) {
-      report(`created the database ${missing.place}`);
+      report(`created the database ${missing.location}`);
     }
     sql.push(...left);
   }
@@ -89,7 +89,14 @@ async function inspect(node: NodeStore): Promise<InspectedStore> {
   }
 
   const lacksDatabase = server !== undefined && tables === undefined;
-  return { ...node, place: server?.place ?? store, lacksDatabase, cluster, lastCluster, lastStore };
+  return {
+    ...node,
+    location: server?.location ?? store,
+    lacksDatabase,
+    cluster,
+    lastCluster,
+    lastStore,
+  };
 }
 
 /** Reads the id of a store's cluster. Undefined if there is no store that this release can read. */
@@ -111,7 +118,7 @@ function refuseOtherCluster(stores: readonly InspectedStore[], accepted: string 
     return;
   }
 
-  const refusal = `${other.place} belongs to another cluster. Name that cluster's directory with --data, or another database with --store.`;
+  const refusal = `${other.location} belongs to another cluster. Name that cluster's directory with --data, or another database with --store.`;
   if (own.length > 0) {
     throw new StoreRefusal(refusal);
   }
@@ -133,16 +140,16 @@ function refuseLostData(stores: readonly InspectedStore[]): void {
 
   const moved = lost.find(({ lastStore }) => lastStore !== undefined);
   if (moved !== undefined) {
-    const { node, lastStore, place } = moved;
+    const { node, lastStore, location } = moved;
     throw new StoreRefusal(
-      `The data of ${node} is in ${lastStore}, not in ${place}. ${wayBack(moved)} ${anew}`,
+      `The data of ${node} is in ${lastStore}, not in ${location}. ${wayBack(moved)} ${anew}`,
     );
   }
 
   if (lost.length > 0 && stores.every(({ cluster }) => cluster === undefined)) {
-    const places = lost.map(({ place }) => place).join(', ');
+    const locations = lost.map(({ location }) => location).join(', ');
     throw new StoreRefusal(
-      `The databases of this cluster are empty, gone, or closed to this user: ${places}. Check the user in --store, or restore each node's backup with chasqui storage restore. ${anew}`,
+      `The databases of this cluster are empty, gone, or closed to this user: ${locations}. Check the user in --store, or restore each node's backup with chasqui storage restore. ${anew}`,
     );
   }
 }

@@ -29,7 +29,7 @@ type PlanOptions = Pick<
  * aborts.
  */
 export function openOperatorSession(
-  place: string,
+  coordinatorUrl: string,
   secret: string,
   signal: AbortSignal | undefined,
 ) {
@@ -41,7 +41,7 @@ export function openOperatorSession(
     abort();
   }
   const options = {
-    ...parseZooKeeperUrl(place),
+    ...parseZooKeeperUrl(coordinatorUrl),
     node: 'operator',
     secret,
     onFailure: ended.reject,
@@ -64,14 +64,14 @@ export function openOperatorSession(
     async plan(given: PlanOptions): Promise<RecoveryPlan | undefined> {
       if ((await inspectWithin(responseTimeoutMs)) === undefined) {
         throw new RecoveryRefusal(
-          `ZooKeeper does not respond at ${place}. Start it, or correct --coordinator.`,
+          `ZooKeeper does not respond at ${coordinatorUrl}. Start it, or correct --coordinator.`,
         );
       }
       return unlessEnded(
         prepareRecovery({
           ...given,
           id: randomUUID(),
-          place,
+          coordinatorUrl,
           calls,
           after: systemAfter,
           inspectAt,
@@ -88,7 +88,7 @@ export function openOperatorSession(
 
 /** Replaces the secret of a stopped cluster in ZooKeeper, and returns the number of znodes. */
 export const replaceClusterSecret = (
-  place: string,
+  coordinatorUrl: string,
   oldSecret: string,
   secret: string,
-): Promise<number> => replaceSecret(parseZooKeeperUrl(place), oldSecret, secret);
+): Promise<number> => replaceSecret(parseZooKeeperUrl(coordinatorUrl), oldSecret, secret);

@@ -187,7 +187,7 @@ test('undecodable bytes always cause a known kind of error', () => {
   );
   const damaged = fc.tuple(peerCall, peerMessage, reply, fc.nat(), fc.nat(255));
   fc.assert(
-    fc.property(damaged, ([call, message, response, place, byte]) => {
+    fc.property(damaged, ([call, message, response, position, byte]) => {
       for (const whole of [
         encodeCall(call),
         encodeMessage(1, message),
@@ -197,8 +197,8 @@ test('undecodable bytes always cause a known kind of error', () => {
         if (bytes.length === 0) {
           continue;
         }
-        attempt(bytes.subarray(0, place % bytes.length));
-        bytes[place % bytes.length] = byte;
+        attempt(bytes.subarray(0, position % bytes.length));
+        bytes[position % bytes.length] = byte;
         attempt(bytes);
       }
     }),

@@ -144,7 +144,7 @@ test('the stream to a peer that reads nothing is restarted before too much is bu
     () => ({ settings: { heartbeatMs: 60_000, bufferedBytesMax: 1024 * 1024 } }),
   ));
 
-test('a message of many megabytes arrives whole, in its place, and heartbeats go on meanwhile', () =>
+test('a message of many megabytes arrives whole, in order, and heartbeats go on meanwhile', () =>
   withPeers(async (peers) => {
     const { a, b } = peers;
     await connected(peers);

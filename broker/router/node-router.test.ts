@@ -342,7 +342,7 @@ test('the state of a message can be looked up by its id', () =>
     assert.is(await refusalOf(rig.router.messageStatus(ann, 'nonsense')), 'invalid_message_id');
   }));
 
-test('with an Idempotency-Key every message keeps its place, also one whose queue came later', () =>
+test('with an Idempotency-Key every message keeps its position, also one whose queue came later', () =>
   withRuntime(async (rig) => {
     // Two names in one partition.
     const names = Array.from({ length: 20 }, (_, index) => `q${index}`);

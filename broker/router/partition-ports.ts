@@ -5,7 +5,7 @@ import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts
 import type { Actor } from '../core/catalog/may.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
-import { placesOf } from '../core/routing/place.ts';
+import { hostingPartitionsOf } from '../core/routing/place.ts';
 import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
@@ -212,12 +212,12 @@ export class PartitionPorts {
     if (record.kind === 'queue') {
       return [this.ofQueue(record)];
     }
-    const places = placesOf(
+    const partitions = hostingPartitionsOf(
       record,
       (name) => this.#runtime.catalog.log.fold.topics.get(name),
       this.all.length,
     );
-    return places.map((partition) => this.of(partition)!);
+    return partitions.map((partition) => this.of(partition)!);
   }
 }
 

@@ -79,10 +79,10 @@ export class WaitingBudget extends Budget {
         callback(true);
         wait.admit();
       };
-      const place = { bytes: wait.bytes, admit };
+      const waiter = { bytes: wait.bytes, admit };
       const line = this.#lines.get(user) ?? new Set();
-      this.#lines.set(user, line.add(place));
-      return () => line.delete(place) && line.size === 0 && this.#lines.delete(user);
+      this.#lines.set(user, line.add(waiter));
+      return () => line.delete(waiter) && line.size === 0 && this.#lines.delete(user);
     };
     return withinTime(this.#after, waitMs, join, signal);
   }

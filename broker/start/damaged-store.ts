@@ -67,5 +67,5 @@ function isServedWithout(node: string, { records, nodes }: CoordinatorView): boo
   });
 }
 
-const damageText = (store: string, place: string) =>
-  `${store} is damaged. The node sets it aside and refills once other nodes lead every partition at ${place}. If they cannot, stop the node, run chasqui storage restore or chasqui storage set-aside, start it, and run chasqui cluster recover.`;
+const damageText = (store: string, coordinatorUrl: string) =>
+  `${store} is damaged. The node sets it aside and refills once other nodes lead every partition at ${coordinatorUrl}. If they cannot, stop the node, run chasqui storage restore or chasqui storage set-aside, start it, and run chasqui cluster recover.`;

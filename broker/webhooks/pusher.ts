@@ -162,7 +162,7 @@ export class Pusher {
     }
     const max = Math.min(
       this.#requestsAllowed(),
-      this.#placesForRetries() || Number.POSITIVE_INFINITY,
+      this.#slotsForRetries() || Number.POSITIVE_INFINITY,
     );
     const pauseMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
     if (max === 0) {
@@ -246,7 +246,7 @@ export class Pusher {
     request: ReceiveRequest,
   ): Promise<readonly Delivery[]> {
     const { signal } = this.#wait;
-    if (this.#placesForRetries() === 0) {
+    if (this.#slotsForRetries() === 0) {
       return source.receive({ ...request, retries: 'never' }, signal);
     }
     if (!this.#health.prefersUntried(this.#tools.runtime.steadyNow)) {
@@ -261,7 +261,7 @@ export class Pusher {
    * The number of further retries that may start. Messages on which the target hangs get half of
    * the concurrency.
    */
-  #placesForRetries(): number {
+  #slotsForRetries(): number {
     const half = Math.ceil(concurrencyOf(this.#record.options.webhook) / 2);
     return Math.max(0, half - this.#openHanging);
   }
@@ -314,7 +314,7 @@ export class Pusher {
     await request;
     this.#openRequests.delete(request);
     // A receive that waits only for untried messages must end, because a retry may start now.
-    if (mayHang && this.#placesForRetries() === 0) {
+    if (mayHang && this.#slotsForRetries() === 0) {
       this.#wait.abort();
     }
     if (mayHang) {

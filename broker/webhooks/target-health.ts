@@ -155,7 +155,7 @@ export class TargetHealth {
    */
   skipped = 0;
   /** The latest request that ended, if it failed. */
-  #lastFailure: { readonly hasHung: boolean; readonly keptPlace: boolean } | undefined;
+  #lastFailure: { readonly hasHung: boolean; readonly keptPosition: boolean } | undefined;
   /**
    * The monotonic time until which untried messages come first, to make up for a retry that hung.
    */
@@ -176,10 +176,10 @@ export class TargetHealth {
 
   /** Whether the next request should take a message that was never tried. */
   prefersUntried(steadyNow: number): boolean {
-    // A message that kept its place looks untried to the queue. `skipped` gets past such messages
-    // instead.
+    // A message that kept its position looks untried to the queue. `skipped` gets past such
+    // messages instead.
     if (this.#lastFailure) {
-      return !this.#lastFailure.keptPlace;
+      return !this.#lastFailure.keptPosition;
     }
     return steadyNow < this.#untriedUntil;
   }
@@ -219,7 +219,7 @@ export class TargetHealth {
     const askedMs = retryAfterMs(retryAfter, at.now);
 
     if (!wasConnected) {
-      return this.#keepPlace(lease, cause, askedMs, at, 0);
+      return this.#keepPosition(lease, cause, askedMs, at, 0);
     }
     if (badMessageStatuses.includes(status)) {
       this.#works();
@@ -242,13 +242,13 @@ export class TargetHealth {
     const isDown = this.outage !== undefined || beginsOutage;
     const isProbe = this.outage !== undefined && sentAt >= this.resumeAt;
     const mustMakeWay = isProbe && (isLimited || status === 410);
-    const keepsPlace = isDown && unavailableStatuses.includes(status) && !mustMakeWay;
-    if (!keepsPlace) {
+    const keepsPosition = isDown && unavailableStatuses.includes(status) && !mustMakeWay;
+    if (!keepsPosition) {
       return this.#nack(delivery, message, failure, isDown, at);
     }
 
     const skipped = isProbe ? (this.skipped + 1) % probedMax : 0;
-    return this.#keepPlace(delivery.lease, cause, askedMs, at, skipped);
+    return this.#keepPosition(delivery.lease, cause, askedMs, at, skipped);
   }
 
   #accepted(id: string, sentAt: number): void {
@@ -318,14 +318,14 @@ export class TargetHealth {
   }
 
   /** Pauses the target, and returns the message to its place in the queue. */
-  #keepPlace(
+  #keepPosition(
     lease: string,
     cause: string,
     askedMs: number,
     at: Moment,
     skipped: number,
   ): Settlement {
-    this.#lastFailure = { hasHung: false, keptPlace: true };
+    this.#lastFailure = { hasHung: false, keptPosition: true };
     this.skipped = skipped;
     this.#pause(cause, askedMs, at);
     return { release: [lease] };
@@ -341,7 +341,7 @@ export class TargetHealth {
     const { id, lease } = delivery;
     const { status, cause, error, askedMs, hasHung } = failure;
     const streak = this.#streak;
-    this.#lastFailure = { hasHung, keptPlace: false };
+    this.#lastFailure = { hasHung, keptPosition: false };
     this.skipped = 0;
 
     // With these statuses the target itself says that it is unavailable, so they count even for a

@@ -127,7 +127,7 @@ test('a failed TLS handshake counts as no connection', () =>
     assert.is('error' in response && response.wasConnected, false);
   }));
 
-test('an idle connection is closed when another target needs its place', () =>
+test('an idle connection is closed when another target needs its slot', () =>
   withTarget(async (target) => {
     const { post, client } = clientAllowing('127.0.0.1');
     // The client's resolver gives each name the address of the target.

@@ -36,9 +36,9 @@ export function checkServersAndData(cluster: Cluster): void {
   }
 }
 
-function refuse({ place, name }: Server, reason: string | undefined): void {
+function refuse({ location, name }: Server, reason: string | undefined): void {
   if (reason !== undefined) {
-    throw new Refusal(`${place}: ${name}: ${reason}`);
+    throw new Refusal(`${location}: ${name}: ${reason}`);
   }
 }
 

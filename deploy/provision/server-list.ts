@@ -17,7 +17,7 @@ export interface ListedServer {
   readonly zone: string | undefined;
   readonly privateAddress: string | undefined;
   /** The file and line, for messages. */
-  readonly place: string;
+  readonly location: string;
 }
 
 export const sqliteUrl = 'sqlite:/var/lib/chasqui/chasqui.db';
@@ -58,7 +58,7 @@ export function readServerList(file: string): ListedServer[] {
 }
 
 /** Refuses the first server that has the same value as an earlier one. */
-export function refuseShared<Server extends { readonly place: string }>(
+export function refuseShared<Server extends { readonly location: string }>(
   servers: readonly Server[],
   valueIn: (server: Server) => string | undefined,
   reason: (value: string) => string,
@@ -66,7 +66,7 @@ export function refuseShared<Server extends { readonly place: string }>(
   const values = servers.map(valueIn);
   for (const [index, value] of values.entries()) {
     if (value !== undefined && values.indexOf(value) < index) {
-      throw new Refusal(`${servers[index]!.place}: ${reason(value)}`);
+      throw new Refusal(`${servers[index]!.location}: ${reason(value)}`);
     }
   }
 }
@@ -84,15 +84,18 @@ export function checkNode(name: string, address: string, zone: string | undefine
   }
 }
 
-function readLine(words: readonly string[], place: string): ListedServer {
+function readLine(words: readonly string[], location: string): ListedServer {
   try {
-    return { ...readWords(words), place };
+    return { ...readWords(words), location };
   } catch (error) {
-    throw error instanceof Refusal ? new Refusal(`${place}: ${error.message}`) : error;
+    throw error instanceof Refusal ? new Refusal(`${location}: ${error.message}`) : error;
   }
 }
 
-function readWords([name, login, store, ...rest]: readonly string[]): Omit<ListedServer, 'place'> {
+function readWords([name, login, store, ...rest]: readonly string[]): Omit<
+  ListedServer,
+  'location'
+> {
   if (name === undefined || login === undefined || store === undefined) {
     throw new Refusal('write a name, a login and a store, such as: n1 admin@203.0.113.1 mariadb');
   }

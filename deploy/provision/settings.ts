@@ -110,7 +110,7 @@ export function differencesBetween(before: string, after: string): string[] {
   return differences;
 }
 
-export interface NodePlace {
+export interface NodeHostAndZone {
   readonly name: string;
   /** The address on which the node listens. */
   readonly host: string;
@@ -118,7 +118,7 @@ export interface NodePlace {
 }
 
 /** Puts a node's name, zone and address into the operator's settings. */
-export function settingsForNode(template: string, { name, host, zone }: NodePlace): string {
+export function settingsForNode(template: string, { name, host, zone }: NodeHostAndZone): string {
   let text = withSetting(template, 'NAME', settingIn(template, 'NAME') && name);
   text = withSetting(text, 'STORE', settingIn(text, 'STORE')?.replaceAll('{node}', name));
   text = withSetting(text, 'ZONE', zone ?? settingIn(text, 'ZONE'));

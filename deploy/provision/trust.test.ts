@@ -8,17 +8,17 @@ import { errorOf, signAt, withLaptop, withServerDown } from './test/fake-servers
 const read = (name: string) => readFileSync(name, 'utf8');
 
 /** Creates a second CA in new/, and puts it before or behind the old one in certs/ca.pem. */
-function addNewCa(place: 'first' | 'last' = 'last'): void {
+function addNewCa(position: 'first' | 'last' = 'last'): void {
   signAt(Date.now(), 'new');
   const both = [read('certs/ca.pem'), read('new/ca.pem')];
-  writeFileSync('certs/ca.pem', (place === 'last' ? both : both.toReversed()).join(''));
+  writeFileSync('certs/ca.pem', (position === 'last' ? both : both.toReversed()).join(''));
 }
 
 const signWithNewCa = () => copyFileSync('new/ca.key.pem', 'certs/ca.key.pem');
 const removeOldCa = () => copyFileSync('new/ca.pem', 'certs/ca.pem');
 
-for (const place of ['first', 'last'] as const) {
-  test(`three runs replace the CA, with the new one ${place} in the file`, () =>
+for (const position of ['first', 'last'] as const) {
+  test(`three runs replace the CA, with the new one ${position} in the file`, () =>
     withLaptop(async (laptop) => {
       const filesAfter = async (step: () => void) => {
         const cluster = laptop.cluster();
@@ -27,7 +27,7 @@ for (const place of ['first', 'last'] as const) {
         return laptop.changes.splice(0).filter((change) => change.startsWith('n3 put_file'));
       };
 
-      assert.equal(await filesAfter(() => addNewCa(place)), ['n3 put_file /etc/chasqui/ca.pem']);
+      assert.equal(await filesAfter(() => addNewCa(position)), ['n3 put_file /etc/chasqui/ca.pem']);
       assert.equal(await filesAfter(signWithNewCa), [
         'n3 put_file /etc/chasqui/node.pem',
         'n3 put_file /etc/chasqui/node.key.pem',

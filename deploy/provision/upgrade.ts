@@ -47,7 +47,7 @@ import { confirm, namesOf, say } from './terminal.ts';
 import { hasExpired, servesClients } from './trust.ts';
 
 /** The settings that say where a node and its data are. They may have changed since the upgrade. */
-const placeKeys = [
+const locationKeys = [
   'NAME',
   'ZONE',
   'LISTEN',
@@ -113,7 +113,7 @@ export async function rollBack(cluster: Cluster): Promise<void> {
     if (source === undefined) {
       continue;
     }
-    const settings = withPlaceOf(server.settings!, source.oldSettings!);
+    const settings = withLocationOf(server.settings!, source.oldSettings!);
     await checkSettings(server, settings, source.oldRelease ? oldDirectory : installedDirectory);
     if (source.oldRelease !== undefined || haveSettingsChanged(server, settings)) {
       oldSettings.set(server, settings);
@@ -274,8 +274,8 @@ async function replaceReleases(
 }
 
 /** Gives old settings the node's current addresses and store. */
-const withPlaceOf = (current: string, old: string): string =>
-  placeKeys.reduce((text, key) => withSetting(text, key, settingIn(current, key)), old);
+const withLocationOf = (current: string, old: string): string =>
+  locationKeys.reduce((text, key) => withSetting(text, key, settingIn(current, key)), old);
 
 async function restoreSettings(server: Server, settings: string): Promise<void> {
   const withoutHold = (text: string) => withSetting(text, holdKey, undefined);
@@ -318,7 +318,7 @@ async function lendOldRelease(
   ]);
   await server.remote.step('finish_unpacking', oldDirectory, lender.oldRelease!.checksum ?? '');
 
-  const settings = withPlaceOf(server.settings!, lender.oldSettings!);
+  const settings = withLocationOf(server.settings!, lender.oldSettings!);
   await server.remote.step('put_old_settings', base64(settings), String(lender.oldLevel));
   return lender;
 }

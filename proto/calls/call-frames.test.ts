@@ -25,9 +25,9 @@ const isFrameError = (error: unknown) => error instanceof FrameError;
 
 test('frames of every size arrive as they were sent, however the bytes are cut', () => {
   const frames: Frame[] = [0, 1, 2, 3, 116, 117, 118, 65_526, 65_527, 70_001].map(
-    (size, place) => ({
+    (size, index) => ({
       kind: frameKinds.answer,
-      id: 2 ** 32 - 1 - place,
+      id: 2 ** 32 - 1 - index,
       status: 207,
       head: size === 2 ? { queue: 'año' } : {},
       body: Buffer.from(Array.from({ length: size }, (_, at) => at * 7)),

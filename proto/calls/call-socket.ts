@@ -213,8 +213,8 @@ export class MessageReader {
     }
 
     let length = lengthCode < lengthCode16 ? lengthCode : 0;
-    for (let place = at + 2; place < lengthEnd; place++) {
-      length = length * 256 + bytes[place]!;
+    for (let position = at + 2; position < lengthEnd; position++) {
+      length = length * 256 + bytes[position]!;
     }
     const first = bytes[at]!;
     const isMasked = bytes[at + 1]! >= maskBit;

@@ -326,7 +326,7 @@ export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
   readonly harm?: Harm;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
-  /** The rule. It returns the facts of each place where the cause applies. */
+  /** The rule. It returns the facts of each location where the cause applies. */
   find(cluster: ClusterHealth): readonly Found[];
   readonly facts: Visible;
   /** The text whose hash is the cause's id. Default: the cause and its nodes. */

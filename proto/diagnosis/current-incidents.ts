@@ -53,9 +53,9 @@ export function* incidentSteps(
   }
   const others = causes.filter(({ affected }) => affected.length === 0).map(incidentWithoutQueues);
 
-  const places = new Map(causes.map(({ id }, place) => [id, place]));
+  const indexes = new Map(causes.map(({ id }, index) => [id, index]));
   const byLead = ({ causes: [a] }: CurrentIncident, { causes: [b] }: CurrentIncident) =>
-    places.get(a!.id)! - places.get(b!.id)! || byMessages(a!, b!);
+    indexes.get(a!.id)! - indexes.get(b!.id)! || byMessages(a!, b!);
   return [...ofQueues, ...others].sort((a, b) => byHarm(a, b) || byLead(a, b));
 }
 

@@ -258,7 +258,7 @@ export const nodeRows: readonly NodeRow[] = [
 export const nodeRowOf = (cause: string): NodeRow | undefined =>
   nodeRows.find((row) => row.cause === cause);
 
-/** A cause of the broker at one place. */
+/** A cause of the broker at one location. */
 export interface FoundCause {
   readonly id: string;
   readonly row: NodeRow;
@@ -339,7 +339,8 @@ function effectsOn(
   const complete = replicas.filter((node) => !isIncomplete(node)).length;
   const planned = plannedReplicas(partition, cluster.copies);
 
-  // After a recovery, a partition has no place for an absent node, but still counts on it.
+  // After a recovery, a partition does not list an absent node among its replicas, but still counts
+  // on it.
   const absent = cluster.nodes.map(({ name }) => name).filter((name) => !serving.includes(name));
   const wanted = replicas.length < planned ? [...replicas, ...absent] : replicas;
   const missing = complete < planned ? wanted.filter(isIncomplete) : [];

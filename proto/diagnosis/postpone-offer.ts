@@ -174,7 +174,7 @@ function optionsWithRate(
 /** The rate at which the workers could finish the culprit's jobs beside the others. */
 function sparePerSecond({ runMs, having }: Culprit, facts: Asked['facts']): number {
   const out = Number(facts.outPerSecond);
-  // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of places
+  // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of slots
   // that they use.
   if (runMs) {
     return (1_000 * (having || 1)) / runMs;

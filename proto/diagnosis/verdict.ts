@@ -176,7 +176,7 @@ export const severityOf = ({ cause, facts, severity }: Reason): Severity =>
   severity ?? severityInRow(rowOf(cause), facts);
 
 /**
- * The place of a finding among all, from 0 for the worst. A cause from a newer node is the last
+ * The rank of a finding among all, from 0 for the worst. A cause from a newer node is the last
  * warning.
  */
 export function rankOf(reason: Reason): number {
@@ -186,7 +186,7 @@ export function rankOf(reason: Reason): number {
   return causes.includes(reason.cause) ? causes.indexOf(reason.cause) : problemRows.length;
 }
 
-/** The place of the worst cause among the problems, or -1 if there is none. */
+/** The rank of the worst cause among the problems, or -1 if there is none. */
 function worstProblem(health: Health): number {
   return problemRows.findIndex((row) => {
     const found = findingOf(row, health);

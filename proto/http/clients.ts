@@ -10,7 +10,7 @@ import {
   optionalInteger,
   optionalString,
   PageQuery,
-  PartialListPlace,
+  PartialPagePosition,
 } from './shared.ts';
 import { Username } from './users.ts';
 
@@ -101,9 +101,9 @@ export const MqttClientPage = component('MqttClientPage', {
   downNodes: Type.Array(Type.String(), {
     description: 'Nodes that did not respond. Their clients may be missing',
   }),
-  ...PartialListPlace,
+  ...PartialPagePosition,
 });
-export type MqttClientPage = { clients: MqttClient[]; downNodes: string[] } & PartialListPlace;
+export type MqttClientPage = { clients: MqttClient[]; downNodes: string[] } & PartialPagePosition;
 
 export const DisconnectResult = component('DisconnectResult', {
   disconnected: Type.Boolean({ description: 'false: the client was not connected' }),

@@ -84,7 +84,7 @@ export const CorrectResult = component('CorrectResult', {
 });
 export type CorrectResult = Static<typeof CorrectResult>;
 /** The extra fields of a message to a topic. */
-const place = {
+const topicFields = {
   ...optionInputs(topicMessageOptions),
   path: optionalString({
     maxLength: limits.addressBytesMax,
@@ -99,7 +99,7 @@ const place = {
 };
 /** `POST /v1/topics/{topic}/messages` */
 export const PublishToTopic = component('PublishToTopic', {
-  messages: Type.Array(exact({ ...place, ...outgoing }), {
+  messages: Type.Array(exact({ ...topicFields, ...outgoing }), {
     minItems: 1,
     maxItems: limits.batchMessagesMax,
   }),
@@ -114,7 +114,7 @@ export const SendMessages = component('SendMessages', {
     exact({
       queue: Type.Optional(QueueName),
       topic: Type.Optional(TopicName),
-      ...place,
+      ...topicFields,
       ...outgoing,
       ...queueFields,
     }),
@@ -366,7 +366,7 @@ export const SettleResults = component('SettleResults', {
 });
 export type SettleResults = { results: (Settled | SettleRefused)[] };
 
-/** A message's place among the messages of its key, or of its unique id. */
+/** A message's position among the messages of its key, or of its unique id. */
 const keyOrder = {
   blocks: optionalInteger({
     minimum: 1,

@@ -19,7 +19,7 @@ import {
   optionInputs,
   optionOutputs,
   overviewQuery,
-  PartialListPlace,
+  PartialPagePosition,
   QueueName,
   Traffic,
 } from './shared.ts';
@@ -192,9 +192,9 @@ export const ListQueuesQuery = exact({
 export type ListQueuesQuery = Static<typeof ListQueuesQuery>;
 export const QueuePage = component('QueuePage', {
   queues: Type.Array(Type.Ref('Queue')),
-  ...PartialListPlace,
+  ...PartialPagePosition,
 });
-export type QueuePage = { queues: Queue[] } & PartialListPlace;
+export type QueuePage = { queues: Queue[] } & PartialPagePosition;
 
 export const DeleteQueueQuery = exact({ ifEmpty: optionalBoolean() });
 export const PurgeRequest = component('PurgeRequest', {

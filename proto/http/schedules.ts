@@ -10,7 +10,7 @@ import {
   optionalString,
   optionInputs,
   optionOutputs,
-  PartialListPlace,
+  PartialPagePosition,
   QueueName,
 } from './shared.ts';
 import { listNamesQuery } from './topics.ts';
@@ -109,9 +109,9 @@ export type Schedule = Static<typeof Schedule>;
 
 export const SchedulePage = component('SchedulePage', {
   schedules: Type.Array(Type.Ref('Schedule')),
-  ...PartialListPlace,
+  ...PartialPagePosition,
 });
-export type SchedulePage = { schedules: Schedule[] } & PartialListPlace;
+export type SchedulePage = { schedules: Schedule[] } & PartialPagePosition;
 
 export const ListSchedulesQuery = exact({
   ...listNamesQuery,

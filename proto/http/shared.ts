@@ -151,7 +151,7 @@ export const ListQuery = {
 };
 
 /** The response fields that give a page's position in its list. */
-export const ListPlace = {
+export const PagePosition = {
   cursor: optionalString(),
   start: optionalInteger({
     minimum: 0,
@@ -162,22 +162,22 @@ export const ListPlace = {
     description: 'The number of items in all pages; with `part` and `around`',
   }),
 };
-export interface ListPlace {
+export interface PagePosition {
   cursor?: string;
   start?: number;
   total?: number;
 }
 
 /** The response fields of a list that leaves out the items which the caller may not see. */
-export const PartialListPlace = {
-  ...ListPlace,
+export const PartialPagePosition = {
+  ...PagePosition,
   hidden: optionalInteger({
     minimum: 0,
     description:
       'The number of items that you may not see, whatever their names and owners; with `part` and `around`. Absent if unknown',
   }),
 };
-export interface PartialListPlace extends ListPlace {
+export interface PartialPagePosition extends PagePosition {
   hidden?: number;
 }
 

@@ -9,7 +9,7 @@ import {
   Instant,
   optionInputs,
   optionOutputs,
-  PartialListPlace,
+  PartialPagePosition,
 } from './shared.ts';
 import { listNamesQuery } from './topics.ts';
 
@@ -62,9 +62,9 @@ export const ListSubscriptionsQuery = exact({ ...listNamesQuery, ...listGroupsQu
 export type ListSubscriptionsQuery = Static<typeof ListSubscriptionsQuery>;
 export const SubscriptionPage = component('SubscriptionPage', {
   subscriptions: Type.Array(Type.Ref('Subscription')),
-  ...PartialListPlace,
+  ...PartialPagePosition,
 });
-export type SubscriptionPage = { subscriptions: Subscription[] } & PartialListPlace;
+export type SubscriptionPage = { subscriptions: Subscription[] } & PartialPagePosition;
 
 export const SeekRequest = component('SeekRequest', { to: SubscriptionStart });
 export type SeekRequest = Static<typeof SeekRequest>;

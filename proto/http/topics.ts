@@ -9,7 +9,6 @@ import {
   ExaminedCount,
   exact,
   Instant,
-  ListPlace,
   ListQuery,
   MessageFields,
   oneOf,
@@ -19,8 +18,9 @@ import {
   optionInputs,
   optionOutputs,
   overviewQuery,
+  PagePosition,
   PageQuery,
-  PartialListPlace,
+  PartialPagePosition,
   PayloadText,
   SearchQuery,
   TopicName,
@@ -69,9 +69,9 @@ export const Topic = component('Topic', {
 export type Topic = Static<typeof Topic>;
 export const TopicPage = component('TopicPage', {
   topics: Type.Array(Type.Ref('Topic')),
-  ...PartialListPlace,
+  ...PartialPagePosition,
 });
-export type TopicPage = { topics: Topic[] } & PartialListPlace;
+export type TopicPage = { topics: Topic[] } & PartialPagePosition;
 
 export const DeleteTopicQuery = exact({
   withSubscriptions: optionalBoolean({
@@ -227,7 +227,7 @@ export const AddressPage = component('AddressPage', {
   rows: Type.Array(AddressRow),
   start: Counter,
   total: Counter,
-  cursor: ListPlace.cursor,
+  cursor: PagePosition.cursor,
   addresses: { ...Counter, description: 'The number of addresses in the whole tree' },
   incomplete: Type.Optional(
     oneOf(['reading', 'unavailable', 'memory'], 'Why addresses may be missing or out of date'),

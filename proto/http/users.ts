@@ -7,12 +7,12 @@ import {
   component,
   exact,
   Instant,
-  ListPlace,
   ListQuery,
   oneOf,
   optionalBoolean,
   optionalString,
   optionInputs,
+  PagePosition,
   TopicName,
 } from './shared.ts';
 
@@ -141,9 +141,9 @@ export type PasswordChange = Static<typeof PasswordChange>;
 
 export const UserPage = component('UserPage', {
   users: Type.Array(Type.Ref('User')),
-  ...ListPlace,
+  ...PagePosition,
 });
-export type UserPage = { users: User[] } & ListPlace;
+export type UserPage = { users: User[] } & PagePosition;
 
 export const ListUsersQuery = exact({
   prefix: optionalString({ maxLength: 64 }),

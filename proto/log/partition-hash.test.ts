@@ -51,12 +51,12 @@ test('no queue lives in the catalog, and numbered names spread evenly', () => {
 
 test('a message of a topic goes to one of its partitions, by its key, whatever their number', () => {
   for (const count of [1, 3, 7, 50]) {
-    const places = partitionsOfTopic('orders', count, 7);
+    const partitions = partitionsOfTopic('orders', count, 7);
     const reached = new Set(
       Array.from({ length: 500 }, (_, n) => partitionOfTopicMessage('orders', count, `k${n}`, 7)),
     );
-    assert.equal([...reached].sort(), [...places].sort(), `${count} partitions`);
-    assert.is(places[0], partitionOfQueue('orders', 7));
+    assert.equal([...reached].sort(), [...partitions].sort(), `${count} partitions`);
+    assert.is(partitions[0], partitionOfQueue('orders', 7));
   }
 });
 

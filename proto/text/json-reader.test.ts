@@ -25,8 +25,8 @@ test('the reader accepts the texts that JSON.parse accepts, and no others', () =
     '\\u00e9',
     '',
   );
-  const damaged = fc.tuple(jsonText, fc.nat(), part).map(([text, place, other]) => {
-    const at = place % text.length;
+  const damaged = fc.tuple(jsonText, fc.nat(), part).map(([text, position, other]) => {
+    const at = position % text.length;
     return text.slice(0, at) + other + text.slice(at + 1);
   });
   const texts = fc.oneof(jsonText, damaged, fc.string({ unit: part, maxLength: 6 }));

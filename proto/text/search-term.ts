@@ -240,7 +240,7 @@ export function presenceTerm(path: readonly JsonStep[]): string | undefined {
   return ifShort(`${hasLooseField(path) ? jsonField(path) : exactField(path)}:*`);
 }
 
-/** Writes the term for exactly this type and value, in exactly this place. */
+/** Writes the term for exactly this type and value, at exactly this path. */
 export function exactTerm(path: readonly JsonStep[], json: string): string | undefined {
   const value = json.startsWith('"') ? stringValue(JSON.parse(json)) : wordValue(json);
   return value === undefined ? undefined : ifShort(`${exactField(path)}:${value}`);

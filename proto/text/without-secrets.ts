@@ -12,8 +12,8 @@ export function withoutSecrets(address: string): string {
     return `${scheme}…`;
   }
 
-  const place = rest.replace(/^.*@/s, '…@');
-  return scheme + place.replace(/([?#=]).*/s, '$1…');
+  const location = rest.replace(/^.*@/s, '…@');
+  return scheme + location.replace(/([?#=]).*/s, '$1…');
 }
 
 /**

@@ -106,7 +106,7 @@ async function beginSnapshot(server: DatabaseServer, connection: ServerConnectio
   const node = await runUncommitted(connection, server.beginRead, readNode());
   await requireStore(server, connection);
   if (node === undefined) {
-    throw invalid(`No node has started on ${server.place} yet.`);
+    throw invalid(`No node has started on ${server.location} yet.`);
   }
 
   const hasLossTables = await hasAllTables(server, connection);

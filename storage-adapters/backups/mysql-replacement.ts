@@ -31,7 +31,7 @@ export class MysqlReplacement implements TableReplacement {
 
   rehearse(): Promise<void> {
     const rethrowObstacle = (cause: unknown) => {
-      const error = serverError(cause, this.#server.place);
+      const error = serverError(cause, this.#server.location);
       if (hasKind(error, 'refused') || isRetryable(error)) {
         throw error;
       }

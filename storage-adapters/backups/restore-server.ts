@@ -42,7 +42,7 @@ export function withLockedDatabase<T>(
     let database: LockedDatabase | undefined;
     try {
       const { tables, applied } = await readSchema(server, connection);
-      requireReplaceable(tables, applied, server.place);
+      requireReplaceable(tables, applied, server.location);
       database = new LockedDatabase(server, connection, tables, applied.find(isRestoreMark));
       return await body(database);
     } catch (error) {

@@ -15,10 +15,10 @@ const markText = 'a restore is unfinished: run chasqui storage restore again';
 const savedText = '; the old contents are in ';
 
 class UnfinishedRestore extends StorageError {
-  constructor(place: string) {
+  constructor(location: string) {
     super(
       'invalid',
-      `The restore of ${place} is unfinished. Unless it is still running, run chasqui storage restore again.`,
+      `The restore of ${location} is unfinished. Unless it is still running, run chasqui storage restore again.`,
     );
   }
 }
@@ -32,10 +32,10 @@ export const isRestoreMark = (migration: string): boolean => migration.startsWit
 /** The name of the file that a mark names. */
 export const savedNameIn = (mark: string): string | undefined => mark.split(savedText)[1];
 
-/** Throws `invalid` if the applied migrations of the store at `place` include a mark. */
-export function refuseUnfinishedRestore(applied: readonly string[], place: string): void {
+/** Throws `invalid` if the applied migrations of the store at `location` include a marker. */
+export function refuseUnfinishedRestore(applied: readonly string[], location: string): void {
   if (applied.some(isRestoreMark)) {
-    throw new UnfinishedRestore(place);
+    throw new UnfinishedRestore(location);
   }
 }
 

@@ -28,7 +28,7 @@ const outcome = (call: Promise<unknown>) =>
  * Replaces the random ids of the processes that opened a store by ordinals, so that two stores can
  * be compared.
  */
-function placesOf(seen: string[], { boots }: StorageIdentity): number[] {
+function indexesOf(seen: string[], { boots }: StorageIdentity): number[] {
   return boots.map((name) => (seen.includes(name) ? seen.indexOf(name) : seen.push(name) - 1));
 }
 
@@ -85,8 +85,8 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
     }
     await Promise.all([reference.reopen(), store.reopen()]);
     assert.equal(store.identity.partitions, reference.identity.partitions);
-    const places = placesOf(seen.reference, reference.identity);
-    assert.equal(placesOf(seen.store, store.identity), places);
+    const indexes = indexesOf(seen.reference, reference.identity);
+    assert.equal(indexesOf(seen.store, store.identity), indexes);
     await assertSameContents(reference.adapter, store.adapter, base);
   };
   let passed = 0;

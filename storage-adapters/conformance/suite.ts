@@ -36,7 +36,7 @@ export interface AdapterSource {
 export interface StoreData extends AdapterSource {
   /**
    * Flips one bit wherever the closed store holds exactly these bytes. Returns the number of
-   * places.
+   * occurrences.
    */
   flipBit?(bytes: Uint8Array): Promise<number>;
 }

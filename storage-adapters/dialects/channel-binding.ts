@@ -6,10 +6,10 @@ import { ServerError } from './server-errors.ts';
  * only prefers such a login: it would also give its password to an impostor that asks for it.
  * Call this before the driver adds its own listeners.
  */
-export function requireChannelBinding(connection: Connection, place: string): void {
+export function requireChannelBinding(connection: Connection, location: string): void {
   let isProven = false;
   const refuse = () => {
-    const sentence = `${place} offers no login with channel binding; use scram-sha-256 on the server, or replace channel_binding=require with sslmode=verify-full`;
+    const sentence = `${location} offers no login with channel binding; use scram-sha-256 on the server, or replace channel_binding=require with sslmode=verify-full`;
     connection.emit('error', new ServerError('refused', sentence));
     connection.stream.destroy();
   };

@@ -46,13 +46,13 @@ export abstract class ServerConnection {
   /** Called once when the connection breaks, but not after `close`. */
   onLost = () => {};
   readonly #socket: Socket;
-  protected readonly place: string;
+  protected readonly location: string;
   /** The number of calls that wait for the server's response. */
   #pendingCalls = 0;
 
-  constructor(driver: Pick<EventEmitter, 'on'>, socket: Socket, place: string) {
+  constructor(driver: Pick<EventEmitter, 'on'>, socket: Socket, location: string) {
     this.#socket = socket;
-    this.place = place;
+    this.location = location;
     driver.on('error', () => this.#markLost());
     driver.on('end', () => this.#markLost());
     socket.setTimeout(silenceMs).on('timeout', () => {
@@ -175,7 +175,7 @@ export abstract class ServerConnection {
   }
 
   protected classify(cause: unknown): ServerError {
-    return serverError(cause, this.place);
+    return serverError(cause, this.location);
   }
 
   #markLost(): void {
@@ -224,7 +224,7 @@ async function runEach(session: DriverSession, statements: readonly string[]): P
 /** The SQL and the operations that differ between PostgreSQL and MySQL. */
 export abstract class DatabaseServer {
   /** The database URL without user and password, for error messages. */
-  readonly place: string;
+  readonly location: string;
   /** SQL that begins a write transaction, which sees the latest commits. */
   abstract readonly beginWrite: string;
   abstract readonly beginRead: string;
@@ -242,7 +242,7 @@ export abstract class DatabaseServer {
   constructor(address: ServerAddress, options: StorageOptions = {}) {
     this.acceptsWeakDurability = options.acceptWeakDurability === true;
     this.address = address;
-    this.place = address.place;
+    this.location = address.location;
   }
 
   /** The Knex configuration for migrations. Their session gets the usual settings and deadline. */
@@ -358,10 +358,10 @@ export abstract class DatabaseServer {
   }
 
   protected takesNoWrites(why: string): ServerError {
-    return new ServerError('lost', `${this.place} ${why}`);
+    return new ServerError('lost', `${this.location} ${why}`);
   }
 
   protected unfit(why: string): StorageError {
-    return new StorageError('unavailable', `${this.place} ${why}`);
+    return new StorageError('unavailable', `${this.location} ${why}`);
   }
 }

@@ -77,8 +77,8 @@ export class MysqlConnection extends ServerConnection {
   /** Undefined unless the server is a member of a group. */
   #groupWait: (typeof groupWaits)[string] | undefined;
 
-  constructor(connection: Connection, place: string, asInteger: AsInteger) {
-    super(connection, socketOf(driverOf(connection)), place);
+  constructor(connection: Connection, location: string, asInteger: AsInteger) {
+    super(connection, socketOf(driverOf(connection)), location);
     this.session = connection.threadId;
     this.#connection = connection;
     this.#asInteger = asInteger;
@@ -141,7 +141,7 @@ export class MysqlConnection extends ServerConnection {
       const query = withValues(sql, values);
       const [{ affectedRows }] = await this.#connection.query<ResultSetHeader>(query);
       if (affectedRows !== 1) {
-        throw new ServerError('fenced', `${this.place} lacks the row that a write must update`);
+        throw new ServerError('fenced', `${this.location} lacks the row that a write must update`);
       }
     });
   }
@@ -217,7 +217,10 @@ export class MysqlConnection extends ServerConnection {
       // A proxy may stop in the middle of a script without an error. `commit` has not run then.
       const results = result as unknown[];
       if (results.length !== statements.length) {
-        throw new ServerError('lost', `${this.place} ran only a part of a multi-statement query`);
+        throw new ServerError(
+          'lost',
+          `${this.location} ran only a part of a multi-statement query`,
+        );
       }
       return results;
     });

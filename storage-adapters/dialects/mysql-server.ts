@@ -146,9 +146,9 @@ export class MysqlServer extends DatabaseServer {
     const { createConnection, TypedParameter } = await import('mysql2/promise');
     try {
       const connection = await createConnection(config);
-      return new MysqlConnection(connection, this.place, TypedParameter.LONGLONG);
+      return new MysqlConnection(connection, this.location, TypedParameter.LONGLONG);
     } catch (error) {
-      throw serverError(error, this.place);
+      throw serverError(error, this.location);
     }
   }
 
@@ -308,7 +308,7 @@ export class MysqlServer extends DatabaseServer {
     if (verifyIdentity && isIP(host) !== 0) {
       throw new StorageError(
         'invalid',
-        `${this.place} has an address in place of the name that its certificate must have; write its name, or ?sslmode=verify-ca with its CA, or ?sslmode=require`,
+        `${this.location} has an address in place of the name that its certificate must have; write its name, or ?sslmode=verify-ca with its CA, or ?sslmode=require`,
       );
     }
     return {

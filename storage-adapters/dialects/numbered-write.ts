@@ -77,7 +77,7 @@ export class NumberedWrite<Result> {
       if (hasKind(error, 'moved')) {
         return this.#commit(connection, number);
       }
-      const message = `${this.#server.place} lacks the row that a write must update`;
+      const message = `${this.#server.location} lacks the row that a write must update`;
       throw new ServerError('unlisted', message, error);
     }
   }

@@ -13,7 +13,7 @@ interface PackedRows {
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
-type StreamPlace = ReadResult<'streams'>[number];
+type StreamOffset = ReadResult<'streams'>[number];
 
 const returnsRows = (kind: ReadKind): boolean =>
   kind === 'range' || kind === 'offsets' || kind === 'retained';
@@ -26,7 +26,7 @@ export function packResult(kind: ReadKind, result: ReadResult): unknown {
     return result;
   }
   return Float64Array.from(
-    (result as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]),
+    (result as StreamOffset[]).flatMap(({ offset, stream }) => [offset, stream]),
   );
 }
 
@@ -38,11 +38,11 @@ export function unpackResult(kind: ReadKind, value: unknown): ReadResult {
     return value as ReadResult;
   }
   const numbers = value as Float64Array;
-  const places: StreamPlace[] = [];
+  const streamOffsets: StreamOffset[] = [];
   for (let at = 0; at < numbers.length; at += 2) {
-    places.push({ offset: numbers[at]!, stream: numbers[at + 1]! });
+    streamOffsets.push({ offset: numbers[at]!, stream: numbers[at + 1]! });
   }
-  return places;
+  return streamOffsets;
 }
 
 /**

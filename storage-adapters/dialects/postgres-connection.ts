@@ -36,8 +36,8 @@ export class PostgresConnection extends ServerConnection {
   #guardedAt: string | undefined;
 
   /** Wraps a connected PostgreSQL client in pipeline mode. `place` names the database in errors. */
-  constructor(client: Client, place: string) {
-    super(client, socketOf(client), place);
+  constructor(client: Client, location: string) {
+    super(client, socketOf(client), location);
     this.#client = client;
     client.on('notice', ({ routine }) => {
       // The warning has no code of its own, and its text depends on the server's language.
@@ -68,7 +68,10 @@ export class PostgresConnection extends ServerConnection {
       this.#guardedAt = row!.address as string;
     } catch (error) {
       if (address !== undefined && hasKind(error, 'fenced')) {
-        throw new ServerError('moved', `${this.place} has moved the row that a write must update`);
+        throw new ServerError(
+          'moved',
+          `${this.location} has moved the row that a write must update`,
+        );
       }
       throw error;
     }
@@ -84,10 +87,10 @@ export class PostgresConnection extends ServerConnection {
     const { command } = await this.awaitDriver(this.#client.query('commit'));
 
     if (command !== 'COMMIT') {
-      throw new ServerError('temporary', `${this.place} rolled a transaction back`);
+      throw new ServerError('temporary', `${this.location} rolled a transaction back`);
     }
     if (this.#cancelledWaits > cancelledBefore) {
-      throw new ServerError('temporary', `${this.place} stopped waiting for its replica`);
+      throw new ServerError('temporary', `${this.location} stopped waiting for its replica`);
     }
   }
 
@@ -178,10 +181,10 @@ export class PostgresConnection extends ServerConnection {
   }
 
   #prepare(sql: string): { readonly name: string; readonly text: string } {
-    let place = 0;
+    let position = 0;
     const prepared = {
       name: `q${this.#prepared.size}`,
-      text: sql.replaceAll('?', () => `$${++place}`),
+      text: sql.replaceAll('?', () => `$${++position}`),
     };
     this.#prepared.set(sql, prepared);
     return prepared;

@@ -181,10 +181,10 @@ export class PostgresServer extends DatabaseServer {
     client.on('error', () => {}); // Pending queries reject with the same error.
     try {
       await client.connect();
-      return new PostgresConnection(client, this.place);
+      return new PostgresConnection(client, this.location);
     } catch (error) {
       client.end().catch(() => {});
-      throw serverError(error, this.place);
+      throw serverError(error, this.location);
     }
   }
 
@@ -357,7 +357,7 @@ export class PostgresServer extends DatabaseServer {
   async #boundConnection(ssl: ConnectionOptions | undefined): Promise<Connection> {
     const { Connection } = (await import('pg')).default;
     const connection = new Connection({ ssl, keepAlive: true } as ClientConfig);
-    requireChannelBinding(connection, this.place);
+    requireChannelBinding(connection, this.location);
     return connection;
   }
 }

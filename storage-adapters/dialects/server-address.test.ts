@@ -27,11 +27,11 @@ test('a URL gives user, host and database, and messages omit the user', () => {
     tls: 'disable',
     authority: undefined,
     channelBinding: undefined,
-    place: 'postgres://127.0.0.1:5432/chasqui',
+    location: 'postgres://127.0.0.1:5432/chasqui',
   });
   assert.is(parse('//ana@[::1]:7/x').host, '::1');
   assert.is(
-    parse('//ana@localhost/x?socket=/run/postgresql').place,
+    parse('//ana@localhost/x?socket=/run/postgresql').location,
     'postgres:///run/postgresql/x',
   );
 });

@@ -14,10 +14,10 @@ export interface ServerAddress extends UrlOptions {
   readonly password: string;
   readonly database: string;
   /** The database URL without user, password and options, for error messages. */
-  readonly place: string;
+  readonly location: string;
 }
 
-/** Matches the place of the host in a URL that has only a socket, as Cloud SQL writes it. */
+/** Matches the position of the host in a URL that has only a socket, as Cloud SQL writes it. */
 const missingHost = /@(?=\/[^@]*[?&](?:host|socket|unix_socket)=[^@]*$)/;
 
 /**
@@ -60,7 +60,7 @@ export function parseServerAddress(
     user,
     database,
     password: decode(url.password, example),
-    place: `${scheme}//${options.socket ?? `${url.hostname}:${port}`}/${database}`,
+    location: `${scheme}//${options.socket ?? `${url.hostname}:${port}`}/${database}`,
   };
 }
 

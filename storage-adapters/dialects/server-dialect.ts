@@ -487,14 +487,14 @@ export class ServerDialect implements Dialect {
       throw new LostWrites(await this.#foundLoss);
     }
     if (isTakenOver) {
-      throw new StorageError('unavailable', `another node has taken over ${server.place}`);
+      throw new StorageError('unavailable', `another node has taken over ${server.location}`);
     }
   }
 
   /** Stores a loss in the database, as far as the database allows. That needs no lock. */
   async #recordLoss({ name }: Boot, missing: string): Promise<SeenLoss> {
     const server = this.#server;
-    const reason = `${server.place} has lost ${missing}: did another server take its place?`;
+    const reason = `${server.location} has lost ${missing}: did another server take its place?`;
     const loss = { code: name.slice(0, 8), seenAt: Date.now(), reason };
 
     const record = async () => {
@@ -526,7 +526,7 @@ export class ServerDialect implements Dialect {
   async #checkDurability(connection: ServerConnection): Promise<void> {
     const { durability, weak } = await this.#server.readDurability(connection);
     if (weak.length > 0 && !this.#server.acceptsWeakDurability) {
-      const message = `${this.#server.place} may lose what it has confirmed: ${weak.join(', ')}; or start with --accept-weak-durability`;
+      const message = `${this.#server.location} may lose what it has confirmed: ${weak.join(', ')}; or start with --accept-weak-durability`;
       throw this.#boot === undefined
         ? new StorageError('weak_durability', message)
         : new ServerError('temporary', message);

@@ -171,11 +171,11 @@ interface DriverError {
 const quotedBytes = /\bx'[\da-f]*|(?:\\x[\da-f]+)+|[\da-f]{16,}/gi;
 
 /**
- * Classifies an error of the PostgreSQL or MySQL driver. `place` names the database in the message.
- * The result holds no payload. A driver's error may have the whole statement or the refused row, so
- * only its codes are kept.
+ * Classifies an error of the PostgreSQL or MySQL driver. `location` names the database in the
+ * message. The result holds no payload. A driver's error may have the whole statement or the
+ * refused row, so only its codes are kept.
  */
-export function serverError(error: unknown, place: string): ServerError {
+export function serverError(error: unknown, location: string): ServerError {
   if (error instanceof ServerError) {
     return error;
   }
@@ -186,7 +186,7 @@ export function serverError(error: unknown, place: string): ServerError {
   const create = (kind: ServerErrorKind | undefined, verb: string, advice: string | undefined) =>
     new ServerError(
       kind ?? 'unlisted',
-      `${place} ${verb}: ${text}${advice ? `; ${advice}` : ''}`,
+      `${location} ${verb}: ${text}${advice ? `; ${advice}` : ''}`,
       cause,
     );
 

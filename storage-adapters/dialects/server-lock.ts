@@ -33,7 +33,7 @@ export class ServerLock {
       if (performance.now() > giveUpAt) {
         throw new StorageError(
           'in_use',
-          `${this.#server.place} is in use by another node; stop that node first`,
+          `${this.#server.location} is in use by another node; stop that node first`,
         );
       }
       await pause(startPauseMs);
@@ -43,7 +43,7 @@ export class ServerLock {
   /** Takes the lock again after a broken connection. Rejects with a `temporary` ServerError. */
   async retake(connection: ServerConnection): Promise<void> {
     if (!(await this.#tryToTake(connection))) {
-      throw new ServerError('temporary', `${this.#server.place} is locked by another session`);
+      throw new ServerError('temporary', `${this.#server.location} is locked by another session`);
     }
   }
 
@@ -81,17 +81,17 @@ export class ServerLock {
     onWaiting: (reason: string) => void,
     signal: AbortSignal,
   ): Promise<void> {
-    const { place } = this.#server;
+    const { location } = this.#server;
     const leftUntil = performance.now() + leftToHolderMs;
     for (;;) {
       // A read-only server is an outage too: the holder drops its session then.
       await this.#server.requireWritable(connection);
       const holder = await this.#server.readLockHolder(connection);
       if (holder !== undefined) {
-        onWaiting(`${place} is in use by another node`);
+        onWaiting(`${location} is in use by another node`);
       } else if (performance.now() < leftUntil) {
         onWaiting(
-          `${place} was unavailable, and its node has ${holderReturnsMs / 1000} s to return`,
+          `${location} was unavailable, and its node has ${holderReturnsMs / 1000} s to return`,
         );
       } else {
         return;

@@ -28,15 +28,15 @@ export async function checkSchema(
   connection: ServerConnection,
   { mustExist, readOnly }: StorageOptions,
 ): Promise<boolean> {
-  const { place } = server;
+  const { location } = server;
   const { tables, applied } = await readSchema(server, connection);
 
-  requireOwnDatabase(tables, applied, place);
+  requireOwnDatabase(tables, applied, location);
   if (tables.length === 0 && mustExist) {
-    throw new StorageError('invalid', `There is no store in ${place}.`);
+    throw new StorageError('invalid', `There is no store in ${location}.`);
   }
   if (tables.length > 0 && readOnly) {
-    requireUpToDate(applied, place);
+    requireUpToDate(applied, location);
   }
   return isUpToDate(applied);
 }
@@ -77,7 +77,7 @@ export async function migrate(
     await change(database);
   } catch (error) {
     const isOwn = error instanceof StorageError || error instanceof ServerError;
-    throw isOwn ? error : serverError(cause ?? error, server.place);
+    throw isOwn ? error : serverError(cause ?? error, server.location);
   } finally {
     await database.destroy();
   }

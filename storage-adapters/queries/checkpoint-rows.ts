@@ -80,7 +80,7 @@ export function* deleteSuperseded({
 
   const newest = { partition, checkpoint: newestCheckpoint };
   const previous = { partition, checkpoint: previousCheckpoint ?? -1 };
-  const [blocks, groups] = yield* sideBySide<[BlockPlace[], { group: number }[]]>([
+  const [blocks, groups] = yield* sideBySide<[BlockKey[], { group: number }[]]>([
     select(sql.readSavedBlocks(newest)),
     select(sql.readSavedGroups(previous)),
   ]);
@@ -142,7 +142,7 @@ function* deleteParts(
   }
 }
 
-type BlockPlace = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
+type BlockKey = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
 
 /**
  * Adds blocks of the message offset index to a checkpoint, replacing its blocks with the same key.
@@ -195,7 +195,7 @@ export function* pruneBlocks(
 /** Deletes the versions that these blocks have at a checkpoint, before it, or both. */
 function* deleteBlocks(
   partition: number,
-  blocks: readonly BlockPlace[],
+  blocks: readonly BlockKey[],
   when: keyof typeof sql.deleteBlock,
   checkpoint: number,
 ) {

@@ -64,8 +64,8 @@ test('concurrent requests each keep their trace through a shared send, the handl
       { concurrency: 2, backoff: { baseMs: 0, maxMs: 0 }, onError() {} },
     );
     await waitUntil('all have ended', () => spans.length === 6);
-    for (const [place, { traceId, spanId }] of requests.entries()) {
-      assert.is(seen[place], traceId);
+    for (const [index, { traceId, spanId }] of requests.entries()) {
+      assert.is(seen[index], traceId);
       const tries = spans.filter((span) => span.parentSpanContext?.spanId === spanId);
       assert.equal(
         tries.map(({ name, kind, status, attributes }) => [

@@ -70,7 +70,7 @@ export function traceHeaders(): TraceHeaders | undefined {
 export interface JobTrace {
   /** Calls the handler with the job's span active. */
   run(handler: () => unknown): unknown;
-  fail(place: number, error: unknown): void;
+  fail(index: number, error: unknown): void;
   end(): void;
 }
 
@@ -132,8 +132,8 @@ function startSpans(
   }
   return {
     run: (handler) => context.with(started.at(-1)!.active, handler),
-    fail(place, error) {
-      const { span } = started[place]!;
+    fail(index, error) {
+      const { span } = started[index]!;
       span.setStatus({ code: errorStatus, message: failureText(error) });
       span.setAttribute(
         'error.type',

@@ -29,14 +29,16 @@ export const groupOf = (groups: Groups, word: string): string | undefined =>
 
 /** Sorts items by their group. Items without a group come first. */
 export function byGroup<T>(groups: Groups, items: readonly T[], wordOf: (item: T) => string): T[] {
-  const place = (item: T) => Object.keys(groups).indexOf(groupOf(groups, wordOf(item)) ?? '');
-  return items.toSorted((a, b) => place(a) - place(b));
+  const position = (item: T) => Object.keys(groups).indexOf(groupOf(groups, wordOf(item)) ?? '');
+  return items.toSorted((a, b) => position(a) - position(b));
 }
 
-/** Sorts options by the place of their group in `headings`. Options without a group come first. */
+/**
+ * Sorts options by the position of their group in `headings`. Options without a group come first.
+ */
 export function byHeading<S extends OptionSet>(headings: readonly string[], options: S): S {
-  const place = ({ group = '' }: OptionSet[string]) => headings.indexOf(group);
+  const position = ({ group = '' }: OptionSet[string]) => headings.indexOf(group);
   return Object.fromEntries(
-    Object.entries(options).sort(([, a], [, b]) => place(a) - place(b)),
+    Object.entries(options).sort(([, a], [, b]) => position(a) - position(b)),
   ) as S;
 }

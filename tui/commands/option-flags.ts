@@ -217,7 +217,7 @@ export function optionColumns(
 /** Parses the `name=value` pairs of --header into message headers. @throws CommandError `usage` */
 function parseHeaders(
   pairs: readonly string[],
-  place = '--header: ',
+  errorPrefix = '--header: ',
 ): Record<string, string> | undefined {
   if (pairs.length === 0) {
     return undefined;
@@ -226,11 +226,13 @@ function parseHeaders(
   for (const pair of pairs) {
     const at = pair.indexOf('=');
     if (at < 1) {
-      throw usageError(`${place}"${startOf(pair)}" is not name=value.`);
+      throw usageError(`${errorPrefix}"${startOf(pair)}" is not name=value.`);
     }
     const name = pair.slice(0, at);
     if (headers.has(name)) {
-      throw usageError(`${place}"${name}" is given twice; a message has one value for each name.`);
+      throw usageError(
+        `${errorPrefix}"${name}" is given twice; a message has one value for each name.`,
+      );
     }
     headers.set(name, pair.slice(at + 1));
   }

@@ -126,8 +126,8 @@ function repetitionWarnings(command: AnyCommand, given: readonly GivenOption[]):
       return [];
     }
 
-    const place = uses[0]!.isBeforeCommand ? ` before "${command.name}"` : '';
-    return `--${optionName(key)} is given ${uses.length} times. Only the last value${place} is used.`;
+    const position = uses[0]!.isBeforeCommand ? ` before "${command.name}"` : '';
+    return `--${optionName(key)} is given ${uses.length} times. Only the last value${position} is used.`;
   });
 }
 
@@ -363,12 +363,12 @@ function toArgument(key: string, argument: Argument<unknown>): CommanderArgument
 }
 
 /** Prefixes a usage error with the name of the option or argument. */
-function located<T>(place: string, parse: () => T): T {
+function located<T>(location: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
     if (error instanceof CommandError) {
-      throw new CommandError(error.code, `${place}: ${withoutOptionValues(error.message)}`);
+      throw new CommandError(error.code, `${location}: ${withoutOptionValues(error.message)}`);
     }
     throw error;
   }

@@ -68,8 +68,8 @@ test('JSON lines have any JSON text on one line, and change nothing else in it',
       const { out } = await run(`${command} --json`);
       const lines = out.split('\n');
       assert.is(lines.length, texts.length + 1, command);
-      for (const [place, text] of texts.entries()) {
-        assert.ok(lines[place]!.includes(`"payload":${onOneLine(text)}`), `${command}: ${text}`);
+      for (const [index, text] of texts.entries()) {
+        assert.ok(lines[index]!.includes(`"payload":${onOneLine(text)}`), `${command}: ${text}`);
       }
     }
   }));

@@ -97,9 +97,9 @@ test('every command has a summary, and an example of its own that it accepts', (
 test('all options describe their default in the same words', () => {
   for (const command of registry) {
     for (const [key, { describe }] of Object.entries(optionsOf(command))) {
-      const place = `${command.name} --${optionName(key)}: ${describe}`;
-      assert.not.match(describe, /unless told|by default|defaults to/i, place);
-      assert.match(describe, /^[A-Z$][^\n]*[^.\n]$/, place);
+      const label = `${command.name} --${optionName(key)}: ${describe}`;
+      assert.not.match(describe, /unless told|by default|defaults to/i, label);
+      assert.match(describe, /^[A-Z$][^\n]*[^.\n]$/, label);
     }
   }
 });

@@ -38,7 +38,7 @@ test('a search continues over several calls and shows its progress', () =>
 
 const person = { terminal: { stderr: true } };
 
-test('a topic is searched in the same words, and one that cannot be read is refused with its place', () =>
+test('a topic is searched in the same words, and one that cannot be read is refused with its position', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('topic create orders'));
     for (const city of ['Cusco', 'Lima', 'Quito']) {

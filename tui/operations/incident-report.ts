@@ -139,13 +139,13 @@ function reportOnError(
     const isCurrent = failure.count === group.messages;
     return { search, sentence: isCurrent ? sentence : withoutCount(sentence, share, 'failed') };
   });
-  const place = groupCount(cause) > 1 ? `${placeText(group)}: ` : '';
+  const groupPrefix = groupCount(cause) > 1 ? `${groupLabel(group)}: ` : '';
   const suspects = [...failure.workers, ...values];
   const [culprit, ...others] = suspects;
 
   const own = adviceOf(reason, groupNameOf(group), failure, verdict);
   return {
-    culprits: culprit ? [{ ...culprit, sentence: place + culprit.sentence }] : [],
+    culprits: culprit ? [{ ...culprit, sentence: groupPrefix + culprit.sentence }] : [],
     evidence: [...others.map(({ sentence }) => sentence), failure.note ?? ''],
     advice: adviceOnError(cause, own, reason.cause === wanted),
     examinedAt: culprit && reason.examinedAt,
@@ -177,7 +177,7 @@ function adviceOnError(cause: BrokerCause, own?: Advice, isForAll = false): Advi
   return { text, key, repair: { command, isSafe: false } };
 }
 
-const placeText = ({ kind, name }: AffectedGroup): string => `${capitalized(kind)} ${name}`;
+const groupLabel = ({ kind, name }: AffectedGroup): string => `${capitalized(kind)} ${name}`;
 
 /** The facts of an incident, the main one first. `causes` are those of `causesInGroup`. */
 function factsOf(
@@ -204,7 +204,7 @@ function factsOf(
   }
 
   // The keys of an error act on all its queues. Other keys act on the chosen one.
-  const inGroup = `${placeText(group)}: ${own}`;
+  const inGroup = `${groupLabel(group)}: ${own}`;
   const counts = lead.kind === 'error' ? [errorTotals(lead)] : [inGroup, messageTotals(lead)];
   const elsewhere = incident.causes
     .filter(({ id }) => !causes.some((cause) => cause.id === id))

@@ -3,7 +3,7 @@
 
 import { fullness, type Health, healthOf } from '../../proto/diagnosis/health.ts';
 import { type Reason, verdict } from '../../proto/diagnosis/verdict.ts';
-import type { PartialListPlace } from '../../proto/http/shared.ts';
+import type { PartialPagePosition } from '../../proto/http/shared.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { type ListSort, parseListSearch } from '../../proto/text/list-search.ts';
@@ -50,7 +50,10 @@ export interface ListWindow<Item> {
 }
 
 /** Converts a node's page of a list to a window. */
-export function windowOf<Item>(items: readonly Item[], page: PartialListPlace): ListWindow<Item> {
+export function windowOf<Item>(
+  items: readonly Item[],
+  page: PartialPagePosition,
+): ListWindow<Item> {
   return {
     items,
     start: page.start ?? 0,

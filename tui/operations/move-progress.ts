@@ -112,6 +112,6 @@ export function keptReplicasText({ nodes }: Cluster): string | undefined {
   }
 
   const count = sumOf(keepers, ({ movedReplicas = 0 }) => movedReplicas);
-  const places = keepers.map(({ name, movedReplicas }) => `${movedReplicas} on ${name}`);
-  return `${counted(count, 'moved replica')} not deleted yet: ${listText(places)}`;
+  const perNode = keepers.map(({ name, movedReplicas }) => `${movedReplicas} on ${name}`);
+  return `${counted(count, 'moved replica')} not deleted yet: ${listText(perNode)}`;
 }

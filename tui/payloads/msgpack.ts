@@ -25,7 +25,7 @@ export function msgpackJson(bytes: Buffer): string {
   });
 
   // The library turns a map into an object. Each key is replaced with its index in this list, so
-  // that it keeps its type and its place.
+  // that it keeps its type and its position.
   const keys: unknown[] = [];
   const value = msgpack().decode(bytes, {
     useBigInt64: true,

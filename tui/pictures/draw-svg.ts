@@ -184,10 +184,10 @@ function drawRun(
     if (thickness) {
       return `<path stroke="${ink}" stroke-width="${thickness}"${faint} d="${pathOf(piece, x, top)}"/>`;
     }
-    const place = `x="${x}" y="${top + 20}"${piece.length > 2 ? ` textLength="${end - x}"` : ''}`;
+    const position = `x="${x}" y="${top + 20}"${piece.length > 2 ? ` textLength="${end - x}"` : ''}`;
     return piece.trim() === ''
       ? []
-      : `<text fill="${ink}"${faint}${font} ${place}>${escapeXml(piece)}</text>`;
+      : `<text fill="${ink}"${faint}${font} ${position}>${escapeXml(piece)}</text>`;
   });
   const dots = dotPath(text, (left - margin) / cell.width, (top - margin) / cell.height);
   if (dots !== '') {

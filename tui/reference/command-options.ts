@@ -9,7 +9,7 @@ import { optionTables } from './options-section.ts';
 type Entry = readonly [key: string, option: Option<unknown>];
 
 /** A section of the page, with the options that it describes. */
-interface Place {
+interface OptionSection {
   readonly heading: string;
   readonly meanings: ReadonlySet<string>;
 }
@@ -27,17 +27,17 @@ export const optionsTable = (entries: readonly Entry[]): string =>
 const meaningOf = ([key, option]: Entry): string =>
   `${key} ${describeOption(option).replace(/; default no\b| \(no, yes;.*\)$/g, '')}`;
 
-const placeOf = (heading: string, entries: readonly Entry[]): Place => ({
+const sectionOf = (heading: string, entries: readonly Entry[]): OptionSection => ({
   heading,
   meanings: new Set(entries.map(meaningOf)),
 });
 
 /** Remembers where the page of commands describes each option, so that it does so only once. */
-export class OptionPlaces {
-  readonly #places: Place[] = [
-    placeOf('Settings of a node', Object.entries(nodeOptions)),
+export class OptionIndex {
+  readonly #sections: OptionSection[] = [
+    sectionOf('Settings of a node', Object.entries(nodeOptions)),
     ...Object.entries(optionTables).map(([heading, options]) =>
-      placeOf(heading, Object.entries(flagsOf(options))),
+      sectionOf(heading, Object.entries(flagsOf(options))),
     ),
   ];
 
@@ -54,15 +54,17 @@ export class OptionPlaces {
       entries = entries.filter(([key]) => !(key in nodeOptions));
     }
 
-    const byPlace = Map.groupBy(entries, (entry) => this.#find(entry, entries));
-    const fresh = byPlace.get(undefined);
+    const bySection = Map.groupBy(entries, (entry) => this.#find(entry, entries));
+    const fresh = bySection.get(undefined);
     if (fresh) {
       blocks.push(optionsTable(fresh));
-      this.#places.push(placeOf(command, fresh));
+      this.#sections.push(sectionOf(command, fresh));
     }
 
-    const links = [...byPlace].flatMap(([place, known]) =>
-      place ? [`${flagList(known.map(([key]) => key))} (see ${sectionLink(place.heading)})`] : [],
+    const links = [...bySection].flatMap(([section, known]) =>
+      section
+        ? [`${flagList(known.map(([key]) => key))} (see ${sectionLink(section.heading)})`]
+        : [],
     );
     if (links.length > 0) {
       blocks.push(`${fresh ? 'Further options' : 'Options'}: ${links.join('; ')}.`);
@@ -70,10 +72,11 @@ export class OptionPlaces {
     return blocks;
   }
 
-  /** The place that describes an option. Of several, the one with the most of `all` options. */
-  #find(entry: Entry, all: readonly Entry[]): Place | undefined {
-    const count = ({ meanings }: Place) => all.filter((one) => meanings.has(meaningOf(one))).length;
-    const candidates = this.#places.filter(({ meanings }) => meanings.has(meaningOf(entry)));
+  /** The section that describes an option. Of several, the one with the most of `all` options. */
+  #find(entry: Entry, all: readonly Entry[]): OptionSection | undefined {
+    const count = ({ meanings }: OptionSection) =>
+      all.filter((one) => meanings.has(meaningOf(one))).length;
+    const candidates = this.#sections.filter(({ meanings }) => meanings.has(meaningOf(entry)));
     return candidates.sort((one, other) => count(other) - count(one))[0];
   }
 }

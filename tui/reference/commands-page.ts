@@ -3,7 +3,7 @@ import { connectionOptions, outputOptions } from '../commands/common-options.ts'
 import { exitCodes } from '../commands/exit-codes.ts';
 import { argumentText, describeOption } from '../commands/parse-arguments.ts';
 import { loadCommands } from '../commands/registry.ts';
-import { flagList, OptionPlaces, optionsTable } from './command-options.ts';
+import { flagList, OptionIndex, optionsTable } from './command-options.ts';
 import { code, page, prose, sectionLink, table } from './markdown.ts';
 
 /** The commands of one section: a command, and the `sub` command that does the same, if any. */
@@ -15,7 +15,7 @@ interface Section {
 export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
   const sections = sectionsOf(commands);
-  const places = new OptionPlaces();
+  const optionIndex = new OptionIndex();
   return page(
     '# Look up a command, an option or a setting',
     'This page lists every command of `chasqui`, the [options](#options) of queues, topics, messages and schedules, and the [settings of a node](#settings-of-a-node). It is generated from the code.',
@@ -28,7 +28,7 @@ export async function commandsPage(): Promise<string> {
     optionsTable(Object.entries(outputOptions)),
     'Commands that connect to a node are marked with ⇄. They also take these options:',
     optionsTable(Object.entries(connectionOptions)),
-    ...sections.flatMap((section) => sectionBlocks(section, places)),
+    ...sections.flatMap((section) => sectionBlocks(section, optionIndex)),
   );
 }
 
@@ -64,7 +64,7 @@ function indexTable(commands: readonly AnyCommand[], sections: readonly Section[
   );
 }
 
-function sectionBlocks(section: Section, places: OptionPlaces): string[] {
+function sectionBlocks(section: Section, optionIndex: OptionIndex): string[] {
   const { name, summary, client, examples, options } = section.command;
   const blocks = [
     `## ${name}`,
@@ -73,7 +73,7 @@ function sectionBlocks(section: Section, places: OptionPlaces): string[] {
     ...detailBlocks(section),
     ['```sh', ...examples, '```'].join('\n'),
     argumentList(section.command),
-    ...places.describe(name, options),
+    ...optionIndex.describe(name, options),
     missingOptionsNote(section),
   ];
   return blocks.filter((block) => block !== '');

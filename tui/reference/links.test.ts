@@ -121,7 +121,7 @@ const releasedLinks = [
   'upgrading.md#steps',
 ];
 
-test('every section that a released program names keeps its place', () => {
+test('every section that a released program names keeps its location', () => {
   const moved = releasedLinks.filter((link) => !isSection(`docs/${link}`));
   assert.equal(moved, []);
 });
@@ -139,7 +139,7 @@ test('every alert rule links to a section of the manual', () => {
   }
 });
 
-/** Pages that released packages name, and that only link to their new place. */
+/** Pages that released packages name, and that only link to their new location. */
 const movedPages = ['internals/plugins.md'];
 
 test('the index has one row with a question for each page, and the README links to the index', () => {

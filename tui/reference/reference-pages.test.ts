@@ -5,9 +5,9 @@ import * as assert from 'uvu/assert';
 import { referenceDirectory, referencePages } from './reference-pages.ts';
 
 for (const [file, make] of Object.entries(referencePages)) {
-  const place = join(referenceDirectory, file);
-  test(`${place} is up to date (npm run reference writes it)`, async () => {
-    assert.is(readFileSync(place, 'utf8'), await make());
+  const path = join(referenceDirectory, file);
+  test(`${path} is up to date (npm run reference writes it)`, async () => {
+    assert.is(readFileSync(path, 'utf8'), await make());
   });
 }
 

@@ -236,14 +236,14 @@ export function footerLine(screen: Screen, press: (key: string) => void): Line {
   );
   // A received message comes first, because its lease runs out.
   const footerKeys: readonly Meaning[] = ['ack', ...(screen.page.footerKeys ?? [])];
-  const place = (key: Meaning) =>
+  const rank = (key: Meaning) =>
     footerKeys.includes(key)
       ? footerKeys.indexOf(key)
       : footerKeys.length + 1 + commonKeys.indexOf(key);
   const items = working
     .filter((action) => action.inFooter || footerKeys.includes(action.key!))
     .filter((action) => working.find(({ key }) => key === action.key) === action)
-    .sort((a, b) => place(a.key!) - place(b.key!))
+    .sort((a, b) => rank(a.key!) - rank(b.key!))
     .map(({ key, label }) => {
       const name = keysOf(key)[0]!;
       const text = truncateText(label, width - besideLabel);

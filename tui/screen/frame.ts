@@ -23,7 +23,7 @@ import {
   span,
 } from './terminal/line.ts';
 
-/** The content of a pane, and its place. */
+/** The content of a pane, and its position. */
 export interface DrawnPane extends Box {
   readonly area: Area;
   readonly isFocused: boolean;

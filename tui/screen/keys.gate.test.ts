@@ -30,10 +30,10 @@ test('--view knows every tab', () => {
   }
 });
 
-test('at 80×24 the help shows every working key of a place, in at most four words', () =>
+test('at 80×24 the help shows every working key of a page, in at most four words', () =>
   withScreen({ given: createShop }, async (ui) => {
     await ui.resize(80, 24);
-    for (const place of [
+    for (const location of [
       '0',
       '1j',
       '1<tab>',
@@ -48,7 +48,7 @@ test('at 80×24 the help shows every working key of a place, in at most four wor
       '5',
       '@',
     ]) {
-      await ui.press(place);
+      await ui.press(location);
       const actions = actionsHere(ui.screen).filter(
         (action) => typeof action.key === 'string' && !ui.screen.refusalOf(action),
       );
@@ -59,7 +59,7 @@ test('at 80×24 the help shows every working key of a place, in at most four wor
       for (const [key, bound] of Map.groupBy(actions, (action) => action.key)) {
         assert.ok(
           bound.some(({ label }) => help.includes(label.slice(0, 14))),
-          `${key} after ${place}:\n${help}`,
+          `${key} after ${location}:\n${help}`,
         );
       }
       await ui.press('<escape>');

@@ -152,8 +152,8 @@ export function keysOf(meaning: Meaning | undefined): readonly string[] {
   return typeof meaning === 'number' ? [String(meaning)] : keyTable[meaning].keys;
 }
 
-/** The places in which keys work, for a key that is pressed elsewhere. */
-const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
+/** The locations in which keys work, for a key that is pressed elsewhere. */
+const keysByLocation: Readonly<Record<string, readonly Meaning[]>> = {
   'in a list': ['open', 'search', 'copy'],
   'in a list or a text': ['down', 'up', 'pageDown', 'pageUp', 'first', 'last'],
   'where there are tabs or columns to choose': ['left', 'right'],
@@ -198,8 +198,8 @@ export function noEffectText(name: string, isDialog: boolean): string {
   if (/^(?![a-z])\p{L}/iu.test(name)) {
     return `${start} The keys are the letters a to z: switch your keyboard layout.`;
   }
-  const place = Object.entries(keysByPlace).find(([, meanings]) =>
+  const location = Object.entries(keysByLocation).find(([, meanings]) =>
     meanings.flatMap(keysOf).includes(name),
   )?.[0];
-  return `${start} ${place === undefined ? '? shows the keys.' : `It works ${place}.`}`;
+  return `${start} ${location === undefined ? '? shows the keys.' : `It works ${location}.`}`;
 }

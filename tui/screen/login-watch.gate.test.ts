@@ -25,10 +25,10 @@ function withTracesOfAna(body: (ui: TestScreen, rig: CommandRig) => Promise<void
 }
 
 const dialogs = ['', '@', '1p', '1/<up>', ':<up>'];
-const everyPlace = [...dialogs, ...'0123456789FI?u', ':s3', '1<tab>'];
+const everyPage = [...dialogs, ...'0123456789FI?u', ':s3', '1<tab>'];
 
-async function assertNoTrace(ui: TestScreen, places = dialogs): Promise<void> {
-  for (const keys of places) {
+async function assertNoTrace(ui: TestScreen, pages = dialogs): Promise<void> {
+  for (const keys of pages) {
     ui.session.input(keyEvents(keys));
     await waitUntil('the screen has settled', () => ui.session.isSettled, { everyMs: 5 });
     ui.session.update();
@@ -46,7 +46,7 @@ test('after a logout, no view or dialog shows anything of the earlier user', () 
 
     await ui.press('0');
     assert.match(await ui.press(`<enter>${logInBob}`), /^ chasqui bob@ana/);
-    await assertNoTrace(ui, everyPlace);
+    await assertNoTrace(ui, everyPage);
   }));
 
 test('after a change of context, a late response reaches neither the screen nor the terminal', () =>

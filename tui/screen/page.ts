@@ -66,7 +66,7 @@ export interface Pane {
 /** The time that a person needs to notice that the cursor has jumped. */
 export const reactionMs = 1_000;
 
-/** A pane and its place. An area of one row has no border. */
+/** A pane and its position. An area of one row has no border. */
 export type Placed = readonly [Pane, Area];
 
 /** An arrangement of panes: a view, or something that is opened over a view. */
@@ -82,7 +82,7 @@ export interface Page {
   chooseFocus?(current: Pane | undefined): Pane | undefined;
   /**
    * Ties the focus to its pane, because the user clicks or runs an action there. Returns false if
-   * the action may be meant for the place where the focus was before.
+   * the action may be meant for the pane that had the focus before.
    */
   holdFocus?(action: Action | undefined): boolean;
   /** The keys that start the footer whenever they work, in this order. */

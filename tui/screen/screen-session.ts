@@ -67,7 +67,7 @@ export class ScreenSession {
   /** Aborts the action that is running. */
   #running: AbortController | undefined;
   #waitingSince: number | undefined;
-  /** Goes back to the place before the last Esc. */
+  /** Goes back to the location before the last Esc. */
   #undoEscape = (): void => {};
   #inputCount = 0;
   #isWarnedOfLoss = false;
@@ -327,7 +327,7 @@ export class ScreenSession {
   }
 
   /**
-   * Ties the focus and the cursor to their places. Returns false if one of them has only just
+   * Ties the focus and the cursor to their positions. Returns false if one of them has only just
    * jumped there.
    */
   #hold(action?: Action): boolean {

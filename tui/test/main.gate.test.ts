@@ -108,9 +108,9 @@ test('in the bundle, a plugin shares the classes of the node, and stack traces n
     assert.match(stdout, 'isShared', stderr);
     const { isShared, stack, entry } = JSON.parse(stdout);
     assert.equal([isShared, entry.endsWith('/dist/bundle/plugin.js')], [true, true]);
-    const place = /at create \((.*load-plugins\.[jt]s):(\d+)\)/;
-    assert.match(stack, place, stack);
-    const [, file, line] = place.exec(stack)!;
+    const location = /at create \((.*load-plugins\.[jt]s):(\d+)\)/;
+    assert.match(stack, location, stack);
+    const [, file, line] = location.exec(stack)!;
     assert.match(
       readFileSync(new URL(file!), 'utf8').split('\n')[Number(line) - 1]!,
       'plugin.create(url',

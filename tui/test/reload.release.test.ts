@@ -36,7 +36,7 @@ function withService(
     });
     const ca = readFileSync(made.ca, 'utf8');
     const { cert, key } = made.nodes.get('n1')!;
-    const place = [
+    const nodeFlags = [
       '--data',
       join(directory, 'data'),
       '--store',
@@ -44,7 +44,7 @@ function withService(
       '--listen',
       'https://127.0.0.1:0',
     ];
-    const serve = spawnChasqui(['serve', ...place, '--tls-cert', cert, '--tls-key', key], {
+    const serve = spawnChasqui(['serve', ...nodeFlags, '--tls-cert', cert, '--tls-key', key], {
       detached: true,
     });
     try {

@@ -21,13 +21,13 @@ import { reactionMs } from '../screen/page.ts';
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 /** The screen runs in the first terminal. */
-const places = ['first terminal', 'second terminal', 'third terminal', 'on the screen'];
+const terminalNames = ['first terminal', 'second terminal', 'third terminal', 'on the screen'];
 const steps = new RegExp(
   [
     /^```(?<language>\w+)\n(?<block>.*?)^```$/,
     /!\[(?<title>[^\]]+)\]\((?<picture>[^)]+)\)/,
     /save this as `(?<file>[^`]+)`/,
-    new RegExp(`(?<place>${places.join('|')})`),
+    new RegExp(`(?<place>${terminalNames.join('|')})`),
     /press(?<keys>(?:\s`[^`]+`)+)/,
     /prints (?<printed>`[^`]+`(?: and `[^`]+`)*)/,
     /"(?<words>[^"]+)"/,
@@ -127,7 +127,7 @@ class Reader {
       await see(this.#terminal, line);
     }
     if (place) {
-      this.#terminal = this.#terminals[places.indexOf(place.toLowerCase()) % 3]!;
+      this.#terminal = this.#terminals[terminalNames.indexOf(place.toLowerCase()) % 3]!;
     }
     if (file) {
       this.#file = file;

@@ -151,8 +151,8 @@ test("the terminal's cursor stands at the text cursor, where an input method ope
       waitUntil(`the cursor is behind ${text}`, async () => {
         const rows = (await terminal.screen()).split('\n');
         const y = rows.findIndex((row) => row.includes(text));
-        const place = await terminal.format('#{cursor_flag} #{cursor_x} #{cursor_y}');
-        assert.is(place, `1 ${rows[y]!.indexOf(text) + text.length} ${y}`);
+        const cursor = await terminal.format('#{cursor_flag} #{cursor_x} #{cursor_y}');
+        assert.is(cursor, `1 ${rows[y]!.indexOf(text) + text.length} ${y}`);
         return true;
       });
     await terminal.type(':xyzzy');

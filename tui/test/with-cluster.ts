@@ -69,7 +69,14 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
 function spawnNode(name: Name, directory: string, coordinator: string): Spawned {
   const data = join(directory, name);
   mkdirSync(data, { recursive: true });
-  const places = ['--data', data, '--listen', 'http://127.0.0.1:0', '--peer-listen', '127.0.0.1:0'];
+  const nodeFlags = [
+    '--data',
+    data,
+    '--listen',
+    'http://127.0.0.1:0',
+    '--peer-listen',
+    '127.0.0.1:0',
+  ];
   const options = [
     '--coordinator',
     coordinator,
@@ -83,7 +90,7 @@ function spawnNode(name: Name, directory: string, coordinator: string): Spawned 
     CHASQUI_CONFIG_DIR: join(directory, 'config'),
     CHASQUI_NODE_CLUSTER_SECRET: 'of this test',
   };
-  return spawnChasqui(['serve', '--node', name, ...places, ...options], { env });
+  return spawnChasqui(['serve', '--node', name, ...nodeFlags, ...options], { env });
 }
 
 /** Reads a node's URL from its data directory. */

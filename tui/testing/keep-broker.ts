@@ -23,7 +23,7 @@ async function keepBroker(): Promise<void> {
   }
   const data = mkdtempSync(join(tmpdir(), 'chasqui-broker-'));
   process.once('exit', () => rmSync(data, { recursive: true, force: true }));
-  const place = {
+  const location = {
     node: 'test',
     data,
     store: `sqlite:${join(data, 'chasqui.db')}`,
@@ -38,7 +38,7 @@ async function keepBroker(): Promise<void> {
   let node: ChildNode | undefined;
   do {
     const listen: string[] = [node?.address ?? 'http://127.0.0.1:0'];
-    node = await startChild({ ...place, ...rules, listen, logLevel: 'warn' }, stop);
+    node = await startChild({ ...location, ...rules, listen, logLevel: 'warn' }, stop);
     console.log(
       JSON.stringify({
         url: node.address,

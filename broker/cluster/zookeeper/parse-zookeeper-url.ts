@@ -6,7 +6,7 @@ export interface ServerAddress {
 }
 
 /** The parsed value of `--coordinator zookeeper://…`. */
-export interface ZooKeeperPlace {
+export interface ZooKeeperLocation {
   readonly servers: readonly ServerAddress[];
   /** Root of the cluster's znodes. Clusters that share an ensemble need different paths. */
   readonly path: string;
@@ -25,7 +25,7 @@ const serversMax = 32;
  * Parses `zookeeper://zk1,zk2:2181,[::1]:2182/path`. The `URL` class cannot do it, because it
  * allows only one host.
  */
-export function parseZooKeeperUrl(url: string): ZooKeeperPlace {
+export function parseZooKeeperUrl(url: string): ZooKeeperLocation {
   const refuse = (reason: string): never => {
     // The message leaves the URL out, because it may contain a secret.
     throw new ZooKeeperUrlError(`the URL of the coordinator is invalid: ${reason}`);

@@ -1,5 +1,5 @@
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
+import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
 import { ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 import { znodePaths } from './znode-paths.ts';
 import { ZooKeeperSession } from './zookeeper-session.ts';
@@ -12,7 +12,7 @@ const timeoutMs = 10_000;
  * `ZooKeeperUnreachable`.
  */
 export async function replaceSecret(
-  { servers, path }: ZooKeeperPlace,
+  { servers, path }: ZooKeeperLocation,
   oldSecret: string,
   secret: string,
 ) {

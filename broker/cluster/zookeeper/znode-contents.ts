@@ -53,14 +53,14 @@ export function encode(contents: OfCluster | Timeline | RecoveryRequest | Announ
   return bytes;
 }
 
-/** Checks a JSON value and returns it typed. `place` names the value in the error message. */
-type Reader<T> = (value: unknown, place: string) => T;
+/** Checks a JSON value and returns it typed. `location` names the value in the error message. */
+type Reader<T> = (value: unknown, location: string) => T;
 type Shape<T> = { readonly [Field in keyof Required<T>]: Reader<T[Field]> };
 
 function readerOf<T>(kind: string, fits: (value: unknown) => boolean): Reader<T> {
-  return (value, place) => {
+  return (value, location) => {
     if (!fits(value)) {
-      throw new ZooKeeperRefusal(`${place} is not ${kind}`);
+      throw new ZooKeeperRefusal(`${location} is not ${kind}`);
     }
     return value as T;
   };
@@ -79,11 +79,11 @@ const anyObject = readerOf<Record<string, unknown>>(
 );
 
 function optional<T>(read: Reader<T>): Reader<T | undefined> {
-  return (value, place) => (value === undefined ? undefined : read(value, place));
+  return (value, location) => (value === undefined ? undefined : read(value, location));
 }
 
 function list<T>(read: Reader<T>): Reader<T[]> {
-  return (value, place) => anyList(value, place).map((item) => read(item, place));
+  return (value, location) => anyList(value, location).map((item) => read(item, location));
 }
 
 /**
@@ -91,11 +91,11 @@ function list<T>(read: Reader<T>): Reader<T[]> {
  * may add some.
  */
 function object<T>(shape: Shape<T>): Reader<T> {
-  return (value, place) => {
-    const fields = anyObject(value, place);
+  return (value, location) => {
+    const fields = anyObject(value, location);
     const readers = Object.entries<Reader<unknown>>(shape);
     return Object.fromEntries(
-      readers.map(([name, read]) => [name, read(fields[name], `${name} in ${place}`)]),
+      readers.map(([name, read]) => [name, read(fields[name], `${name} in ${location}`)]),
     ) as T;
   };
 }

@@ -32,7 +32,7 @@ import {
 } from './cluster-reads.ts';
 import { EnsembleWatch } from './ensemble-watch.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
-import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
+import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
 import { RecordCache } from './record-cache.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
 import { WatchedRead } from './watched-read.ts';
@@ -41,7 +41,7 @@ import { decodeCluster, decodeSeat, encode } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
 import { type SessionNews, ZooKeeperSession } from './zookeeper-session.ts';
 
-export interface ZooKeeperOptions extends ZooKeeperPlace {
+export interface ZooKeeperOptions extends ZooKeeperLocation {
   readonly node: string;
   readonly zone?: string | undefined;
   /** The secret that all nodes share. Without it, the znodes can be neither read nor changed. */

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { TestLeader } from '../partition/test/test-leader.ts';
-import { placesOf } from '../routing/place.ts';
+import { hostingPartitionsOf } from '../routing/place.ts';
 import { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import { appliedOffset, type DefinitionChanges, definitionChanges } from './definition-changes.ts';
@@ -109,7 +109,9 @@ class Rig {
   /** The definitions of a catalog that live in this partition. */
   own(catalog: CatalogFold): (GroupRecord | TopicRecord)[] {
     const isHere = (record: GroupRecord | TopicRecord) =>
-      placesOf(record, (name) => catalog.topics.get(name), partitions).includes(partition);
+      hostingPartitionsOf(record, (name) => catalog.topics.get(name), partitions).includes(
+        partition,
+      );
     return [...catalog.definitions()].filter((record) => record.kind !== 'schedule').filter(isHere);
   }
 
@@ -299,7 +301,11 @@ test('a leader with an older catalog cannot restore a removed definition', () =>
   const rig = new Rig(100, 100);
   const here = names.find(
     (name) =>
-      placesOf({ kind: 'queue', name } as GroupRecord, () => undefined, partitions)[0] === 1,
+      hostingPartitionsOf(
+        { kind: 'queue', name } as GroupRecord,
+        () => undefined,
+        partitions,
+      )[0] === 1,
   )!;
   const id = 1;
   rig.entries.push(group(here));

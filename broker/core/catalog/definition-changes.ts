@@ -2,7 +2,7 @@ import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { type GroupDefinition, identityOf } from '../groups/group-definition.ts';
 import type { GroupFold } from '../groups/group-fold.ts';
-import { placesOf } from '../routing/place.ts';
+import { hostingPartitionsOf } from '../routing/place.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import type { TopicDefinition } from '../topics/topic-stream.ts';
 import type { CatalogFold } from './catalog-fold.ts';
@@ -186,7 +186,9 @@ function isMissing(
   if (record.kind === 'schedule') {
     return partitionOfQueue(record.queue, partitions) === partition;
   }
-  return placesOf(record, (name) => catalog.topics.get(name), partitions).includes(partition);
+  return hostingPartitionsOf(record, (name) => catalog.topics.get(name), partitions).includes(
+    partition,
+  );
 }
 
 /**

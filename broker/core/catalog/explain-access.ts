@@ -143,9 +143,9 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
   if (right === undefined) {
     return no('none', `${reason}. No grant allows it.`);
   }
-  const place = address ? ` for ${nameOfAddress(address)}` : '';
+  const addressText = address ? ` for ${nameOfAddress(address)}` : '';
   const sentences = [
-    `${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any permission' : right}${place}.`,
+    `${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any permission' : right}${addressText}.`,
   ];
   if (thing.kind === 'topic' && (right === 'consume' || right === 'watch')) {
     const filter = nameOfAddress(address ?? `${thing.name}/#`);

@@ -1,7 +1,7 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
 import type { ClientRecord } from '../mqtt/client-record.ts';
-import { isPlaceOfRoute } from '../mqtt/client-records.ts';
+import { isPartitionOfRoute } from '../mqtt/client-records.ts';
 import type { Inbox } from '../mqtt/inbox.ts';
 import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
 import type { CatalogFold } from './catalog-fold.ts';
@@ -77,7 +77,7 @@ function difference(
   const known = new Set(inbox?.routes);
   const wanted = new Set(record.filters.flatMap(({ routes }) => routes));
   const added = [...wanted].filter(
-    (route) => !known.has(route) && isPlaceOfRoute(catalog, route, partition),
+    (route) => !known.has(route) && isPartitionOfRoute(catalog, route, partition),
   );
   const removed = [...known].filter((route) => !wanted.has(route));
   const { id: session, version, epoch, isConnected } = record;

@@ -78,7 +78,7 @@ test('a drain continues when its node dies, and still begins only after a minute
   assert.equal([heldBy(world, 'n1'), lacking(world)], [[], []]);
 });
 
-test('a draining node keeps its replicas if their only other place dies', () => {
+test('a draining node keeps its replicas if their only other destination dies', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.live('n1', { isDraining: true });
   world.live('n4');

@@ -149,7 +149,7 @@ test('a move is cancelled a minute after its target fills, and is not begun agai
   assert.equal(replicasMadeIn(world, 60 * minute), []);
 });
 
-test('the paused replicas stay on their node if their only other place dies', () => {
+test('the paused replicas stay on their node if their only other destination dies', () => {
   const world = withFullNode(3);
   addNode(world, 'n4');
   world.slow.add('n4');

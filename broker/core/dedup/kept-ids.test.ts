@@ -180,7 +180,7 @@ test('a queue remembers an early trim that ended its kept ids, and no other trim
   assert.is(cutAfter(10, 2, true), undefined);
 });
 
-test('kept ids take no place of a job, are measured, and go with their queue', () => {
+test('kept ids do not count as jobs, are measured, and go with their queue', () => {
   const leader = new OneQueueLeader({ ...keeping, maxLength: 1 });
   finishJob(leader);
   assert.is(outcomeOf(leader.send({ dedupId: 'b' })), 'stored');

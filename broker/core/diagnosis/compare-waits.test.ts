@@ -29,7 +29,7 @@ const usualRunMs: Plan['runMs'] = ({ name }) => (name === 'Backfill' ? 3_600_000
 
 function findingsOf(added: Plan['sends'], question: WaitQuestion, runMs = usualRunMs) {
   return findingsIn(
-    simulate({ now, sends: [...usual, ...added], workers: [{ name: 'web', places: 2 }], runMs }),
+    simulate({ now, sends: [...usual, ...added], workers: [{ name: 'web', slots: 2 }], runMs }),
     question,
   );
 }
@@ -88,7 +88,7 @@ test('a customer who floods again within minutes is named again', () => {
   assert.equal(searchesOf(floods), ['json.customer:12']);
 });
 
-test('if two jobs hold all places, the answer says what they share, and accuses nobody', () => {
+test('if two jobs hold all slots, the response says what they share, and accuses nobody', () => {
   const long = sendsOf(2, changeAt, changeAt, (month) => ({
     name: 'Backfill',
     payload: { month },
@@ -130,7 +130,7 @@ test('a value in a list of lists is named once', () => {
 test('a flood is alone only if the other messages have stopped', () => {
   const flood = sendsOf(3_000, changeAt, changeAt, () => ({ payload: { customer: 500 } }));
   const isAloneBeside = (others: Plan['sends']) => {
-    const plan = { now, workers: [{ name: 'web', places: 2 }], runMs: usualRunMs };
+    const plan = { now, workers: [{ name: 'web', slots: 2 }], runMs: usualRunMs };
     const [finding] = findingsIn(
       simulate({ ...plan, sends: [...others, ...flood] }),
       riseAt(changeAt),

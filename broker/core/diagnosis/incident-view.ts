@@ -101,8 +101,8 @@ export function culpritWords(incident: StoredIncident, found: Findings): string 
 
 /** An error, with the workers and the messages that have it. */
 export function failureWords(cause: FailureCause): string {
-  const places = cause.workers.map(({ name }) => `on ${name}`);
+  const locations = cause.workers.map(({ name }) => `on ${name}`);
   const traits = termsOfCause(cause).map((term) => `for messages ${withWords(term)}`);
-  const where = [...places, ...traits].join(' and ');
+  const where = [...locations, ...traits].join(' and ');
   return [errorWords(cause.error), where].filter(Boolean).join(', ');
 }

@@ -29,8 +29,8 @@ export class ReturnTimes {
    * earlier leader.
    */
   readyBy(waiting: number): number | undefined {
-    const place = (this.#marks.at(-1)?.total ?? 0) - waiting + 1;
-    return place < 1 ? undefined : this.#marks.find(({ total }) => total >= place)!.at;
+    const position = (this.#marks.at(-1)?.total ?? 0) - waiting + 1;
+    return position < 1 ? undefined : this.#marks.find(({ total }) => total >= position)!.at;
   }
 
   /** The mark whose messages would lose the smallest share of their age to the next mark. */

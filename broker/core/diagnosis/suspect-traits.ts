@@ -166,8 +166,8 @@ function rankOf(term: string): number {
   const field = fieldOf(term);
   const path = field.split('.');
   const form = isValue(term) ? 0 : !isField(term) ? 3 : term.startsWith('!') ? 1 : 2;
-  const place = kindField.test(field) ? 1 : fieldOrder.indexOf(path[0]!);
-  return 1_000 * form + 100 * Number(term.includes('exact.json')) + 10 * place + path.length;
+  const fieldRank = kindField.test(field) ? 1 : fieldOrder.indexOf(path[0]!);
+  return 1_000 * form + 100 * Number(term.includes('exact.json')) + 10 * fieldRank + path.length;
 }
 
 /**

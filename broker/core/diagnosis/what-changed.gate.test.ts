@@ -43,11 +43,11 @@ const sqsBatches: Planner = (random) => {
   const plan = healthyQueues.prefetch!(random);
   const single = ({ name }: { name: string }, n: number) => ({
     name: `${name}-${n}`,
-    places: 1,
+    slots: 1,
     prefetch: 9,
   });
   const workers = plan.workers.flatMap((one) =>
-    Array.from({ length: one.places }, (_, n) => single(one, n)),
+    Array.from({ length: one.slots }, (_, n) => single(one, n)),
   );
   return { ...plan, workers };
 };
@@ -185,7 +185,7 @@ function longIncident(random: Random, changes: (changeAt: number) => Partial<Pla
   const changeAt = start + 10 * minuteMs + between(random, 0, 2_000);
   const now = changeAt + 120 * minuteMs;
   const sends = sendTimes(random, start, now, 2).map((sentAt) => ({ sentAt, payload: {} }));
-  const workers = [1, 2, 3, 4].map((n) => ({ name: `web-${n}`, places: 1 }));
+  const workers = [1, 2, 3, 4].map((n) => ({ name: `web-${n}`, slots: 1 }));
   const { sends: more = [], ...changed } = changes(changeAt);
   return {
     changeAt,
@@ -230,7 +230,7 @@ test('killed workers count as gone once their leases have run out, and their job
     const isDead = (worker: string, at: number) => worker !== survivor && at >= plan.changeAt;
     const runMs: Planned['runMs'] = (job, at, worker) =>
       isDead(worker, at) ? 1e9 : plan.runMs(job, at, worker);
-    const workers = [...plan.workers, ...(survivor ? [{ name: survivor, places: 1 }] : [])];
+    const workers = [...plan.workers, ...(survivor ? [{ name: survivor, slots: 1 }] : [])];
     const leases = survivor && { leaseMs: 30_000 };
     return replay(
       { ...plan, workers, runMs, ...leases },

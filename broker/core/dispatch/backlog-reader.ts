@@ -62,7 +62,7 @@ export class BacklogReader {
   }
 
   /**
-   * Like `pickReturned`, but passes over some messages. They keep their place for the next
+   * Like `pickReturned`, but passes over some messages. They keep their position for the next
    * `pickReturned`.
    */
   pickReturnedExcept(

@@ -3,13 +3,13 @@ import type { Lease } from './lease.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
 /** A lease, with the limits that it counts towards. */
-export interface Place {
+export interface LeaseSlot {
   readonly lease: Lease;
   /** The hash of the message's key, or 0. */
   readonly key: number;
   /** The rule of postponement that the message has matched. */
   readonly ruleId: number | undefined;
-  /** The hash of the job's unique id. No job with that id starts while the place is kept. */
+  /** The hash of the job's unique id. No job with that id starts while the slot is kept. */
   readonly idHash: TableRow | undefined;
 }
 
@@ -18,17 +18,17 @@ export interface Place {
  * of the group, but not as leased messages.
  */
 export class CancelledLeases {
-  readonly #places = new Map<string, Place>();
+  readonly #slots = new Map<string, LeaseSlot>();
   readonly #byKey = new Map<number, number>();
   readonly #byRule = new Map<number | undefined, number>();
   readonly #byIdHash = new Map<string | undefined, number>();
 
   get size(): number {
-    return this.#places.size;
+    return this.#slots.size;
   }
 
-  places(): Iterable<Place> {
-    return this.#places.values();
+  slots(): Iterable<LeaseSlot> {
+    return this.#slots.values();
   }
 
   countOfKey(key: number): number {
@@ -44,25 +44,25 @@ export class CancelledLeases {
   }
 
   has(claim: LeaseClaim): boolean {
-    return this.#places.has(idOf(claim));
+    return this.#slots.has(idOf(claim));
   }
 
-  add(place: Place): void {
-    this.#places.set(idOf(place.lease), place);
-    this.#count(place, 1);
+  add(slot: LeaseSlot): void {
+    this.#slots.set(idOf(slot.lease), slot);
+    this.#count(slot, 1);
   }
 
-  /** Frees the place of a lease. Returns the place if the lease had one. */
-  remove(claim: LeaseClaim): Place | undefined {
-    const place = this.#places.get(idOf(claim));
-    if (place !== undefined) {
-      this.#places.delete(idOf(claim));
-      this.#count(place, -1);
+  /** Frees the slot of a lease. Returns the slot if the lease had one. */
+  remove(claim: LeaseClaim): LeaseSlot | undefined {
+    const slot = this.#slots.get(idOf(claim));
+    if (slot !== undefined) {
+      this.#slots.delete(idOf(claim));
+      this.#count(slot, -1);
     }
-    return place;
+    return slot;
   }
 
-  #count({ key, ruleId, idHash }: Place, change: number): void {
+  #count({ key, ruleId, idHash }: LeaseSlot, change: number): void {
     addTo(this.#byKey, key, change);
     addTo(this.#byRule, ruleId, change);
     addTo(this.#byIdHash, idHash?.join(), change);

@@ -165,16 +165,16 @@ export class GroupDispatcher {
   }
 
   /**
-   * Frees the place of a cancelled job, and makes the job that waited with its id deliverable.
-   * Returns the lease if it had a place.
+   * Frees the slot of a cancelled job, and makes the job that waited with its id deliverable.
+   * Returns the lease if it had a slot.
    */
-  freePlace(claim: LeaseClaim): Lease | undefined {
-    const place = this.leases.cancelled?.remove(claim);
-    const waiting = place && this.leases.nextRunOf(place);
+  freeSlot(claim: LeaseClaim): Lease | undefined {
+    const slot = this.leases.cancelled?.remove(claim);
+    const waiting = slot && this.leases.nextRunOf(slot);
     if (waiting !== undefined) {
       this.#putBack(waiting);
     }
-    return place?.lease;
+    return slot?.lease;
   }
 
   /** Makes a message deliverable again after its expiry or removal was rolled back. */

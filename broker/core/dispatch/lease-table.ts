@@ -2,7 +2,7 @@ import { BusyMap } from '../../../proto/busy-map.ts';
 import type { UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { waitedUnder } from '../groups/postponed-messages.ts';
-import { CancelledLeases, type Place } from './cancelled-leases.ts';
+import { CancelledLeases, type LeaseSlot } from './cancelled-leases.ts';
 import type { Lease } from './lease.ts';
 
 /**
@@ -55,7 +55,7 @@ export class LeaseTable extends BusyMap<number, Lease> {
     return super.delete(offset);
   }
 
-  /** The cancelled jobs that keep their places, if there are any. */
+  /** The cancelled jobs that keep their slots, if there are any. */
   get cancelled(): CancelledLeases | undefined {
     return this.#cancelled?.size ? this.#cancelled : undefined;
   }
@@ -68,13 +68,13 @@ export class LeaseTable extends BusyMap<number, Lease> {
   /** The leases of the jobs that `running` counts. */
   *ofRunning(): Generator<Lease> {
     yield* this.values();
-    for (const { lease } of this.#cancelled?.places() ?? []) {
+    for (const { lease } of this.#cancelled?.slots() ?? []) {
       yield lease;
     }
   }
 
-  /** The place of a lease. Ask before its message is deleted, which forgets the key and the id. */
-  placeOf(lease: Lease): Place {
+  /** The slot of a lease. Ask before its message is deleted, which forgets the key and the id. */
+  slotOf(lease: Lease): LeaseSlot {
     const { offset } = lease;
     return {
       lease,
@@ -84,20 +84,20 @@ export class LeaseTable extends BusyMap<number, Lease> {
     };
   }
 
-  /** Whether a job must wait, because a cancelled job with its unique id keeps its place. */
+  /** Whether a job must wait, because a cancelled job with its unique id keeps its slot. */
   awaitsCancelledRun(offset: number): boolean {
     const idHash = this.cancelled && this.#group.uniqueIds?.idHashAt(offset);
     return idHash !== undefined && this.#cancelled!.hasIdHash(idHash);
   }
 
   /** The job that has taken the unique id of a cancelled one. */
-  nextRunOf({ idHash }: Place): UniqueIdHolder | undefined {
+  nextRunOf({ idHash }: LeaseSlot): UniqueIdHolder | undefined {
     return idHash && this.#group.uniqueIds?.holdersOfHash(idHash)[0];
   }
 
-  keepPlace(place: Place): void {
+  keepSlot(slot: LeaseSlot): void {
     this.#cancelled ??= new CancelledLeases();
-    this.#cancelled.add(place);
+    this.#cancelled.add(slot);
   }
 
   /** The number of running matches of a rule. */
@@ -151,9 +151,9 @@ export class LeaseTable extends BusyMap<number, Lease> {
 
   /** The offset of one of a key's running jobs, and the number of those that are cancelled. */
   runningOf(key: number): { offset: number; cancelled: number } | undefined {
-    const place = [...(this.#cancelled?.places() ?? [])].find((one) => one.key === key);
+    const slot = [...(this.#cancelled?.slots() ?? [])].find((one) => one.key === key);
     const [leased] = this.#counted().get(key) ?? [];
-    const offset = place?.lease.offset ?? leased;
+    const offset = slot?.lease.offset ?? leased;
     return offset === undefined ? undefined : { offset, cancelled: this.#cancelledOf(key) };
   }
 

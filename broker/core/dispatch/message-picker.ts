@@ -224,8 +224,8 @@ export class MessagePicker {
   }
 
   /**
-   * The place of retries among the next messages. If the waiting consumers disagree, retries come
-   * first, as usual.
+   * The position of retries among the next messages. If the waiting consumers disagree, retries
+   * come first, as usual.
    */
   #retriesWanted(): 'first' | 'last' | 'never' {
     let wish: Waiter['retries'];

@@ -292,10 +292,10 @@ export class DeliveryGroup {
    * Stores when a new message expires. Without `followsTtl`, the group's time to live of this
    * moment is final.
    */
-  #setTimes(place: Omit<ExpiringMessage, 'at'>, times: MessageTimes, publishedAt: number): void {
+  #setTimes(location: Omit<ExpiringMessage, 'at'>, times: MessageTimes, publishedAt: number): void {
     const { expiresAt, followsTtl, ttlFrom } = times;
     if (ttlFrom) {
-      this.#sets.setTime('ttlStarts', { ...place, at: ttlFrom });
+      this.#sets.setTime('ttlStarts', { ...location, at: ttlFrom });
     }
     if (!expiresAt) {
       return;
@@ -303,9 +303,9 @@ export class DeliveryGroup {
 
     const ofGroup = publishedAt + (this.definition.ttlMs || Number.POSITIVE_INFINITY);
     if (followsTtl) {
-      this.#sets.setTime('ownExpiries', { ...place, at: expiresAt });
+      this.#sets.setTime('ownExpiries', { ...location, at: expiresAt });
     } else {
-      this.#sets.setTime('expiries', { ...place, at: Math.min(expiresAt, ofGroup) });
+      this.#sets.setTime('expiries', { ...location, at: Math.min(expiresAt, ofGroup) });
     }
   }
 
@@ -416,10 +416,15 @@ export class DeliveryGroup {
       return;
     }
 
-    const place = this.isWaitingInOrder(offset)
+    const location = this.isWaitingInOrder(offset)
       ? { intervals: [old.from ?? 0, offset + 1] }
       : { exceptions: [offset] };
-    const entry = { ...place, outcome: Outcome.DROPPED_CANCELLED, count: 1, bytes: old.size ?? 0 };
+    const entry = {
+      ...location,
+      outcome: Outcome.DROPPED_CANCELLED,
+      count: 1,
+      bytes: old.size ?? 0,
+    };
     this.settle(entry, entryOffset);
   }
 
@@ -460,8 +465,8 @@ export class DeliveryGroup {
   }
 
   /**
-   * Schedules ready messages, or gives postponed ones a new due time. Each keeps its place in its
-   * key.
+   * Schedules ready messages, or gives postponed ones a new due time. Each keeps its position in
+   * its key.
    */
   postpone(entry: IReturned, entryOffset: number): void {
     const intervals = this.#fitted(entry, true, entryOffset);

@@ -19,7 +19,7 @@ import type { GroupOptions } from './group-options.ts';
  */
 export const indexedStates = ['ready', 'delayed', 'retrying', 'dead'] as const;
 
-/** A message's key, priority and state, which decide its place in the order of delivery. */
+/** A message's key, priority and state, which decide its position in the order of delivery. */
 export interface OrderedMessage {
   readonly offset: number;
   /** The offset after the previous message of the same group. */
@@ -293,7 +293,7 @@ export class DeliveryLane {
 
     const lastKey = this.#lastKeys[messages[0]!.priority]!;
     const placed = [...Map.groupBy(messages, ({ key }) => key)].flatMap(([key, line]) =>
-      line.map((message, place) => ({ message, key, round: place + Number(key <= lastKey) })),
+      line.map((message, index) => ({ message, key, round: index + Number(key <= lastKey) })),
     );
     return placed.sort((a, b) => a.round - b.round || a.key - b.key).map(({ message }) => message);
   }

@@ -119,11 +119,11 @@ export class DeliveryOrder {
     const all = positions.filter((at) => this.covers(factsAt(at)));
     this.live = all.length;
 
-    const placed = all.filter((at) => this.#hasPlace(factsAt(at)));
+    const placed = all.filter((at) => this.#isInLine(factsAt(at)));
     const byKey = sortPositions(sortPositions(placed, round), key);
     this.#byKey.load(byKey, key, round, offset);
 
-    const delayed = all.filter((at) => this.#awaitsPlace(factsAt(at)));
+    const delayed = all.filter((at) => this.#waitsToJoinLine(factsAt(at)));
     this.#delayed.load(sortPositions(delayed, key), key, offset);
 
     // In each key's line, the first message blocks the others.
@@ -157,22 +157,22 @@ export class DeliveryOrder {
    * no `after`.
    */
   update(before: OrderedMessage | undefined, after: OrderedMessage | undefined): void {
-    if (this.#awaitsPlace(before)) {
+    if (this.#waitsToJoinLine(before)) {
       this.#delayed.remove([before!.key, before!.offset]);
     }
-    if (this.#awaitsPlace(after)) {
+    if (this.#waitsToJoinLine(after)) {
       this.#delayed.set([after!.key, after!.offset]);
     }
 
-    const hadPlace = this.#hasPlace(before);
-    const hasPlace = this.#hasPlace(after);
+    const wasInLine = this.#isInLine(before);
+    const isInLine = this.#isInLine(after);
     if (this.covers(before)) {
       this.live -= 1;
       this.#withdraw(before);
       if (before.priority > 0) {
         this.byPriority.remove(priorityRow(before));
       }
-      if (hadPlace && !hasPlace) {
+      if (wasInLine && !isInLine) {
         this.#leaveKey(before);
       }
     }
@@ -185,7 +185,7 @@ export class DeliveryOrder {
       this.byPriority.set(priorityRow(after));
     }
 
-    const joinsKey = hasPlace && !hadPlace;
+    const joinsKey = isInLine && !wasInLine;
     const isFirst = joinsKey ? this.#joinKey(after) : this.blockerOf(after) === undefined;
     if (isFirst) {
       this.#offer(after);
@@ -213,7 +213,7 @@ export class DeliveryOrder {
     return last?.[0] === key ? last[1] : undefined;
   }
 
-  /** The offsets of a key's messages in the order of delivery: all, or those from a place on. */
+  /** The offsets of a key's messages in the order of delivery: all, or those from a position on. */
   *lineOf(key: number, round = 0, offset = 0): Generator<number> {
     for (const row of this.#byKey.from([key, round, offset])) {
       if (row[0] !== key) {
@@ -229,7 +229,7 @@ export class DeliveryOrder {
     return hasLine ? firstOf(this.lineOf(key), max) : this.main.firstOfKey(key, max);
   }
 
-  /** The number of messages that have a place in this key. */
+  /** The number of messages that have a position in this key. */
   lengthOf(key: number): number {
     return this.#byKey.countBefore([key + 1]) - this.#byKey.countBefore([key]);
   }
@@ -247,7 +247,7 @@ export class DeliveryOrder {
    * none does.
    */
   blockerOf(message: OrderedMessage): number | undefined {
-    const first = this.#hasPlace(message) ? this.#firstOf(message.key)![2] : undefined;
+    const first = this.#isInLine(message) ? this.#firstOf(message.key)![2] : undefined;
     return first === message.offset ? undefined : first;
   }
 
@@ -321,17 +321,17 @@ export class DeliveryOrder {
   }
 
   /**
-   * Whether per-key ordering applies to the message now. Delayed, dead and keyless messages hold no
-   * place in line.
+   * Whether per-key ordering applies to the message now. Delayed, dead and keyless messages are not
+   * in line.
    */
-  #hasPlace(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
+  #isInLine(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
     if (this.#options.ordered !== 'key' || !message?.key) {
       return false;
     }
     return message.state === 'ready' || message.state === 'retrying';
   }
 
-  #awaitsPlace(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
+  #waitsToJoinLine(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
     return message?.state === 'delayed' && message.key !== 0 && this.#options.ordered === 'key';
   }
 

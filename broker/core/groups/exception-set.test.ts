@@ -121,7 +121,7 @@ test('bulk additions and removals equal single ones', () => {
   );
 });
 
-test('look-ups by offset and by place agree with the array', () => {
+test('look-ups by offset and by index agree with the array', () => {
   fc.assert(
     fc.property(fc.uniqueArray(fc.nat(100), { maxLength: 60 }), (offsets) => {
       const set = new ExceptionSet();

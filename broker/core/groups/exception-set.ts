@@ -86,7 +86,7 @@ export class ExceptionSet extends PackedRows<Columns> {
   }
 
   add(offset: number, details: ExceptionDetails): void {
-    const index = this.#placeOf(offset, details);
+    const index = this.#insertionIndexOf(offset, details);
     this.insertRow(index);
     this.#set(index, offset, details);
   }
@@ -96,16 +96,16 @@ export class ExceptionSet extends PackedRows<Columns> {
    * must ascend.
    */
   addAll(exceptions: readonly Exception[]): void {
-    const places = exceptions.map((exception, i) => {
+    const indexes = exceptions.map((exception, i) => {
       assert(
         i === 0 || exception.offset > exceptions[i - 1]!.offset,
         'exceptions that do not ascend',
       );
-      return this.#placeOf(exception.offset, exception);
+      return this.#insertionIndexOf(exception.offset, exception);
     });
-    this.insertEach(places);
+    this.insertEach(indexes);
     exceptions.forEach((exception, i) => {
-      this.#set(places[i]! + i, exception.offset, exception);
+      this.#set(indexes[i]! + i, exception.offset, exception);
     });
   }
 
@@ -127,12 +127,12 @@ export class ExceptionSet extends PackedRows<Columns> {
    * this set.
    */
   removeAll(offsets: readonly number[]): Exception[] {
-    const places = offsets.map((offset) => this.indexFrom(offset));
-    const removed = places.map((place, i) => {
-      assert(this.isAt(place, offsets[i]!), `offset ${offsets[i]} is not in the set`);
-      return this.at(place);
+    const indexes = offsets.map((offset) => this.indexFrom(offset));
+    const removed = indexes.map((index, i) => {
+      assert(this.isAt(index, offsets[i]!), `offset ${offsets[i]} is not in the set`);
+      return this.at(index);
     });
-    this.removeEach(places);
+    this.removeEach(indexes);
     for (const exception of removed) {
       this.#uncount(exception);
     }
@@ -302,7 +302,7 @@ export class ExceptionSet extends PackedRows<Columns> {
    * The index at which to insert a message into this sorted set. Asserts that it is new and its
    * fields are in range.
    */
-  #placeOf(offset: number, { attempts, size, at, ruleId = 0 }: ExceptionDetails): number {
+  #insertionIndexOf(offset: number, { attempts, size, at, ruleId = 0 }: ExceptionDetails): number {
     assert(Number.isSafeInteger(offset) && offset >= 0, `no offset: ${offset}`);
     assert(
       isInteger(attempts, postponedBit - 1) && isInteger(size, sizeEnd - 1),

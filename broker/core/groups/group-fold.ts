@@ -480,8 +480,8 @@ export class GroupFold implements Fold {
   #acceptId(offset: number, message: IMessage, timestamp: number): void {
     const queue = this.groups.get(message.stream ?? 0);
     if (queue?.definition.dedupUntil) {
-      const place = { offset, from: queue.nextMatchFrom, size: messageSize(message) };
-      this.uniqueIds.of(queue).add(place, message);
+      const location = { offset, from: queue.nextMatchFrom, size: messageSize(message) };
+      this.uniqueIds.of(queue).add(location, message);
       this.keptIds.forget(queue.id, message.dedupId!);
     } else {
       this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);

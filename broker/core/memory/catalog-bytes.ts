@@ -12,9 +12,9 @@ import {
   topicOf,
 } from '../catalog/catalog-record.ts';
 import type { ClientRecord, SessionFilter } from '../mqtt/client-record.ts';
-import { placesOfRoute } from '../mqtt/client-records.ts';
+import { partitionsOfRoute } from '../mqtt/client-records.ts';
 import { filterBytes } from '../routing/filter-trie.ts';
-import { placesOf } from '../routing/place.ts';
+import { hostingPartitionsOf } from '../routing/place.ts';
 
 interface Catalog {
   readonly topics: { get(name: string): TopicRecord | undefined };
@@ -35,7 +35,7 @@ const sizes = { record: 1_000, group: 3_500, topic: 1_500, inbox: 2_500, schedul
 export function sessionFilterBytes(catalog: Catalog, { filter, routes }: SessionFilter): number {
   const inTries = sumOf(
     routes,
-    (route) => filterBytes(route) * placesOfRoute(catalog, route).length,
+    (route) => filterBytes(route) * partitionsOfRoute(catalog, route).length,
   );
   return 200 + 2 * filter.length + inTries;
 }
@@ -75,7 +75,7 @@ export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string
   if (!('options' in record)) {
     return ['', 0];
   }
-  const places = placesOf(
+  const partitionIds = hostingPartitionsOf(
     record,
     (name) => catalog.topics.get(name),
     catalog.cluster?.partitions ?? 1,
@@ -87,7 +87,7 @@ export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string
     record.kind === 'topic'
       ? sizes.topic
       : (record.routes ?? [record.filter]).reduce(addFilter, sizes.group);
-  return [payerOf(record), sizes.record + 2 * texts + places * (each + 2 * texts)];
+  return [payerOf(record), sizes.record + 2 * texts + partitionIds * (each + 2 * texts)];
 }
 
 /** The user for whom an entry creates or changes a definition, and the bytes that it adds. */

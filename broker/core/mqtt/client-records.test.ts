@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { type ClientRecord, clientOf, filterOf } from './client-record.ts';
-import { ClientRecords, collectsFrom, placed, placesOfRoute } from './client-records.ts';
+import { ClientRecords, collectsFrom, partitionsOfRoute, placed } from './client-records.ts';
 
 const filters = (...routes: string[]) =>
   routes.map((route) => filterOf({ filter: route, qos: 1, routes: [route] }));
@@ -62,20 +62,25 @@ test('a filter covers every partition that a message of its topic can reach', ()
   const reached = Array.from({ length: 100 }, (_, key) =>
     partitionOfTopicMessage('wide', 3, `${key}`, 8),
   );
-  assert.equal(placesOfRoute(topology, 'wide/*').sort(), [...new Set(reached)].sort());
+  assert.equal(partitionsOfRoute(topology, 'wide/*').sort(), [...new Set(reached)].sort());
 });
 
 test('a filter for a topic that does not exist yet covers its future first partition', () => {
-  assert.equal(placesOfRoute(topology, 'later/#'), [partitionOfTopicMessage('later', 1, '', 8)]);
+  assert.equal(partitionsOfRoute(topology, 'later/#'), [
+    partitionOfTopicMessage('later', 1, '', 8),
+  ]);
 });
 
 test('a filter with a leading wildcard covers all partitions', () => {
-  assert.equal(placesOfRoute(topology, '*/a').sort(), [1, 2, 3, 4, 5, 6, 7, 8]);
+  assert.equal(partitionsOfRoute(topology, '*/a').sort(), [1, 2, 3, 4, 5, 6, 7, 8]);
 });
 
 test('a session lists each partition once, and keeps it after an unsubscription', () => {
   const subscribed = placed(topology, session('lamp'), filters('wide/a', 'wide/b'), 5);
-  assert.equal([subscribed.version, subscribed.partitions], [5, placesOfRoute(topology, 'wide')]);
+  assert.equal(
+    [subscribed.version, subscribed.partitions],
+    [5, partitionsOfRoute(topology, 'wide')],
+  );
   assert.equal(placed(topology, subscribed, atQos0, 6), { ...subscribed, version: 6 });
 });
 

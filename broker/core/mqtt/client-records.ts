@@ -89,7 +89,7 @@ export interface Topology {
  * The partitions that can hold messages for the topic filter `route`. For a topic that does not
  * exist yet, this is its future first partition, which follows from its name.
  */
-export function placesOfRoute({ topics, cluster }: Topology, route: string): number[] {
+export function partitionsOfRoute({ topics, cluster }: Topology, route: string): number[] {
   const all = cluster?.partitions ?? 0;
   const topic = topicOfRoute(route);
   return partitionsOfTopic(
@@ -100,11 +100,13 @@ export function placesOfRoute({ topics, cluster }: Topology, route: string): num
 }
 
 /**
- * Whether a partition is among the places of a route. It is quick for a route that covers all
+ * Whether a partition is among the partitions of a route. It is quick for a route that covers all
  * partitions.
  */
-export function isPlaceOfRoute(topology: Topology, route: string, partition: number): boolean {
-  return topicOfRoute(route) === undefined || placesOfRoute(topology, route).includes(partition);
+export function isPartitionOfRoute(topology: Topology, route: string, partition: number): boolean {
+  return (
+    topicOfRoute(route) === undefined || partitionsOfRoute(topology, route).includes(partition)
+  );
 }
 
 /**
@@ -117,8 +119,8 @@ export function placed(
   filters: readonly SessionFilter[],
   version: number,
 ): ClientRecord {
-  const places = filters.flatMap(({ routes }) =>
-    routes.flatMap((route) => placesOfRoute(topology, route)),
+  const needed = filters.flatMap(({ routes }) =>
+    routes.flatMap((route) => partitionsOfRoute(topology, route)),
   );
-  return { ...record, version, partitions: [...new Set([...record.partitions, ...places])] };
+  return { ...record, version, partitions: [...new Set([...record.partitions, ...needed])] };
 }

@@ -308,7 +308,7 @@ export class RetainedIndex {
   get(topic: number, loggedAddress: string): Retained | undefined {
     const address = withoutMark(loggedAddress);
     const blocks = this.#topics.get(topic)?.blocks;
-    return blocks?.[placeOf(blocks, address)]?.get(address);
+    return blocks?.[blockIndexOf(blocks, address)]?.get(address);
   }
 
   /**
@@ -322,9 +322,9 @@ export class RetainedIndex {
     onSearched?: (characters: number) => void,
   ) {
     const blocks = this.#topics.get(topic)?.blocks ?? [];
-    for (let place = placeOf(blocks, first); place < blocks.length; place++) {
-      yield* blocks[place]!.candidates(filter).filter(({ address }) => address >= first);
-      onSearched?.(blocks[place]!.addresses.length);
+    for (let blockIndex = blockIndexOf(blocks, first); blockIndex < blocks.length; blockIndex++) {
+      yield* blocks[blockIndex]!.candidates(filter).filter(({ address }) => address >= first);
+      onSearched?.(blocks[blockIndex]!.addresses.length);
     }
   }
 
@@ -356,7 +356,7 @@ export class RetainedIndex {
       this.restore(firstPart + offset, { topic });
     }
     const { blocks } = this.#topics.get(topic)!;
-    const block = blocks[placeOf(blocks, address)]!;
+    const block = blocks[blockIndexOf(blocks, address)]!;
     const previous = this.#change(block, () => block.set(address, retained));
     if (previous !== undefined) {
       this.#observer.released(previous);
@@ -421,7 +421,7 @@ export class RetainedIndex {
     };
     const { blocks } = index;
     const isFirst = blocks.length === 0 || block.first < blocks[0]!.first;
-    blocks.splice(isFirst ? 0 : placeOf(blocks, block.first) + 1, 0, block);
+    blocks.splice(isFirst ? 0 : blockIndexOf(blocks, block.first) + 1, 0, block);
     addToTotals(index, block);
     this.#topics.set(block.topic, index);
     this.#blocks.set(block.part, block);
@@ -469,6 +469,6 @@ function addToTotals(index: TopicIndex, block: Block): void {
  * The position of the block that an address belongs to: the last one that begins at or before it,
  * otherwise the first.
  */
-function placeOf(blocks: readonly Block[], address: string): number {
+function blockIndexOf(blocks: readonly Block[], address: string): number {
   return findBlock(blocks.length, (index) => blocks[index]!.first <= address);
 }

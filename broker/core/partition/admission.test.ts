@@ -134,7 +134,7 @@ test('a retrying producer has each message in the log once, in order, at the off
         const own = by.oneShot ? { ...by, id: `${by.id}${index}` } : by;
         const numbers = Array.from(
           { length: count },
-          (_, place) => (by.oneShot ? 0 : next) + place,
+          (_, position) => (by.oneShot ? 0 : next) + position,
         );
         next += count;
         for (const some of kept) {

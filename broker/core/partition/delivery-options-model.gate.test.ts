@@ -184,10 +184,10 @@ class Run {
     );
   }
 
-  /** The purged jobs that still keep their places under the limits. */
+  /** The purged jobs that still keep their slots under the limits. */
   get #cancelled() {
-    const places = this.#leader.partition.dispatcher(1)?.leases.cancelled?.places() ?? [];
-    return Array.from(places, ({ lease }) => find(this.#queue, lease.offset));
+    const slots = this.#leader.partition.dispatcher(1)?.leases.cancelled?.slots() ?? [];
+    return Array.from(slots, ({ lease }) => find(this.#queue, lease.offset));
   }
 
   #waitsForCancelled(key: string): boolean {

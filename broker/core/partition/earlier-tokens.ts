@@ -45,7 +45,7 @@ import { PartitionPart } from './partition-part.ts';
 interface Check {
   readonly input: InputOf<'settle'>;
   readonly dispatcher: GroupDispatcher;
-  /** The offsets whose place in the group's index is not known yet, ascending. */
+  /** The offsets whose position in the group's index is not known yet, ascending. */
   unlocated: number[];
   /** The end of the stored index when its running scan began. */
   scanEnd: number;

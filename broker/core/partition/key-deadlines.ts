@@ -14,7 +14,7 @@ const spareRows = 1_000;
  *
  * Walking through a key for each of its messages would take quadratic time. So a table has the
  * messages behind which none expires sooner. Their times ascend within a key, and the first row
- * from any place on has the earliest.
+ * from any position on has the earliest.
  */
 export class KeyDeadlines {
   readonly #group: DeliveryGroup;
@@ -66,7 +66,7 @@ export class KeyDeadlines {
     return blockers;
   }
 
-  /** The message at this offset, if it has a place in a key that has other messages. */
+  /** The message at this offset, if it has a position in a key that has other messages. */
   #inLine(offset: number): OrderedMessage | undefined {
     const { definition, index } = this.#group;
     const message = definition.ordered === 'key' ? index?.get(offset) : undefined;
@@ -79,7 +79,7 @@ export class KeyDeadlines {
       : undefined;
   }
 
-  /** The first row from the place of a message on, whose own message can still expire. */
+  /** The first row from the position of a message on, whose own message can still expire. */
   #firstFrom(message: OrderedMessage, now: number): TableRow | undefined {
     const isGone = ([, , offset, deadline]: TableRow) =>
       deadline! <= now || this.#group.attemptsOfLive(offset!) === undefined;
@@ -114,13 +114,13 @@ export class KeyDeadlines {
 
   /** Adds a row in place of those before it that expire later. Returns the row before it. */
   #add({ key, round, offset }: OrderedMessage, deadline: number): TableRow | undefined {
-    const place = [key, round, offset];
-    this.#rows.set([...place, Math.floor(deadline)]);
+    const position = [key, round, offset];
+    this.#rows.set([...position, Math.floor(deadline)]);
 
-    let before = this.#rows.lastBefore(place);
+    let before = this.#rows.lastBefore(position);
     while (before?.[0] === key && before[3]! > deadline) {
       this.#rows.remove(before.slice(0, 3));
-      before = this.#rows.lastBefore(place);
+      before = this.#rows.lastBefore(position);
     }
     return before?.[0] === key ? before : undefined;
   }

@@ -12,7 +12,7 @@ import {
 import { AttemptRecord } from '../diagnosis/attempt-record.ts';
 import { HeldJobs } from '../diagnosis/held-jobs.ts';
 import { Timings } from '../diagnosis/timings.ts';
-import type { Place } from '../dispatch/cancelled-leases.ts';
+import type { LeaseSlot } from '../dispatch/cancelled-leases.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import type { DispatchContext } from '../dispatch/dispatch-step.ts';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
@@ -551,7 +551,7 @@ export class LeaderState implements DispatchContext {
 
   /**
    * Revokes the leases when the log entry of `action`, such as a purge, commits. A rollback keeps
-   * them. If the entry deletes a lease's message, its job keeps its place under the limits.
+   * them. If the entry deletes a lease's message, its job keeps its slot under the limits.
    */
   endLeasesWith(leases: Iterable<Lease>, action: string, entryOffset: number): void {
     const ended = [...leases].filter((lease) => lease.settling === undefined);
@@ -560,29 +560,29 @@ export class LeaderState implements DispatchContext {
       lease.settling = { action, entryOffset, isStillRunning: true };
     }
 
-    const places = ended.map((lease) => this.dispatchers.get(lease.group)!.leases.placeOf(lease));
+    const slots = ended.map((lease) => this.dispatchers.get(lease.group)!.leases.slotOf(lease));
     this.pending.add(
       entryOffset,
-      () => this.#keepPlaces(places),
+      () => this.#keepSlots(slots),
       () => {},
     );
     this.removeLeasesOnCommit(ended, entryOffset);
   }
 
   /**
-   * Keeps the places of cancelled jobs, until they are settled, or their lease or grace time is over.
-   * A cancelled lease cannot be extended, so neither can its place.
+   * Keeps the slots of cancelled jobs, until they are settled, or their lease or grace time is
+   * over. A cancelled lease cannot be extended, so neither can its slot.
    */
-  #keepPlaces(places: readonly Place[]): void {
+  #keepSlots(slots: readonly LeaseSlot[]): void {
     const graceEnd = this.now + limits.cancelGraceMs - leaseBucketMs;
-    for (const place of places) {
-      const { lease } = place;
+    for (const slot of slots) {
+      const { lease } = slot;
       const dispatcher = this.dispatchers.get(lease.group);
       if (lease.settling?.isStillRunning && dispatcher?.group.stateOf(lease.offset) === 'dropped') {
         lease.progress &&= undefined;
         lease.deadline = Math.min(lease.deadline, graceEnd);
         this.leaseDeadlines.add(lease, lease.deadline);
-        dispatcher.leases.keepPlace(place);
+        dispatcher.leases.keepSlot(slot);
       }
     }
   }

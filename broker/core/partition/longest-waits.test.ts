@@ -60,7 +60,7 @@ test('after a change of leader, the job runs early and not late', () => {
   );
 });
 
-test('an overdue job keeps its place while no worker is free, and the newest send follows it', () => {
+test('an overdue job keeps its position while no worker is free, and the newest send follows it', () => {
   const leader = uniqueQueue();
   const sent: number[] = [];
   for (let second = 0; second < 60; second++) {
@@ -74,7 +74,7 @@ test('an overdue job keeps its place while no worker is free, and the newest sen
   assert.equal(offsetsOf(leader.receive(9)), [sent.at(-1)]);
 });
 
-test('overdue jobs keep their places when several ids are debounced in one batch', () => {
+test('overdue jobs keep their positions when several ids are debounced in one batch', () => {
   const leader = uniqueQueue();
   for (let second = 0; second < 60; second++) {
     const times = { dueAt: leader.now + 10_000, maxDelayMs: 25_000 };

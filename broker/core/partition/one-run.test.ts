@@ -127,7 +127,7 @@ for (const [name, shape] of Object.entries(shapes)) {
     assert.equal(received(), ['job']);
   });
 
-  test(`in ${name}, a waiting consumer gets the job when a hung run loses its place`, () => {
+  test(`in ${name}, a waiting consumer gets the job when a hung run loses its slot`, () => {
     const { leader, job } = withRunningJob(shape);
     const received = waitForJob(leader);
     cancel(leader);
@@ -164,7 +164,7 @@ test('a job that waits for its cancelled run holds back its ordered key, and kee
   assert.equal(idsOf(drain(leader)), ['job', 'behind']);
 });
 
-test('a new leader starts the job at once, because it knows no places', () => {
+test('a new leader starts the job at once, because it knows no slots', () => {
   const { leader, job } = withRunningJob();
   cancel(leader);
   leader.send(job);

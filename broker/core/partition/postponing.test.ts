@@ -137,7 +137,7 @@ test('below level 9, a second rule gives its matches new times, and the others k
   assert.equal(waits(leader), [5_000, 5_000, 5_000, 5_000]);
 });
 
-test('in an ordered queue a match keeps its place, and blocks its key', () => {
+test('in an ordered queue a match keeps its position, and blocks its key', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
   leader.send({ ...flood, key: 'a' }, { ...other, key: 'a' }, { ...other, key: 'b' });
   postpone(leader);

@@ -134,8 +134,8 @@ test('after its time a rule covers no new message, gives the rest every tenth de
   leader.pass(minute);
   leader.send(flood);
   assert.is(counts(leader).postponed, 3);
-  const places = sendersOf(drain(leader, 29)).flatMap((one, at) => (one === 'flood' ? at : []));
-  assert.equal(places, [9, 19]);
+  const positions = sendersOf(drain(leader, 29)).flatMap((one, at) => (one === 'flood' ? at : []));
+  assert.equal(positions, [9, 19]);
   assert.ok(leader.group.postponeRule);
 
   drain(leader, 1);

@@ -233,14 +233,14 @@ test('a redrive is refused during a seek', () => {
 });
 
 test('a seek ends all earlier leases, also across a restart', () => {
-  for (const place of [0, latest]) {
+  for (const position of [0, latest]) {
     const leader = withMessages(2);
     const leased = leader.receive(2);
-    leader.seek(place);
+    leader.seek(position);
     leader.restart();
-    const refused = { refused: 'stale_lease', ...(place === latest && { cancelled: true }) };
+    const refused = { refused: 'stale_lease', ...(position === latest && { cancelled: true }) };
     assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: [refused, refused] });
-    assert.is(leader.receive(9).length, place === 0 ? 3 : 0);
+    assert.is(leader.receive(9).length, position === 0 ? 3 : 0);
   }
 });
 
@@ -433,7 +433,7 @@ const step = fc.oneof(
     weight: 4,
     arbitrary: fc.record({
       kind: fc.constant('seek' as const),
-      place: fc.nat(12),
+      position: fc.nat(12),
       isTime: fc.boolean(),
     }),
   },
@@ -477,11 +477,11 @@ function act(leader: SeekingLeader, held: Grant[], one: Step): void {
 
 function actOnNode(leader: SeekingLeader, one: Step): void {
   if (one.kind === 'seek') {
-    const place = leader.published[one.place % leader.published.length]!;
+    const position = leader.published[one.position % leader.published.length]!;
     if (one.isTime) {
-      leader.seek(0, place.at);
+      leader.seek(0, position.at);
     } else {
-      leader.seek(one.place === 12 ? latest : place.offset);
+      leader.seek(one.position === 12 ? latest : position.offset);
     }
   } else if (one.kind === 'wait') {
     leader.tick(one.ms);
@@ -509,7 +509,7 @@ function checkLaw({ group: one }: SeekingLeader): void {
 
 test('after any history, a seek ends all earlier messages and delivers each later one once', () => {
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 120, size: 'max' }), fc.nat(11), (steps, place) => {
+    fc.property(fc.array(step, { maxLength: 120, size: 'max' }), fc.nat(11), (steps, position) => {
       const leader = withMessages(3);
       const held: Grant[] = [];
       for (const one of steps) {
@@ -520,7 +520,7 @@ test('after any history, a seek ends all earlier messages and delivers each late
       leader.tick(5_000);
       leader.tick(5_000);
       assert.is(leader.group.seek, undefined);
-      const { offset } = leader.published[place % leader.published.length]!;
+      const { offset } = leader.published[position % leader.published.length]!;
       leader.seek(offset);
       const { group: one } = leader;
       checkLaw(leader);

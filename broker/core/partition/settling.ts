@@ -514,7 +514,7 @@ export class LeaseExpiry extends PartitionPart {
     const byGroup = Map.groupBy(due, (lease) => lease.group);
     for (const [id, leases] of byGroup) {
       const dispatcher = leader.dispatchers.get(id);
-      const freed = leases.filter((one) => dispatcher?.freePlace(one));
+      const freed = leases.filter((one) => dispatcher?.freeSlot(one));
       if (leader.liveGroup(id) === undefined || dispatcher === undefined) {
         continue;
       }

@@ -36,7 +36,7 @@ function withRunningJob(options: Partial<GroupOptions> = { maxLeased: 1 }) {
 
 for (const [limit, options] of Object.entries(limits)) {
   for (const [name, remove] of Object.entries(deletions)) {
-    test(`after a ${name}, a job keeps its place under ${limit} until it is released`, () => {
+    test(`after a ${name}, a job keeps its slot under ${limit} until it is released`, () => {
       const { leader, job } = withRunningJob(options);
       remove(leader, job[0]!);
       leader.send({ key: 'a', dedupId: 'job' }, { key: 'b' });
@@ -50,7 +50,7 @@ for (const [limit, options] of Object.entries(limits)) {
     });
   }
 
-  test(`a cancelled job that hangs loses its place under ${limit} within ten seconds`, () => {
+  test(`a cancelled job that hangs loses its slot under ${limit} within ten seconds`, () => {
     const { leader, job } = withRunningJob(options);
     leader.send({ key: 'a' });
     cancel(leader);
@@ -73,7 +73,7 @@ for (const [limit, options] of Object.entries(limits)) {
 }
 
 for (const [name, remove] of Object.entries(deletions)) {
-  test(`after a ${name}, a place ends with the lease, which a refused extension does not prolong`, () => {
+  test(`after a ${name}, a slot ends with the lease, which a refused extension does not prolong`, () => {
     const { leader, job } = withRunningJob({ leaseMs: 3_000 });
     leader.pass(1_000);
     leader.settle(job, { ...extend, leaseMs: 3_000 });
@@ -95,7 +95,7 @@ const endings: SettleAction[] = [
   { kind: 'reject', reason: '' },
 ];
 for (const action of endings) {
-  test(`a refused ${action.kind} frees the place of a cancelled job`, () => {
+  test(`a refused ${action.kind} frees the slot of a cancelled job`, () => {
     const { leader, job } = withRunningJob();
     cancel(leader);
     assert.equal(leader.settle(job, action), refusal(true));
@@ -103,7 +103,7 @@ for (const action of endings) {
   });
 }
 
-test('the token of an earlier delivery does not free the place', () => {
+test('the token of an earlier delivery does not free the slot', () => {
   const { leader, job } = withRunningJob();
   leader.settle(job, release);
   leader.receive(1);
@@ -123,7 +123,7 @@ test('a lease is extended while its cancel is uncommitted, and survives a rollba
   assert.match(JSON.stringify(leader.settle(job, { kind: 'ack' })), 'acked');
 });
 
-test('a job that ends while its cancel is uncommitted keeps no place', () => {
+test('a job that ends while its cancel is uncommitted keeps no slot', () => {
   const { leader, job } = withRunningJob();
   leader.slowDown();
   cancel(leader);

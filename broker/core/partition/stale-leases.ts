@@ -9,7 +9,7 @@ const stale = { refused: 'stale_lease' } as const;
 
 /**
  * Refuses a token whose lease has ended, and says whether its job was cancelled. Any action but an
- * extension shows that the job has ended, and frees its place.
+ * extension shows that the job has ended, and frees its slot.
  */
 export function refuseStale(
   leader: LeaderState,
@@ -32,7 +32,7 @@ export function refuseStale(
     return { ...stale, cancelled, ...(acked && { acked }) };
   }
 
-  const freed = dispatcher.freePlace(claim);
+  const freed = dispatcher.freeSlot(claim);
   if (freed !== undefined) {
     leader.leaseDeadlines.remove(freed, freed.deadline);
   }

@@ -141,7 +141,7 @@ export class UniqueSends {
     const isFree = ({ dedupId }: IRevivedJob) =>
       !this.newestWith(queue, { stream: queue.id, dedupId: dedupId! });
     const free = [...newest.values()].filter(isFree);
-    return free.slice(0, freePlaces(queue));
+    return free.slice(0, freeSlots(queue));
   }
 
   /** Records the ids of a redrive until its entry is decided. */
@@ -182,7 +182,7 @@ export class UniqueSends {
     if (acked && !mayReplace(item, acked)) {
       return notOwn;
     }
-    return freePlaces(queue) > 0 ? this.#withinMaxDelay(item) : tooManyIds;
+    return freeSlots(queue) > 0 ? this.#withinMaxDelay(item) : tooManyIds;
   }
 
   /**
@@ -198,7 +198,7 @@ export class UniqueSends {
     const keepsId =
       holders.length > 0
         ? holders.at(-1)!.offset === message.replaces!.offset
-        : freePlaces(queue) > 0;
+        : freeSlots(queue) > 0;
     if (!keepsId) {
       return { ...item, message: { ...message, dedupId: null } };
     }
@@ -387,7 +387,7 @@ export class UniqueSends {
   }
 }
 
-const freePlaces = ({ uniqueIds }: DeliveryGroup): number =>
+const freeSlots = ({ uniqueIds }: DeliveryGroup): number =>
   Math.max(0, limits.uniqueIdsMax - (uniqueIds?.count ?? 0));
 
 /** Whether a send may replace a job. An id that was kept without its user belongs to nobody. */

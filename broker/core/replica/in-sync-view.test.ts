@@ -13,7 +13,7 @@ function needed(inSync: string[], slowest: string[]): string[] {
   return found.map(({ node }) => node).sort();
 }
 
-test('a slow member keeps its place unless another slow node is much faster', () => {
+test('a slow member stays in the set unless another slow node is much faster', () => {
   assert.equal(needed(['a', 'b'], []), ['b']);
   assert.equal(needed(['a', 'b'], ['c']), ['b']);
 });

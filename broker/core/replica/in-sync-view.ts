@@ -159,5 +159,5 @@ function firstNeeded(
   // take long.
   const isReady = (name: string) => [...fast, ...slow].some(({ node }) => node === name);
   const endsMove = ({ node }: Member) => target?.includes(node) && target.every(isReady);
-  return slow.filter((follower, place) => place < lacking || endsMove(follower));
+  return slow.filter((follower, rank) => rank < lacking || endsMove(follower));
 }

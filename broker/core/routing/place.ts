@@ -7,7 +7,7 @@ import { topicOfFilter } from './filter.ts';
  * of its topic. If its filter begins with a wildcard, it lives in all partitions, which also covers
  * future topics.
  */
-export function placesOf(
+export function hostingPartitionsOf(
   record: GroupRecord | TopicRecord,
   topicNamed: (name: string) => TopicRecord | undefined,
   partitions: number,

@@ -137,7 +137,7 @@ test('numbers compare exactly, however large, and dates compare as text', () => 
   );
 });
 
-test('a list is searched by place, by any item, or as a whole', () => {
+test('a list is searched by index, by any item, or as a whole', () => {
   check(
     withPayload('{"tags":["a", "b"],"items":[{"sku":"x"},{"n":2},{"sku":"y"}],"none":[ ]}'),
     'json.tags:b | json.tags.0:a | json.items.2.sku:y | json.items.*.sku:y | json.items.*.n:>1 | json.none:[] | json.tags:["a","b"]',

@@ -38,7 +38,7 @@ function checkTerms(
 }
 
 // The texts are few and short, so that the messages of one case often differ only in a type, a
-// place or one character.
+// position or one character.
 const oddUnits = [
   ...'aA01 .:"\\*%!<=#+$[\'\n\u001b\u2028\u202e\u00a0ñ😀',
   '%20',

@@ -132,7 +132,7 @@ test('every route has an example of what it takes and of each response, which fi
       for (const { name: parameter, required, example } of parameters) {
         assert.ok(!required || example !== undefined, `${name}: ${parameter}`);
       }
-      const place = ['paths', path, method];
+      const location = ['paths', path, method];
       const contents = [
         ...Object.entries(requestBody?.content ?? {}).map(
           ([type, one]) => [['requestBody', 'content', type], one] as const,
@@ -147,7 +147,7 @@ test('every route has an example of what it takes and of each response, which fi
         const values = valuesOf(content);
         assert.ok(values.length > 0, `${name}: ${steps}`);
         for (const value of values) {
-          check(pointer(...place, ...steps, 'schema'), value, `${name}: ${steps}`);
+          check(pointer(...location, ...steps, 'schema'), value, `${name}: ${steps}`);
         }
       }
     }

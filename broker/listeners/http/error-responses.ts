@@ -113,7 +113,9 @@ function validationFailure(
   return toValidationFailure(part, validation, request[part === 'querystring' ? 'query' : part]);
 }
 
-/** Rewrites the path of an invalid field to its place in the HTTP request, such as `/body/name`. */
+/**
+ * Rewrites the path of an invalid field to its location in the HTTP request, such as `/body/name`.
+ */
 function locateInRequest({ path, message }: Issue): Issue {
   if (path === 'idempotencyKey') {
     return { path: '/headers/idempotency-key', message };
@@ -190,7 +192,7 @@ export function handleErrors(
 
 const pathLengthMax = 300;
 
-const places: Readonly<Record<string, string>> = {
+const partPaths: Readonly<Record<string, string>> = {
   body: '/body',
   querystring: '/query',
   params: '/path',
@@ -200,8 +202,8 @@ const places: Readonly<Record<string, string>> = {
 const escapeStep = (name: string): string => name.replaceAll('~', '~0').replaceAll('/', '~1');
 
 /** Converts one validator error to a path and a message. */
-function toIssue(place: string, error: FastifySchemaValidationError): Issue {
-  const at = `${place}${error.instancePath}`;
+function toIssue(partPath: string, error: FastifySchemaValidationError): Issue {
+  const at = `${partPath}${error.instancePath}`;
   const { params, keyword } = error;
   switch (keyword) {
     case 'additionalProperties':
@@ -273,7 +275,7 @@ function toValidationFailure(
   const codes = new Set(joined.map((error) => ownCode(context, error)));
   const [only] = codes;
   const issues = joined.map((error) => {
-    const { path, message } = toIssue(places[context] ?? '', error);
+    const { path, message } = toIssue(partPaths[context] ?? '', error);
     return { path: path.slice(0, pathLengthMax), message };
   });
   const code = codes.size === 1 && only !== undefined ? only : 'invalid_request';

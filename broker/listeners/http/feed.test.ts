@@ -87,12 +87,12 @@ test('a filter shows what is published, in all partitions of a topic, and in top
       ['x', 'at the topic itself'],
       [],
     ];
-    for (const [place, path] of pages.entries()) {
-      const { messages: shown } = (await ann('GET', `${path}&cursor=${opened[place]!.body.cursor}`))
+    for (const [index, path] of pages.entries()) {
+      const { messages: shown } = (await ann('GET', `${path}&cursor=${opened[index]!.body.cursor}`))
         .body;
       const payloads = shown.map(({ payload }: { payload: unknown }) => payload);
-      assert.equal(new Set(payloads), new Set(expected[place]), filters[place]);
-      assert.is(payloads.length, expected[place]!.length, 'each once');
+      assert.equal(new Set(payloads), new Set(expected[index]), filters[index]);
+      assert.is(payloads.length, expected[index]!.length, 'each once');
     }
   }));
 

@@ -15,8 +15,8 @@ export function toListQuery(
   { user }: Identity,
 ): ListRequest {
   checkMatch(rest.match);
-  const places = { part: rest.part, around, cursor: rest.cursor };
-  const [first, second] = Object.entries(places).flatMap(([name, given]) =>
+  const positions = { part: rest.part, around, cursor: rest.cursor };
+  const [first, second] = Object.entries(positions).flatMap(([name, given]) =>
     given === undefined ? [] : name,
   );
   if (second !== undefined) {

@@ -29,9 +29,9 @@ test('parsing in parts accepts exactly the texts that parse as a whole', () =>
       fc.array(fc.json({ maxDepth: 2 }), { minLength: 1, maxLength: 4 }),
       fc.nat(),
       fc.constantFrom('', '"', ',', '}', ']', '0', '.5', '-', 'null', ' ', '\\', ':'),
-      async (payloads, place, inserted) => {
+      async (payloads, position, inserted) => {
         const text = `{"messages":[${payloads.map((payload) => `{"payload":${payload},"key":"k"}`)}]}`;
-        const at = place % text.length;
+        const at = position % text.length;
         const [whole, inParts] = await judge(text.slice(0, at) + inserted + text.slice(at));
         assert.is(inParts, whole);
       },

@@ -40,12 +40,12 @@ test('any JSON text comes out of REST as it went in', () =>
     const received = await ana('POST', '/v1/queues/q/receive', { json: { max: 200 } });
     const status = await ana('GET', `/v1/messages/${received.body.messages[0].id}`);
     assert.ok(status.text.includes(`"payload":${texts[0]},"uuid"`), texts[0]);
-    for (const [place, text] of texts.entries()) {
+    for (const [index, text] of texts.entries()) {
       assert.ok(received.text.includes(`"payload":${text},"lease"`), text);
-      if (place < browsed.body.messages.length) {
+      if (index < browsed.body.messages.length) {
         assert.ok(browsed.text.includes(`"payload":${text},"state"`), text);
       }
-      if (place < read.body.messages.length) {
+      if (index < read.body.messages.length) {
         assert.ok(read.text.includes(`"payload":${text},"offset"`), text);
       }
     }
@@ -58,8 +58,8 @@ test('an event stream puts any JSON text on one line and changes nothing else', 
     await ana('POST', '/v1/queues/q/messages', { raw: bodyOf('') });
     const events = await readEvents(edge, `/v1/queues/q/events?max=${texts.length}`, texts.length);
     const lines = events.split('\n').filter((line) => line.startsWith('data: '));
-    for (const [place, text] of texts.entries()) {
-      assert.ok(lines[place]?.includes(`"payload":${onOneLine(text)},"lease"`), text);
+    for (const [index, text] of texts.entries()) {
+      assert.ok(lines[index]?.includes(`"payload":${onOneLine(text)},"lease"`), text);
     }
   }));
 

@@ -12,8 +12,8 @@ const publish = (call: Call, topic: string) =>
   });
 const subscribe = (call: Call, name: string, filter: string, more: object = {}) =>
   call('PUT', `/v1/subscriptions/${name}`, { json: { filter, ...more } });
-const receive = (call: Call, place: string) =>
-  call('POST', `/v1/${place}/receive`, { json: { max: 10 } });
+const receive = (call: Call, resource: string) =>
+  call('POST', `/v1/${resource}/receive`, { json: { max: 10 } });
 
 /**
  * Gives alice a private queue and a private topic with one message each, and a subscription to the
@@ -370,11 +370,11 @@ test('a subscription to a private topic is private, whatever was asked for', () 
 
 test('permissions to exactly one name end with the queue, topic or subscription of that name', () =>
   withSecrets(async ({ alice, eve, admin }) => {
-    for (const place of ['queues/hidden', 'subscriptions/mine', 'topics/quiet']) {
-      const [, name] = place.split('/');
+    for (const resource of ['queues/hidden', 'subscriptions/mine', 'topics/quiet']) {
+      const [, name] = resource.split('/');
       await admin('PUT', `/v1/grants/eve/${name}`, { json: { rights: ['consume'] } });
-      assert.is((await eve('GET', `/v1/${place}`)).status, 200);
-      assert.is((await alice('DELETE', `/v1/${place}`)).status, 204);
+      assert.is((await eve('GET', `/v1/${resource}`)).status, 200);
+      assert.is((await alice('DELETE', `/v1/${resource}`)).status, 204);
     }
     await admin('PUT', '/v1/grants/eve/kept*', { json: { rights: ['consume'] } });
     assert.is(

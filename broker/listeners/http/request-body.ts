@@ -160,14 +160,14 @@ function withPayloadText(
   payloads: readonly (Span | undefined)[],
 ): unknown {
   const body = parsed as { readonly messages: { payload: unknown }[] };
-  for (const [place, span] of payloads.entries()) {
+  for (const [index, span] of payloads.entries()) {
     if (span === undefined) {
       continue;
     }
     // Copy, because a slice would keep the whole body in memory.
     const payload = Buffer.allocUnsafe(span.end - span.start);
     json.copy(payload, 0, span.start, span.end);
-    body.messages[place]!.payload = payload;
+    body.messages[index]!.payload = payload;
   }
   return body;
 }

@@ -11,10 +11,10 @@ export function withResultText(body: unknown, json: Buffer): unknown {
   if (!Array.isArray(ackWithResult)) {
     return body;
   }
-  for (const [place, span] of (
+  for (const [index, span] of (
     findValues(json, ['ackWithResult', '*', 'result']) ?? []
   ).entries()) {
-    const ack = ackWithResult[place];
+    const ack = ackWithResult[index];
     const isJson =
       ack?.contentType === undefined ||
       (typeof ack.contentType === 'string' && isJsonContent(ack.contentType));

@@ -271,7 +271,7 @@ test('one message is dropped, another is looked up', async () => {
 });
 
 test('the map of a cluster says how many partitions hold data, and which lack a replica or a leader', () => {
-  const place = {
+  const placement = {
     leaderEpoch: 1,
     replicas: ['n1', 'n2'],
     minInSync: 2,
@@ -279,16 +279,16 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
     highWatermark: 2,
     logEnd: 2,
   };
-  const sound = { ...place, leader: 'n1', inSync: ['n1', 'n2'], lag: [0, 3] };
+  const sound = { ...placement, leader: 'n1', inSync: ['n1', 'n2'], lag: [0, 3] };
   const short = {
-    ...place,
+    ...placement,
     leader: 'n1',
     inSync: ['n1'],
     lag: [0, undefined],
     target: ['n1', 'n3'],
   };
-  const headless = { ...place, leader: '', inSync: ['n1', 'n2'], lag: [undefined, undefined] };
-  const young = { ...place, leader: 'n1', replicas: ['n1'], inSync: ['n1'], lag: [0] };
+  const headless = { ...placement, leader: '', inSync: ['n1', 'n2'], lag: [undefined, undefined] };
+  const young = { ...placement, leader: 'n1', replicas: ['n1'], inSync: ['n1'], lag: [0] };
   const node = {
     address: 'http://127.0.0.1:1',
     version: '1',

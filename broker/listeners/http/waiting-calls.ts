@@ -136,7 +136,7 @@ export class WaitingCalls {
   }
 
   /** The number of a user's open long-polls, and how many more the limits allow. */
-  placesOf(user: string): { readonly used: number; readonly free: number } {
+  slotsOf(user: string): { readonly used: number; readonly free: number } {
     const used = this.#counts.get(user) ?? 0;
     const free = Math.min(
       limits.waitingPerUserMax - used,

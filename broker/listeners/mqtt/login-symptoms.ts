@@ -18,7 +18,7 @@ const refusalReasons: Partial<Record<ReasonName, RefusalReason>> = {
   topicNameInvalid: 'address',
 };
 
-/** A CONNECT packet and the place where it has arrived. */
+/** A CONNECT packet and where it has arrived. */
 export interface LoginAttempt {
   readonly context: MqttContext;
   readonly connection: MqttConnection;

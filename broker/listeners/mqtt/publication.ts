@@ -147,7 +147,7 @@ export interface Sending {
   readonly dup?: boolean;
 }
 
-/** The place of a message in the log, and its delivery time if it is delayed. */
+/** The position of a message in the log, and its delivery time if it is delayed. */
 export type LogPosition = Pick<LiveMessage, 'partition' | 'offset' | 'dueAt'>;
 
 type Content = Omit<StoredMessage, 'id' | 'key' | 'publishedAt'>;

@@ -237,7 +237,7 @@ export class Subscriptions {
     return refusals;
   }
 
-  /** Takes a place and memory for a filter. Throws if the client or its user has none left. */
+  /** Takes a slot and memory for a filter. Throws if the client or its user has none left. */
   #count(filter: string): void {
     if (this.#counted.has(filter)) {
       return;

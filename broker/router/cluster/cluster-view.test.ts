@@ -11,7 +11,7 @@ function describedCluster(
   inSync: readonly string[],
   { isReachable = true, ...reported }: { isReachable?: boolean; lacksReplicas?: boolean } = {},
 ): ClusterDescription {
-  const place = {
+  const placement = {
     leaderEpoch: 1,
     replicas: ['n1', 'n2', 'n3'],
     target: undefined,
@@ -19,7 +19,7 @@ function describedCluster(
     minInSync: 2,
   };
   const led = [0, 1, 2].map((partition) => {
-    return { partition, ...place, highWatermark: 1, logEnd: 1, behind: new Map(), ...reported };
+    return { partition, ...placement, highWatermark: 1, logEnd: 1, behind: new Map(), ...reported };
   });
   const about = { address: 'http://127.0.0.1:1', version: '1', startedAt: 0 };
   return {

@@ -8,7 +8,7 @@ import {
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 
 export interface Subject extends CauseWords {
-  /** The cause's place among causes of equal severity, from the lowest for the worst. */
+  /** The cause's position among causes of equal severity, from the lowest for the worst. */
   readonly rank: number;
 }
 

@@ -27,12 +27,12 @@ class FakeNode {
     if (this.isSilent) {
       await new Promise(() => {});
     }
-    const [life, place] =
+    const [life, position] =
       query.cursor === undefined
         ? []
         : Buffer.from(query.cursor, 'base64url').toString().slice(1).split('.').map(Number);
     const gap = life !== undefined && life !== this.life;
-    const from = gap || place === undefined ? this.came.length : place;
+    const from = gap || position === undefined ? this.came.length : position;
     const messages = this.came.slice(from).map((publishedAt) => ({ publishedAt }) as FeedMessage);
     if (messages.length === 0 && !gap && query.waitMs > 0) {
       await new Promise<void>((resolve) =>

@@ -216,7 +216,7 @@ export class RoutedGroups implements GroupCalls {
   ): Promise<TakenBack> {
     return this.#use(actor, 'redrive', name, async (target) => {
       await this.#catalog.runtime.featureLevel.ensure(takeBackFeatureLevel);
-      const { port, offset } = await this.#placeOf(target, id);
+      const { port, offset } = await this.#positionOf(target, id);
       const reply = await port.request({
         type: 'takeBack',
         group: target.record.id,
@@ -233,10 +233,10 @@ export class RoutedGroups implements GroupCalls {
    * The partition and offset of a message. Throws `message_not_found` if the group does not use
    * that partition.
    */
-  async #placeOf(target: Target, id: string) {
-    const place = this.#catalog.ports.ofMessage(id);
-    if (target.port(place.port.partition) !== undefined) {
-      return place;
+  async #positionOf(target: Target, id: string) {
+    const position = this.#catalog.ports.ofMessage(id);
+    if (target.port(position.port.partition) !== undefined) {
+      return position;
     }
     await target.mustExist();
     throw new BrokerError('message_not_found');
@@ -245,7 +245,7 @@ export class RoutedGroups implements GroupCalls {
   deleteMessage(actor: Actor, name: string, id: string): Promise<void> {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       const group = target.record.id;
-      const { port, offset } = await this.#placeOf(target, id);
+      const { port, offset } = await this.#positionOf(target, id);
       const location = await port.query({ type: 'locate', group, offset });
       const reply = await port.request({
         type: 'deleteMessage',

@@ -97,9 +97,9 @@ export class RoutedMatches {
       if (Number.isNaN(Date.parse(request.newestAt))) {
         throw invalid('newestAt is not a time.');
       }
-      const places = [...new Set(request.ids)].map(parseMessageId);
+      const positions = [...new Set(request.ids)].map(parseMessageId);
       let deleted = 0;
-      for (const [partition, own] of Map.groupBy(places, (place) => place.partition)) {
+      for (const [partition, own] of Map.groupBy(positions, (position) => position.partition)) {
         const port = target.port(partition);
         const offsets = own.map(({ offset }) => offset).sort((a, b) => a - b);
         while (port !== undefined && offsets.length > 0) {

@@ -26,7 +26,7 @@ export interface Page<T> {
 export type ListPart = 'first' | 'last' | { readonly around: string };
 
 /** The position of a page in its list: the index of its first item, and the length of the list. */
-interface ListPlace {
+interface ListPosition {
   readonly start: number;
   readonly total: number;
 }
@@ -36,7 +36,7 @@ export interface ListPage<T> extends Page<T> {
    * The page's start index and the list's length. Set if the query asked for a first, last or
    * centred page.
    */
-  readonly place?: ListPlace | undefined;
+  readonly place?: ListPosition | undefined;
   /** The number of items that the caller may not see. It comes with `place`. */
   readonly hidden?: number | undefined;
 }

@@ -16,7 +16,7 @@ import type {
   GroupPart,
   QueueMeasure,
   RankedQueue,
-  RankPlace,
+  RankPosition,
 } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService, Kind, RecordOf } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
@@ -150,8 +150,15 @@ export class Listing<K extends Kind> {
       ? [async (window) => rankAround(measured, window)]
       : this.#catalog.ports.all.map((port) => this.#queueRanker(port));
     const isCentred = typeof part === 'object';
-    const from = isCentred ? await this.#placeOf(part.around) : (part ?? parseRank(sort, cursor));
-    const { items, next, ...place } = await rankedPage(rankers, { order, from, limit, isCentred });
+    const from = isCentred
+      ? await this.#positionOf(part.around)
+      : (part ?? parseRank(sort, cursor));
+    const { items, next, ...position } = await rankedPage(rankers, {
+      order,
+      from,
+      limit,
+      isCentred,
+    });
     return {
       items: items.flatMap(({ id, name }) => {
         const record = records.get(name);
@@ -159,7 +166,7 @@ export class Listing<K extends Kind> {
         return record?.id === id && this.#isWanted(record) ? [record] : [];
       }),
       cursor: next && formatCursor(sort, ` ${next.value} ${next.name}`),
-      place: part && place,
+      place: part && position,
     };
   }
 
@@ -173,7 +180,7 @@ export class Listing<K extends Kind> {
    * The position on which to centre a page. An unlisted name has the value 0 in an overview, and
    * otherwise comes first.
    */
-  async #placeOf(name: string): Promise<RankPlace> {
+  async #positionOf(name: string): Promise<RankPosition> {
     const record = this.#catalog.records(this.#kind).get(name);
     const isListed = record !== undefined && this.#isWanted(record);
     if (this.#survey) {
@@ -264,7 +271,7 @@ export class Listing<K extends Kind> {
   }
 }
 
-function parseRank(by: string, cursor: string | undefined): RankPlace {
+function parseRank(by: string, cursor: string | undefined): RankPosition {
   if (cursor === undefined) {
     return 'first';
   }

@@ -116,7 +116,7 @@ scenario(
 );
 
 scenario(
-  'a parent that holds the only place while it waits for its child is a deadlock',
+  'a parent that holds the only slot while it waits for its child is a deadlock',
   async (rig) => {
     const { queue, take, why, clock, router } = rig;
     await queue('q', 2);
@@ -286,7 +286,7 @@ scenario(
 );
 
 scenario(
-  'healthy queues keep their places by severity, whatever their backlog',
+  'healthy queues keep their positions by severity, whatever their backlog',
   async ({ queue, take, names, clock }) => {
     for (const [name, count] of Object.entries({ a: 0, b: 1, c: 3, d: 1 })) {
       await queue(name, count);

@@ -4,7 +4,7 @@ import type {
   RankedPart,
   RankedQueue,
   Ranking,
-  RankPlace,
+  RankPosition,
 } from '../../runtime/queries/partition-query.ts';
 import { sumFields } from './views.ts';
 
@@ -14,7 +14,7 @@ import { sumFields } from './views.ts';
  */
 export type Ranker = (window: RankWindow) => Promise<RankedPart>;
 type PageWish = Pick<Ranking, 'order'> & {
-  readonly from: RankPlace;
+  readonly from: RankPosition;
   readonly limit: number;
   readonly isCentred: boolean;
 };

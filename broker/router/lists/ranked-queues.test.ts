@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Actor } from '../../core/catalog/may.ts';
 import { rankQueues } from '../../runtime/lists/rank-queues.ts';
-import type { RankPlace } from '../../runtime/queries/partition-query.ts';
+import type { RankPosition } from '../../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 import type { CatalogService } from '../directory.ts';
 import { Listing } from './listing.ts';
@@ -63,7 +63,7 @@ test('a ranking query for a logged-in user is plain data', async () => {
 });
 
 test('the queues next to a position are found even if one partition has them all', async () => {
-  const places = fc.constantFrom<RankPlace>(
+  const positions = fc.constantFrom<RankPosition>(
     'first',
     'last',
     { value: 0, name: 'q-050' },
@@ -72,7 +72,7 @@ test('the queues next to a position are found even if one partition has them all
   const spread = fc.array(fc.nat(3), { minLength: 100, maxLength: 100 });
   const oneSided = fc.nat(3).map((port) => Array<number>(100).fill(port));
   const wish = fc.record({
-    from: places,
+    from: positions,
     limit: fc.integer({ min: 1, max: 60 }),
     isCentred: fc.boolean(),
   });

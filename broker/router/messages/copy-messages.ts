@@ -56,12 +56,14 @@ export async function copyMessages(
   await catalog.runtime.featureLevel.ensure(jobOriginsFeatureLevel);
 
   const sourcePort = catalog.ports.ofQueue(source);
-  const places = ids.map(parseMessageId);
+  const positions = ids.map(parseMessageId);
   const isOfSource = ({ partition }: { partition: number }) => partition === sourcePort.partition;
-  const offsets = places.filter(isOfSource).map(({ offset }) => offset);
+  const offsets = positions.filter(isOfSource).map(({ offset }) => offset);
 
   const results = await copyAll({ catalog, actor, source, sourcePort, to }, offsets);
-  return places.map((place) => (isOfSource(place) && results.get(place.offset)) || ended);
+  return positions.map(
+    (position) => (isOfSource(position) && results.get(position.offset)) || ended,
+  );
 }
 
 /** Copies messages page by page, oldest first. Returns the results by offset. */

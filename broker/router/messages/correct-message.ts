@@ -52,13 +52,13 @@ export function correctMessage(
       await target.mustExist();
       throw new BrokerError('message_not_found');
     }
-    const place = await port.query({ type: 'locate', group: queue.id, offset });
+    const location = await port.query({ type: 'locate', group: queue.id, offset });
     const original = await readMessage(port, offset);
     const message: IMessage = {
       ...toEntry(given, { stream: queue.id, address: '', isPrivate: false }, actor.user),
       ...jobFieldsOf(catalog, queue, original),
       job: original.message.job ?? null,
-      replaces: { offset, ...place, isCorrected: true },
+      replaces: { offset, ...location, isCorrected: true },
       ttlFrom: original.publishedAt,
     };
     const producer = producerOf(catalog, actor, [given], { idempotencyKey });

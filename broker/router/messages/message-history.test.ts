@@ -38,12 +38,12 @@ async function receive({ router }: RuntimeRig): Promise<Delivery> {
  * fields.
  */
 async function eventLines({ router }: RuntimeRig, id: string, since: number) {
-  const [place] = (await router.messageStatus(ann, id, { history: true })).groups;
-  const events = place!.events!.map(({ at, type, ...rest }) => {
+  const [group] = (await router.messageStatus(ann, id, { history: true })).groups;
+  const events = group!.events!.map(({ at, type, ...rest }) => {
     const said = Object.entries(rest).filter(([, value]) => value !== undefined);
     return [type, at - since, Object.fromEntries(said)];
   });
-  return { events, isShort: place!.eventsMissing === true, state: place!.state };
+  return { events, isShort: group!.eventsMissing === true, state: group!.state };
 }
 
 test('the history of a message lists each delivery with its user and reason', () =>
@@ -91,12 +91,12 @@ test('the status of a leased message has its consumer and lease end', () =>
     await rig.router.createQueue(ann, 'orders', {});
     const id = await send(rig);
     const { leaseUntil } = await receive(rig);
-    const [place] = (await rig.router.messageStatus(ann, id)).groups;
+    const [group] = (await rig.router.messageStatus(ann, id)).groups;
     assert.equal(
-      [place!.state, place!.consumer, place!.leaseUntil],
+      [group!.state, group!.consumer, group!.leaseUntil],
       ['leased', 'worker-1', leaseUntil],
     );
-    assert.is(place!.events, undefined, 'nobody asked');
+    assert.is(group!.events, undefined, 'nobody asked');
   }));
 
 test('a purge appears in the history of dropped messages, not of messages acked before', () =>

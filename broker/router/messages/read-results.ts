@@ -42,9 +42,9 @@ export async function readEnds(
 ) {
   catalog.mustServe();
   const { ids, waitMs = 0, waiter } = checkFields(EndsRequest, query);
-  const places = [...new Set(ids)].map(parseMessageId);
-  const { partition } = places[0]!;
-  if (places.some((place) => place.partition !== partition)) {
+  const positions = [...new Set(ids)].map(parseMessageId);
+  const { partition } = positions[0]!;
+  if (positions.some((position) => position.partition !== partition)) {
     throw invalidField('ids', 'are not of one partition');
   }
   const port = catalog.ports.of(partition);
@@ -52,7 +52,11 @@ export async function readEnds(
     return { ends: [], refused: ids.map((id) => ({ id, error: notFound })) };
   }
   await catalog.runtime.featureLevel.ensure(resultsFeatureLevel);
-  const asked = { type: 'ends', offsets: places.map(({ offset }) => offset), waitMs: 0 } as const;
+  const asked = {
+    type: 'ends',
+    offsets: positions.map(({ offset }) => offset),
+    waitMs: 0,
+  } as const;
   // Permissions are checked twice. A wait would reveal the message's state, and a permission may be
   // revoked during the wait.
   const atOnce = await shownTo(catalog, actor, partition, await port.query(asked));

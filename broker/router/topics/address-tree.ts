@@ -269,8 +269,8 @@ const isAtOrBelow = (key: string, branch: string): boolean =>
   (key.length === branch.length || key.charCodeAt(branch.length) === 0) &&
   key.slice(0, branch.length) === branch;
 
-/** The place of the first sorted address that is not before `key`. */
-function placeOf(all: readonly IndexedAddress[], key: string): number {
+/** The index of the first sorted address that is not before `key`. */
+function indexOf(all: readonly IndexedAddress[], key: string): number {
   return countBefore(all.length, (index) => all[index]!.key < key);
 }
 
@@ -286,7 +286,7 @@ function select(
 ) {
   const matches = wordSearch(keyOf(search ?? ''));
   const below = under
-    ? all.slice(placeOf(all, keyOf(under)), placeOf(all, `${keyOf(under)}\x01`))
+    ? all.slice(indexOf(all, keyOf(under)), indexOf(all, `${keyOf(under)}\x01`))
     : all;
   const found = search ? below.filter(({ key }) => matches(key)) : below;
   return may(actor, 'browse', topic)
@@ -340,7 +340,7 @@ function branchAt(
   if (!isAtOrBelow(all[from + 1]?.key ?? '', level)) {
     return { key, to: from + 1 };
   }
-  const to = placeOf(all, `${level}\x01`);
+  const to = indexOf(all, `${level}\x01`);
   while (!isAtOrBelow(all[to - 1]!.key, key)) {
     key = key.slice(0, key.lastIndexOf('\0'));
   }

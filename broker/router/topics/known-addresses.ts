@@ -22,7 +22,7 @@ const gapsMax = 100;
 export const keyOf = (address: string): string => address.split('/').join('\0'); // Sorts faster than `replaceAll`'s.
 export const addressOf = (key: string): string => key.replaceAll('\0', '/');
 
-/** An address and the places of its latest messages. Payloads stay in the log. */
+/** An address and the positions of its latest messages. Payloads stay in the log. */
 export interface IndexedAddress {
   readonly key: string;
   part: PartitionIndexer;
@@ -113,15 +113,15 @@ export class AddressIndex {
       limits.addressValuesMax,
       offsets.length + Number(this.#hasSpareCapacity()),
     );
-    const place = isHere ? offsets.findLastIndex((other) => other > offset) + 1 : 0;
-    if (place < length) {
-      known.offsets = isHere ? offsets.toSpliced(place, 0, offset).slice(0, length) : [offset];
+    const index = isHere ? offsets.findLastIndex((other) => other > offset) + 1 : 0;
+    if (index < length) {
+      known.offsets = isHere ? offsets.toSpliced(index, 0, offset).slice(0, length) : [offset];
     }
     this.memory.add(heapBytes.offset * (known.offsets.length - offsets.length));
     if (clears !== known.isCleared) {
       this.#sorted = undefined;
     }
-    if (place === 0) {
+    if (index === 0) {
       Object.assign(known, { part, isCleared: clears });
     }
     return known;

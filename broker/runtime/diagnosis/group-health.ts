@@ -119,8 +119,8 @@ const ruleSymptom = ({ postponeRule }: DeliveryGroup): Symptoms =>
 
 function cancelledSymptom({ leader }: QuerySource, group: DeliveryGroup): Symptoms {
   const leases = leader?.dispatcher(group.id)?.leases;
-  const ready = [...(leases?.cancelled?.places() ?? [])]
-    .flatMap((place) => leases!.nextRunOf(place) ?? [])
+  const ready = [...(leases?.cancelled?.slots() ?? [])]
+    .flatMap((slot) => leases!.nextRunOf(slot) ?? [])
     .filter(({ offset }) => !isScheduled(group, offset));
   return ready.length > 0 ? { awaitingCancelled: ready.length } : {};
 }

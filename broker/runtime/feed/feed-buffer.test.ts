@@ -18,7 +18,7 @@ function filled(count: number, bytes = 0): FeedBuffer {
 const offsets = ({ entries }: { readonly entries: readonly FeedEntry[] }) =>
   entries.map(({ offset }) => offset);
 
-test('each reader goes on from its own place, and may read a page again', () => {
+test('each reader goes on from its own position, and may read a page again', () => {
   const feed = filled(3);
   for (let time = 0; time < 2; time++) {
     const page = feed.read(0);

@@ -270,7 +270,7 @@ export function consumersOf(
     holder.leased += 1;
     holder.leaseUntil = Math.min(holder.leaseUntil ?? Number.POSITIVE_INFINITY, lease.deadline);
   }
-  for (const { lease } of leader.dispatcher(id)?.leases.cancelled?.places() ?? []) {
+  for (const { lease } of leader.dispatcher(id)?.leases.cancelled?.slots() ?? []) {
     of(lease);
   }
   return [...consumers.values()];

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RankPlace } from '../queries/partition-query.ts';
+import type { RankPosition } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { rankQueues } from './rank-queues.ts';
 
@@ -42,8 +42,10 @@ test('a ranking lists the visible queues around a position, sorted', () => {
         now: 0,
       };
       const sign = wish.order === 'asc' ? 1 : -1;
-      const compare = (a: Exclude<RankPlace, string>, b: Exclude<RankPlace, string>): number =>
-        (a.value - b.value) * sign || (a.name < b.name ? -1 : Number(a.name > b.name));
+      const compare = (
+        a: Exclude<RankPosition, string>,
+        b: Exclude<RankPosition, string>,
+      ): number => (a.value - b.value) * sign || (a.name < b.name ? -1 : Number(a.name > b.name));
       const all = groups
         .filter(
           ({ isSubscription, definition: { name } }) =>

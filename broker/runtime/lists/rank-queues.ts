@@ -63,15 +63,15 @@ function rankWithIdle(
     return rankAround(measured, window);
   }
   const { from, order } = window;
-  let place = from === 'last' ? byName.length : 0;
+  let index = from === 'last' ? byName.length : 0;
   if (typeof from === 'object') {
-    place = countBefore(byName.length, (index) => isBefore(byName[index]!, from, order));
+    index = countBefore(byName.length, (index) => isBefore(byName[index]!, from, order));
   }
 
-  const first = Math.max(0, place - window.before - measured.length);
+  const first = Math.max(0, index - window.before - measured.length);
   const ids = new Set(measured.map(({ id }) => id));
   const near = byName
-    .slice(first, place + window.after + measured.length)
+    .slice(first, index + window.after + measured.length)
     .filter(({ id }) => !ids.has(id));
   const skipped = first - measured.filter(({ name }) => name < (byName[first]?.name ?? '')).length;
   const ranked = rankAround([...measured, ...near], window);

@@ -13,7 +13,7 @@ import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import {
   type Admission,
-  type ClusterPlace,
+  type AdmissionSettings,
   RecordsDistrusted,
   storeOfAnotherNode,
 } from '../recovery/admission.ts';
@@ -24,7 +24,7 @@ import { ClusterFull } from './node-limit.ts';
 import { adoptedRecords } from './stored-cluster.ts';
 
 /** Options of a node that belongs to a cluster. */
-export interface ClusterOptions extends ClusterPlace {
+export interface ClusterOptions extends AdmissionSettings {
   /** The node's clock, which the clocks of its peers confirm or correct. */
   readonly clock: NodeClock;
   /** A new cluster is created when this many nodes have registered. */
@@ -52,7 +52,7 @@ export interface ClusterOptions extends ClusterPlace {
 const takenAgainMs = 500;
 const takenMs = 30_000;
 
-/** The options that a node needs to take its place in a cluster. */
+/** The options that a node needs to join a cluster. */
 export interface NodeBasics {
   readonly name: string;
   readonly storage: StorageAdapter;

@@ -86,8 +86,8 @@ const poisonMs = 3_000;
 const readMs = 500;
 
 /**
- * A node's place in its cluster: its session with the coordinator, and what it knows of its peers.
- * A single node is a cluster of one.
+ * A node's membership of its cluster: its session with the coordinator, and what it knows of its
+ * peers. A single node is a cluster of one.
  */
 export class Membership {
   readonly leaders: Leaders;

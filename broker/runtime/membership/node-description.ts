@@ -134,8 +134,8 @@ export function describeNode(
     const { view, behind } = leading;
     const { leaderEpoch, replicas, target, inSync, minInSync } = view.record;
     const { highWatermark, logEnd } = log;
-    const places = { replicas, target, inSync: inSync.map(({ node }) => node), minInSync };
-    return [{ partition, leaderEpoch, ...places, highWatermark, logEnd, behind, lacksReplicas }];
+    const placement = { replicas, target, inSync: inSync.map(({ node }) => node), minInSync };
+    return [{ partition, leaderEpoch, ...placement, highWatermark, logEnd, behind, lacksReplicas }];
   });
 
   const catchUps = led

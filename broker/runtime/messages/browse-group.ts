@@ -69,10 +69,10 @@ export async function browseGroup(
 }
 
 /**
- * A message's place among the messages of its key, and of its unique id. Undefined if there is
- * nothing to tell.
+ * A message's position among the messages of its key, and of its unique id. Undefined if there is
+ * nothing to report.
  */
-export function placeOf(
+export function keyPositionOf(
   source: QuerySource,
   group: DeliveryGroup,
   row: ReadRow,
@@ -120,7 +120,7 @@ function browsed(
   const unleased = isScheduled(group, offset) ? 'scheduled' : 'ready';
   const listed = asked === 'retrying' || asked === 'postponed' ? 'scheduled' : asked;
   const state = listed !== 'blocking' ? listed : lease ? 'leased' : unleased;
-  const keyOrder = placeOf(source, group, { offset, bytes });
+  const keyOrder = keyPositionOf(source, group, { offset, bytes });
   const exception =
     group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
   return {

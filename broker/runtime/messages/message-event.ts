@@ -17,7 +17,7 @@ export const droppedReasons: Readonly<Record<number, string>> = {
 
 type Event = Omit<MessageEvent, 'at'>;
 
-interface Place {
+interface MessageLocation {
   readonly group: number;
   readonly offset: number;
   /**
@@ -34,27 +34,27 @@ interface Place {
 export function eventOf(
   entry: IEntry,
   entryOffset: number,
-  message: Omit<Place, 'isInOrder'>,
+  message: Omit<MessageLocation, 'isInOrder'>,
   before: MessageEvent | 'unknown' | undefined,
 ): MessageEvent | undefined {
-  const place = { ...message, isInOrder: before === undefined };
+  const location = { ...message, isInOrder: before === undefined };
   const event =
-    settled(entry, place) ??
-    replaced(entry, place) ??
-    returned(entry, place) ??
-    postponed(entry, place) ??
-    revived(entry, place) ??
-    (before === 'unknown' ? undefined : swept(entry, entryOffset, place, before));
+    settled(entry, location) ??
+    replaced(entry, location) ??
+    returned(entry, location) ??
+    postponed(entry, location) ??
+    revived(entry, location) ??
+    (before === 'unknown' ? undefined : swept(entry, entryOffset, location, before));
   return event && { at: entry.timestamp ?? 0, ...event };
 }
 
-function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
-  if (entry?.group !== place.group) {
+function settled({ settled: entry }: IEntry, location: MessageLocation): Event | undefined {
+  if (entry?.group !== location.group) {
     return undefined;
   }
   const by = entry.by || undefined;
   if (entry.outcome === Outcome.DEAD) {
-    const letter = entry.dead?.find((each) => each.offset === place.offset);
+    const letter = entry.dead?.find((each) => each.offset === location.offset);
     if (letter === undefined) {
       return undefined;
     }
@@ -67,7 +67,7 @@ function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
       error: error || undefined,
     };
   }
-  if (!listsMessage(entry, place)) {
+  if (!listsMessage(entry, location)) {
     return undefined;
   }
   if (entry.outcome === Outcome.ACKED) {
@@ -80,7 +80,7 @@ function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
     type: 'dropped',
     by,
     reason: droppedReasons[entry.outcome ?? 0],
-    ...movedToOf(entry, place.offset),
+    ...movedToOf(entry, location.offset),
   };
 }
 
@@ -90,14 +90,17 @@ export function movedToOf({ moved }: ISettled, offset: number): Pick<Event, 'mov
   return letter && { movedTo: { queue: letter.queue ?? '', id: letter.id ?? '' } };
 }
 
-function replaced({ message }: IEntry, { offset }: Place): Event | undefined {
+function replaced({ message }: IEntry, { offset }: MessageLocation): Event | undefined {
   if (message?.replaces?.offset !== offset) {
     return undefined;
   }
   return { type: 'dropped', by: message.publishedBy || undefined, reason: 'replaced' };
 }
 
-function returned({ returned: entry }: IEntry, { group, offset }: Place): Event | undefined {
+function returned(
+  { returned: entry }: IEntry,
+  { group, offset }: MessageLocation,
+): Event | undefined {
   const message =
     entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
   if (message === undefined) {
@@ -114,14 +117,17 @@ function returned({ returned: entry }: IEntry, { group, offset }: Place): Event 
   };
 }
 
-function postponed({ postponed: entry }: IEntry, { group, offset }: Place): Event | undefined {
+function postponed(
+  { postponed: entry }: IEntry,
+  { group, offset }: MessageLocation,
+): Event | undefined {
   const message =
     entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
   return message && { type: 'postponed', dueAt: shownDueTime(message.dueAt ?? 0) };
 }
 
-function revived({ due, redriven, sought }: IEntry, place: Place): Event | undefined {
-  const { group, offset } = place;
+function revived({ due, redriven, sought }: IEntry, location: MessageLocation): Event | undefined {
+  const { group, offset } = location;
   if (due?.group === group && !due.isStaged && due.offsets?.includes(offset)) {
     return { type: 'due', ...(due.by && { by: due.by }) };
   }
@@ -134,7 +140,7 @@ function revived({ due, redriven, sought }: IEntry, place: Place): Event | undef
   if (sought.again?.some((each) => each.offset === offset)) {
     return { type: 'again' };
   }
-  return listsMessage(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
+  return listsMessage(sought, location) ? { type: 'dropped', reason: 'seek' } : undefined;
 }
 
 /**
@@ -144,7 +150,7 @@ function revived({ due, redriven, sought }: IEntry, place: Place): Event | undef
 function swept(
   { purged, seekBegun }: IEntry,
   entryOffset: number,
-  { group }: Place,
+  { group }: MessageLocation,
   before: MessageEvent | undefined,
 ): Event | undefined {
   const isDead = before?.type === 'dead';
@@ -176,7 +182,7 @@ const liveTypes: ReadonlySet<MessageEvent['type']> = new Set([
  */
 export function listsMessage(
   { exceptions, intervals }: Pick<ISettled, 'exceptions' | 'intervals'>,
-  { isInOrder, offset }: Omit<Place, 'group'>,
+  { isInOrder, offset }: Omit<MessageLocation, 'group'>,
 ): boolean {
   if (exceptions?.includes(offset)) {
     return true;

@@ -21,7 +21,7 @@ import {
   readEntries,
 } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
-import { placeOf, postponedMark } from './browse-group.ts';
+import { keyPositionOf, postponedMark } from './browse-group.ts';
 import { endSearchOf } from './message-ends.ts';
 import { droppedReasons, eventOf } from './message-event.ts';
 import { polledJobsOf } from './polled-jobs.ts';
@@ -151,7 +151,7 @@ async function statusIn(
   const expiresAt =
     state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
   const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};
-  const keyOrder = placeOf(source, group, { offset, bytes });
+  const keyOrder = keyPositionOf(source, group, { offset, bytes });
   return {
     kind,
     name: group.definition.name,

@@ -1,4 +1,5 @@
-// Searches that return only the places of their matches, for the verbs that change many messages.
+// Searches that return only the positions of their matches, for the verbs that change many
+// messages.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';

@@ -196,10 +196,10 @@ test('a deposed leader responds to an open request once it learns the outcome as
 test('the result of a read is not passed to the machine of a later epoch', async () => {
   const rig = await leading();
   const letGo = rig.storage.holdReads();
-  const place = { group: 7, from: 0, until: 1, limit: 1 };
+  const range = { group: 7, from: 0, until: 1, limit: 1 };
   rig.machine.effects.push(
     { type: 'rows', group: 7, offsets: [0], inOrder: false, reader: 'dispatcher' },
-    { type: 'readLog', ...place },
+    { type: 'readLog', ...range },
   );
   rig.runner.notify({ type: 'tick' });
   const before = rig.machine;

@@ -49,7 +49,7 @@ export type QueueMeasure =
   | 'out';
 
 /** A position in a sorted list of queues. No queue has to exist at it. */
-export type RankPlace = 'first' | 'last' | { readonly value: number; readonly name: string };
+export type RankPosition = 'first' | 'last' | { readonly value: number; readonly name: string };
 
 /** Selects and sorts queues. Ties are sorted by name. */
 export interface Ranking {
@@ -128,7 +128,7 @@ export type PartitionQuery =
    */
   | (Ranking & {
       readonly type: 'ranking';
-      readonly from: RankPlace;
+      readonly from: RankPosition;
       readonly before: number;
       readonly after: number;
     })
@@ -496,7 +496,7 @@ export interface DeliveryProgress {
   readonly error: string | undefined;
 }
 
-/** A message's place among the messages of its key, in a group that is ordered by key. */
+/** A message's position among the messages of its key, in a group that is ordered by key. */
 export interface KeyOrder {
   /** The number of messages with the same key that wait behind this one. */
   readonly blocks?: number | undefined;

@@ -57,12 +57,12 @@ export class RecordsDistrusted extends Error {
 }
 
 /** The settings of a node that decide where and how it waits for its cluster. */
-export interface ClusterPlace {
+export interface AdmissionSettings {
   readonly network: PeerNetwork;
   /** The address that other nodes use. */
   readonly address: string;
   /** The URL of the coordinator. */
-  readonly place: string;
+  readonly coordinatorUrl: string;
   /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
   readonly onWaiting?: (sentence: string) => void;
   /**
@@ -79,7 +79,7 @@ export interface TrustedRecords {
   areValid(): boolean;
 }
 
-export interface AdmissionTools extends ClusterPlace {
+export interface AdmissionTools extends AdmissionSettings {
   readonly name: string;
   readonly identity: StorageIdentity;
   readonly store: MemberStore;
@@ -401,7 +401,7 @@ export class Admission {
     { cluster, history, records, stamps, stores }: CoordinatorView,
     doubtful?: number[],
   ): Promise<void> {
-    const { name: node, place, identity } = this.#tools;
+    const { name: node, coordinatorUrl, identity } = this.#tools;
     const store = this.#store;
     if (cluster === undefined) {
       return store.save({ bootSequence: identity.bootSequence }).catch(ignoreFullDisk);
@@ -425,7 +425,7 @@ export class Admission {
       stamp: stamps.get(node) ?? 0,
     };
     const known = {
-      place,
+      place: coordinatorUrl,
       cluster,
       history,
       records: Object.fromEntries(records),
@@ -491,7 +491,7 @@ export class Admission {
   }
 
   async #wait(reason: WaitReason, view: CoordinatorView): Promise<void> {
-    const { place } = this.#tools;
+    const { coordinatorUrl } = this.#tools;
     const { storageId, metadata, cluster, logs: copies } = this.#store;
     if (reason === 'foreign' && metadata.place === undefined) {
       throw new StorageError(
@@ -501,9 +501,9 @@ export class Admission {
     }
     const isStillFull = this.waiting === fullText && view.request !== undefined;
     const ofRestored = isRestored({ storageId, note: metadata, copies })
-      ? restoredText(reason, place, metadata.place)
+      ? restoredText(reason, coordinatorUrl, metadata.place)
       : undefined;
-    const sentence = ofRestored ?? waitText(reason, place, metadata.place);
+    const sentence = ofRestored ?? waitText(reason, coordinatorUrl, metadata.place);
     await this.#announce(view, reason, () => isStillFull || this.#say(sentence));
   }
 

@@ -91,7 +91,7 @@ test('a node on a full disk keeps waiting when a recovery asks for its report', 
   };
   const tools = {
     name: 'a',
-    place: 'p',
+    coordinatorUrl: 'p',
     identity,
     store,
     calls,

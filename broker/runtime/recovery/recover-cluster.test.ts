@@ -45,7 +45,7 @@ function prepare(meanwhile: Partial<CoordinatorView>, partitions: number[] = [])
   return prepareRecovery({
     ...noFacts,
     id: 'r',
-    place: metadataOf('a').place!,
+    coordinatorUrl: metadataOf('a').place!,
     calls: calls as RecoveryCalls,
     partitions,
     waitMs: 1_000,

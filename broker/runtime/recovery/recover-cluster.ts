@@ -21,7 +21,7 @@ export interface RecoveryOptions extends OperatorFacts {
   /** A random id for this recovery. */
   readonly id: string;
   /** The URL of the coordinator. */
-  readonly place: string;
+  readonly coordinatorUrl: string;
   readonly calls: RecoveryCalls;
   /** The partitions to revive. Empty means all that are lost. */
   readonly partitions: readonly number[];
@@ -29,7 +29,7 @@ export interface RecoveryOptions extends OperatorFacts {
   readonly waitMs: number;
   readonly after: After;
   /** Reads the coordinator at another URL. Undefined if it does not respond. */
-  inspectAt(place: string): Promise<CoordinatorView | undefined>;
+  inspectAt(url: string): Promise<CoordinatorView | undefined>;
   /** Reports progress to the operator. */
   say(sentence: string): void;
 }
@@ -102,18 +102,18 @@ function inspect(calls: RecoveryCalls): Promise<CoordinatorView> {
   return new Promise((resolve) => calls.inspect(resolve));
 }
 
-function nobodyText({ cluster }: CoordinatorView, { place }: RecoveryOptions): string {
+function nobodyText({ cluster }: CoordinatorView, { coordinatorUrl }: RecoveryOptions): string {
   if (cluster === undefined) {
-    return `ZooKeeper has no cluster at ${place}, and no node waits there`;
+    return `ZooKeeper has no cluster at ${coordinatorUrl}, and no node waits there`;
   }
-  return `No node of the cluster at ${place} runs`;
+  return `No node of the cluster at ${coordinatorUrl} runs`;
 }
 
 function noReports(view: CoordinatorView, options: RecoveryOptions): RecoveryRefusal {
   const silent = [...view.nodes.keys()].sort().join(', ');
   if (silent !== '') {
     return new RecoveryRefusal(
-      `No node at ${options.place} has reported. Restart ${silent}, and run the command again.`,
+      `No node at ${options.coordinatorUrl} has reported. Restart ${silent}, and run the command again.`,
     );
   }
   const advice = view.cluster
@@ -211,20 +211,22 @@ async function refuseLiveCluster(
   reports: readonly StoreReport[],
   options: RecoveryOptions,
 ): Promise<void> {
-  const places = new Set(
-    reports.flatMap(({ note: { place } }) => (place && place !== options.place ? [place] : [])),
+  const urls = new Set(
+    reports.flatMap(({ note: { place } }) =>
+      place && place !== options.coordinatorUrl ? [place] : [],
+    ),
   );
-  for (const place of places) {
-    const view = await options.inspectAt(place);
+  for (const url of urls) {
+    const view = await options.inspectAt(url);
     if (view === undefined) {
-      options.say(`The stores last joined at ${place}, which cannot be read.`);
+      options.say(`The stores last joined at ${url}, which cannot be read.`);
     }
     // A coordinator that shows this request is the same one under another address.
     if (view?.cluster === undefined || view.request?.id === options.id) {
       continue;
     }
     const stores = reports.filter(
-      ({ note, cluster }) => note.place === place && cluster?.id === view.cluster?.id,
+      ({ note, cluster }) => note.place === url && cluster?.id === view.cluster?.id,
     );
     const fits = ({ storageId, note, cluster, copies: logs }: StoreReport) =>
       storageId === note.storageId &&
@@ -234,14 +236,14 @@ async function refuseLiveCluster(
     }
     const nodes = stores.map(({ node }) => node).join(', ');
     if (stores.some(isRestored)) {
-      throw new RecoveryRefusal(besideLiveText(place, nodes));
+      throw new RecoveryRefusal(besideLiveText(url, nodes));
     }
     const state = view.nodes.size > 0 ? 'is running' : 'is intact';
     throw new RecoveryRefusal(
-      `The cluster ${state} at ${place}. Start ${nodes} with that --coordinator. ${moveText}`,
+      `The cluster ${state} at ${url}. Start ${nodes} with that --coordinator. ${moveText}`,
     );
   }
 }
 
-const besideLiveText = (place: string, nodes: string) =>
-  `The cluster is running at ${place}, and the restored stores of ${nodes} still have its secret. For a trial, give them a new secret and a new path: see docs/cluster.md#try-a-restore. To replace that cluster, stop its nodes first.`;
+const besideLiveText = (url: string, nodes: string) =>
+  `The cluster is running at ${url}, and the restored stores of ${nodes} still have its secret. For a trial, give them a new secret and a new path: see docs/cluster.md#try-a-restore. To replace that cluster, stop its nodes first.`;

@@ -4,7 +4,7 @@ import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { ReplicaContent, ReplicaReport } from '../../core/recovery/store-report.ts';
-import { placesOf } from '../../core/routing/place.ts';
+import { hostingPartitionsOf } from '../../core/routing/place.ts';
 import { storedRows } from '../store/stored-rows.ts';
 import { ignoreDamage, logEndOf, type MemberStore } from './member-store.ts';
 
@@ -64,7 +64,7 @@ function contentOfCatalog(fold: CatalogFold): ReplicaContent {
     const partitions =
       record.kind === 'schedule'
         ? [partitionOfQueue(record.queue, count)]
-        : placesOf(record, (name) => fold.topics.get(name), count);
+        : hostingPartitionsOf(record, (name) => fold.topics.get(name), count);
     return { id: record.id, kind: record.kind, name: record.name, partitions };
   });
   const sessions = [...fold.clients.values()]

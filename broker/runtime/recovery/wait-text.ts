@@ -25,39 +25,44 @@ export const awaitedMembersText = (nodes: readonly string[]): string =>
 /** The line for a restored store where the usual advice would harm, or undefined. */
 export function restoredText(
   reason: WaitReason,
-  place: string,
+  coordinatorUrl: string,
   joinedAt: string | undefined,
 ): string | undefined {
   const whole = 'To restore the whole cluster, start all nodes and run chasqui cluster recover.';
   if (reason === 'leftOut') {
-    return `The cluster at ${place} went on without this store, which was restored or has failed. ${whole} Only if other nodes still serve the cluster: stop this node, run chasqui storage set-aside, and start it again.`;
+    return `The cluster at ${coordinatorUrl} went on without this store, which was restored or has failed. ${whole} Only if other nodes still serve the cluster: stop this node, run chasqui storage set-aside, and start it again.`;
   }
   if (reason !== 'missing') {
     return undefined;
   }
   const repair = `Only to repair one node of the cluster that runs at ${joinedAt}, correct --coordinator.`;
-  return `ZooKeeper has no cluster at ${place}, and this store was restored, or has failed. ${whole}${joinedAt && joinedAt !== place ? ` ${repair}` : ''}`;
+  return `ZooKeeper has no cluster at ${coordinatorUrl}, and this store was restored, or has failed. ${whole}${joinedAt && joinedAt !== coordinatorUrl ? ` ${repair}` : ''}`;
 }
 
 /**
- * The one line that tells the operator why a node waits at the coordinator `place`, and what to do.
+ * The one line that tells the operator why a node waits at the coordinator `coordinatorUrl`, and
+ * what to do.
  */
-export function waitText(reason: WaitReason, place: string, joinedAt: string | undefined): string {
-  const isElsewhere = joinedAt && joinedAt !== place;
+export function waitText(
+  reason: WaitReason,
+  coordinatorUrl: string,
+  joinedAt: string | undefined,
+): string {
+  const isElsewhere = joinedAt && joinedAt !== coordinatorUrl;
   const member = `a member of one${isElsewhere ? `, which it joined at ${joinedAt}` : ''}`;
   const move = isElsewhere ? ` To move the cluster here, see ${movePage}.` : '';
   switch (reason) {
     case 'missing':
-      return `ZooKeeper has no cluster at ${place}, and this store is ${member}. Correct --coordinator, or bring ZooKeeper's data back. ${recover}${move}`;
+      return `ZooKeeper has no cluster at ${coordinatorUrl}, and this store is ${member}. Correct --coordinator, or bring ZooKeeper's data back. ${recover}${move}`;
     case 'older':
-      return `The records at ${place} are older than this store. Bring ZooKeeper's newest data back. ${recover}`;
+      return `The records at ${coordinatorUrl} are older than this store. Bring ZooKeeper's newest data back. ${recover}`;
     case 'foreign':
-      return `ZooKeeper has another cluster at ${place}, and this store is ${member}. Correct --coordinator, or give the other cluster its own path.`;
+      return `ZooKeeper has another cluster at ${coordinatorUrl}, and this store is ${member}. Correct --coordinator, or give the other cluster its own path.`;
     case 'leftOut':
-      return `The cluster at ${place} went on without this store, which may hold messages that the cluster lacks. ${keepAside}`;
+      return `The cluster at ${coordinatorUrl} went on without this store, which may hold messages that the cluster lacks. ${keepAside}`;
     case 'othersWait':
-      return `ZooKeeper has no cluster at ${place}, and members of one wait there. See their logs for what to do.`;
+      return `ZooKeeper has no cluster at ${coordinatorUrl}, and members of one wait there. See their logs for what to do.`;
     case 'recovering':
-      return `chasqui cluster recover runs at ${place}. The node continues when the recovery is finished.`;
+      return `chasqui cluster recover runs at ${coordinatorUrl}. The node continues when the recovery is finished.`;
   }
 }

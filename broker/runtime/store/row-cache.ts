@@ -2,8 +2,8 @@ import { countBefore } from '../../../proto/binary-search.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { LargeRows, largeRowBytes } from './large-rows.ts';
 
-// The places of a batch's fields in the ring. `ends` has a number for each entry, which says where
-// the entry ends. The entries follow these numbers.
+// The positions of a batch's fields in the ring. `ends` has a number for each entry, which says
+// where the entry ends. The entries follow these numbers.
 const fields = { baseOffset: 0, count: 8, ends: 12 };
 const endBytes = 4;
 
@@ -120,15 +120,15 @@ export class RowCache {
 
     const numbers = this.#numbers;
     const start = position % this.#ring.length;
-    const place = offset - numbers.getFloat64(start + fields.baseOffset);
-    if (place < 0) {
+    const index = offset - numbers.getFloat64(start + fields.baseOffset);
+    if (index < 0) {
       return undefined;
     }
 
     const endsAt = start + fields.ends;
     const entriesAt = endsAt + endBytes * numbers.getUint32(start + fields.count);
-    const from = place === 0 ? entriesAt : numbers.getUint32(endsAt + endBytes * (place - 1));
-    const to = numbers.getUint32(endsAt + endBytes * place);
+    const from = index === 0 ? entriesAt : numbers.getUint32(endsAt + endBytes * (index - 1));
+    const to = numbers.getUint32(endsAt + endBytes * index);
     return new Uint8Array(numbers.buffer, from, to - from);
   }
 

@@ -55,7 +55,7 @@ export class StoreRefusal extends Error {
  */
 export class StoreGuard {
   readonly #options: StoreGuardOptions;
-  readonly #place: string;
+  readonly #location: string;
   /** The content of `store.json` at the start, whichever store it is about. */
   #found: FoundStoreRecord | undefined;
   /** The same, if it is about this store. */
@@ -70,7 +70,7 @@ export class StoreGuard {
 
   constructor(options: StoreGuardOptions) {
     this.#options = options;
-    this.#place = placeOf(options.store, options.data);
+    this.#location = locationOf(options.store, options.data);
   }
 
   /**
@@ -195,7 +195,7 @@ export class StoreGuard {
   /** The content of `store.json` for a store without a failure. */
   get #record(): StoreFileRecord {
     return {
-      place: this.#place,
+      place: this.#location,
       cluster: this.#cluster,
       failure: undefined,
       storageId: this.#storageId,
@@ -212,7 +212,7 @@ export class StoreGuard {
     const isCopy =
       place !== undefined && cluster === this.#cluster && storageId !== this.#storageId;
     const outdated = isCopy ? [...this.#outdated, { place, storageId }] : this.#outdated;
-    this.#outdated = outdated.filter((store) => store.place !== this.#place).slice(-outdatedMax);
+    this.#outdated = outdated.filter((store) => store.place !== this.#location).slice(-outdatedMax);
   }
 
   /**
@@ -240,7 +240,9 @@ export async function storeRecordOf(
   data: string,
 ): Promise<FoundStoreRecord | undefined> {
   const record = await readStoreFile(data);
-  return record?.place === undefined || record.place === placeOf(store, data) ? record : undefined;
+  return record?.place === undefined || record.place === locationOf(store, data)
+    ? record
+    : undefined;
 }
 
 /**
@@ -258,8 +260,10 @@ export async function otherStoreOf(store: string, data: string): Promise<string 
  * used. Undefined if that is `store`.
  */
 export async function lastStoreUnless(store: string, data: string): Promise<string | undefined> {
-  const place = (await readStoreFile(data).catch(() => undefined))?.place;
-  return place === undefined || place === placeOf(store, data) ? undefined : urlOf(place, data);
+  const location = (await readStoreFile(data).catch(() => undefined))?.place;
+  return location === undefined || location === locationOf(store, data)
+    ? undefined
+    : urlOf(location, data);
 }
 
 /**
@@ -268,11 +272,11 @@ export async function lastStoreUnless(store: string, data: string): Promise<stri
  */
 export async function findMove(store: string, data: string, readStorageId: ReadStorageId) {
   const record = await readStoreFile(data).catch(() => undefined);
-  const old = record?.outdated?.find(({ place }) => place === placeOf(store, data));
+  const old = record?.outdated?.find(({ place }) => place === locationOf(store, data));
   if (record?.place === undefined || old === undefined) {
     return undefined;
   }
-  // Another store may be in the old place by now, such as a copy of the copy.
+  // Another store may be at the old location by now, such as a copy of the copy.
   if (
     old.storageId !== undefined &&
     old.storageId !== ((await readStorageId(store)) ?? old.storageId)
@@ -308,7 +312,7 @@ function sqliteFile(store: string): string | undefined {
  * Identifies a store's location, without password. It stays the same when the whole data directory
  * is moved.
  */
-function placeOf(store: string, data: string): string {
+function locationOf(store: string, data: string): string {
   const file = sqliteFile(store);
   if (file !== undefined) {
     return `sqlite:${relative(data, file)}`;
@@ -320,11 +324,11 @@ function placeOf(store: string, data: string): string {
   return `${protocol}//${host}${pathname}`;
 }
 
-/** The URL, without user and password, of the store at a location from `placeOf`. */
-function urlOf(place: string, data: string): string {
-  return place.startsWith('sqlite:')
-    ? `sqlite:${resolve(data, place.slice('sqlite:'.length))}`
-    : place;
+/** The URL, without user and password, of the store at a location from `locationOf`. */
+function urlOf(location: string, data: string): string {
+  return location.startsWith('sqlite:')
+    ? `sqlite:${resolve(data, location.slice('sqlite:'.length))}`
+    : location;
 }
 
 async function isEmpty(file: string): Promise<boolean> {

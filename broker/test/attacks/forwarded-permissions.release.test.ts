@@ -28,8 +28,8 @@ function asking(address: string, token: string | null): Ask {
 
 test('every node refuses a caller without the permission, whichever node leads the partition', () =>
   withCluster(async ({ nodes }) => {
-    const places = [...nodes.values()];
-    const [first] = places as [(typeof places)[0]];
+    const members = [...nodes.values()];
+    const [first] = members as [(typeof members)[0]];
     const tokens = new Map<Ask, string | null>();
     const withToken = (token: string | null): Ask => {
       const ask = asking(first.address, token);
@@ -57,7 +57,7 @@ test('every node refuses a caller without the permission, whichever node leads t
         callers
           .filter((caller) => !one.isPermitted(caller))
           .flatMap((caller) =>
-            places.map(({ address }, index) => ({
+            members.map(({ address }, index) => ({
               name: `${one.name} by ${caller.name} at node ${index + 1}`,
               isAccepted: async () => {
                 const there = { ...caller, ask: asking(address, tokens.get(caller.ask)!) };
@@ -67,7 +67,7 @@ test('every node refuses a caller without the permission, whichever node leads t
           ),
       ),
     );
-    for (const { address } of places) {
+    for (const { address } of members) {
       const { status } = await asking(address, tokens.get(owner.ask)!)(
         'GET',
         `/v1/queues/${things[1]!.queue}`,

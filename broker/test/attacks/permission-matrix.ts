@@ -371,9 +371,9 @@ export function permissionCases(document: object): PermissionCase[] {
           return { refused: false, isGood: true, code: '' };
         }
         const json = row.json && { json: row.json(things) };
-        const place =
-          placeOf(path, things, row.name?.(things, caller.name)) + (row.query?.(things) ?? '');
-        const { status, body } = await caller.ask(method.toUpperCase(), place, json);
+        const target =
+          fillPath(path, things, row.name?.(things, caller.name)) + (row.query?.(things) ?? '');
+        const { status, body } = await caller.ask(method.toUpperCase(), target, json);
         const code = (body?.results ?? body?.refused)?.[0]?.error?.code ?? body?.code;
         const refused =
           code !== undefined && ['unauthenticated', 'forbidden', row.refusal].includes(code);
@@ -430,7 +430,7 @@ function isPermittedToToken(permission: Caller['permission'], needs: Need): bool
 const includes = (permission: string, needs: Need): boolean =>
   permission === needs || (permission === 'consume' && needs === 'watch');
 
-function placeOf(path: string, things: Things, name: string | undefined): string {
+function fillPath(path: string, things: Things, name: string | undefined): string {
   // A schedule has the name of its queue.
   const kind = /^\/v1\/(queue|topic|subscription)s\//.exec(
     path.replace('/schedules/', '/queues/'),

@@ -15,7 +15,8 @@ test('after a purge, a leased message blocks its key no longer than its visibili
     await node.sqs.purgeQueue(at);
     await send('new');
 
-    // The wait ends after the visibility timeout, and before the ten seconds of a place.
+    // The wait ends after the visibility timeout, and before the ten seconds for which a cancelled
+    // job keeps its slot.
     const received = await node.receive({ ...at, WaitTimeSeconds: 6 });
     assert.equal(
       received.map(({ Body }) => Body),

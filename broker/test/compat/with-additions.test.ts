@@ -10,7 +10,7 @@ import { withAdditions } from './with-additions.ts';
 const assertSame = (actual: unknown, expected: unknown) =>
   assert.is(JSON.stringify(actual), JSON.stringify(expected));
 
-test('freezing appends new fields and items, and leaves the frozen ones in their places', () => {
+test('freezing appends new fields and items, and leaves the frozen ones in their positions', () => {
   assertSame(withAdditions({ b: ['y', 'x'], a: 1 }, { c: 2, a: 1, b: ['w', 'x', 'y'] }), {
     b: ['y', 'x', 'w'],
     a: 1,

@@ -5,7 +5,7 @@ const isRecord = (value: unknown): value is Record<string, unknown> =>
 
 /**
  * Returns `frozen` with the fields and list items that only `current` has. Every frozen entry keeps
- * its value and its place, also if `current` lacks it.
+ * its value and its position, also if `current` lacks it.
  */
 export function withAdditions(frozen: unknown, current: unknown): unknown {
   if (Array.isArray(frozen) && Array.isArray(current)) {

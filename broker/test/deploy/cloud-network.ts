@@ -89,12 +89,12 @@ export class CloudNetwork implements Disposable {
   }
 
   /** The prefix that runs a command in the namespace of `laptop`, or of `server1` and so on. */
-  commandIn(place: string): string[] {
-    return ['nsenter', `--net=${this.fileOf(place)}`, '--'];
+  commandIn(machine: string): string[] {
+    return ['nsenter', `--net=${this.fileOf(machine)}`, '--'];
   }
 
-  fileOf(place: string): string {
-    return `/run/netns/${namespaceOf(place)}`;
+  fileOf(machine: string): string {
+    return `/run/netns/${namespaceOf(machine)}`;
   }
 
   /** Disconnects a server, so that its kernel no longer refuses connections. */
@@ -125,33 +125,36 @@ export class CloudNetwork implements Disposable {
     }
   }
 
-  #add(place: string): void {
-    execFileSync('ip', ['netns', 'add', namespaceOf(place)]);
-    this.#namespaces.push(namespaceOf(place));
-    this.#ip(place, 'link set lo up');
+  #add(machine: string): void {
+    execFileSync('ip', ['netns', 'add', namespaceOf(machine)]);
+    this.#namespaces.push(namespaceOf(machine));
+    this.#ip(machine, 'link set lo up');
   }
 
-  #connect(place: string, subnet: string, number: number): void {
-    this.#add(place);
-    this.#ip('router', `link add ${place} up type veth peer name eth0 netns ${namespaceOf(place)}`);
+  #connect(machine: string, subnet: string, number: number): void {
+    this.#add(machine);
     this.#ip(
-      place,
+      'router',
+      `link add ${machine} up type veth peer name eth0 netns ${namespaceOf(machine)}`,
+    );
+    this.#ip(
+      machine,
       `address add ${subnet}.${number}/24 dev eth0`,
       'link set eth0 up',
       `route add default via ${subnet}.254`,
     );
   }
 
-  #ip(place: string, ...commands: readonly string[]): void {
+  #ip(machine: string, ...commands: readonly string[]): void {
     for (const command of commands) {
-      this.#run(place, ['ip', ...command.split(' ')]);
+      this.#run(machine, ['ip', ...command.split(' ')]);
     }
   }
 
-  #run(place: string, command: readonly string[]): string {
-    const [program, ...args] = [...this.commandIn(place), ...command];
+  #run(machine: string, command: readonly string[]): string {
+    const [program, ...args] = [...this.commandIn(machine), ...command];
     return execFileSync(program!, args, { encoding: 'utf8' });
   }
 }
 
-const namespaceOf = (place: string) => `cq${process.pid}-${place}`;
+const namespaceOf = (machine: string) => `cq${process.pid}-${machine}`;

@@ -96,7 +96,7 @@ function splitAt(commands: readonly string[], start: string): [string[], string[
   return [commands.slice(0, at), commands.slice(at)];
 }
 
-export interface Place {
+export interface PodEnvironment {
   /** The directory for the secret and the volumes. */
   readonly directory: string;
   /** A loopback address. */
@@ -110,17 +110,17 @@ export interface Place {
 
 export class Pod implements AsyncDisposable {
   readonly #container: Loose;
-  readonly #place: Place;
+  readonly #podEnv: PodEnvironment;
   readonly #child: ChildProcess;
   readonly #exit: Promise<unknown[]>;
   /** Turns a path or an address of the pod into that of the test. */
   readonly local: (value: string) => string;
   #output = '';
 
-  constructor(manifest: Loose[], ordinal: number, place: Place) {
+  constructor(manifest: Loose[], ordinal: number, podEnv: PodEnvironment) {
     const { containers, volumes } = objectIn(manifest, 'StatefulSet', 'chasqui').spec.template.spec;
     const [container] = containers;
-    const { directory, ip, ports, coordinator, zone = '' } = place;
+    const { directory, ip, ports, coordinator, zone = '' } = podEnv;
     const name = `chasqui-${ordinal}`;
     const local = (value: string): string => {
       if (value.startsWith('zookeeper://')) {
@@ -151,7 +151,7 @@ export class Pod implements AsyncDisposable {
       Object.entries(variables).map(([key, value]) => [key, local(value)]),
     );
     this.#container = container;
-    this.#place = place;
+    this.#podEnv = podEnv;
     this.local = local;
     this.#child = spawn(process.execPath, [program, ...container.args.map(local)], {
       env: { ...runnerVariables, ...env },
@@ -193,7 +193,7 @@ export class Pod implements AsyncDisposable {
   /** Calls a probe as the kubelet does, without a check of the certificate. */
   async #probe({ path, port, scheme }: Loose): Promise<number> {
     const { containerPort } = this.#container.ports.find(({ name }: Loose) => name === port);
-    const url = `${scheme}://${this.#place.ip}:${this.#place.ports[containerPort - 7470]}${path}`;
+    const url = `${scheme}://${this.#podEnv.ip}:${this.#podEnv.ports[containerPort - 7470]}${path}`;
     const [response] = await once(
       get(url, { rejectUnauthorized: false, agent: false }),
       'response',

@@ -23,25 +23,25 @@ const podOf = (manifest: Loose[], name: string) =>
 
 test('the single node starts with the secret from the README, passes its probes, and keeps messages over a restart', () =>
   withTemporaryDirectory(async (directory) => {
-    const place = { directory, ip: '127.0.0.1', ports: await freePorts(1) };
-    const { install, logIn } = readmeCommands(place.ports[0]!);
+    const podEnv = { directory, ip: '127.0.0.1', ports: await freePorts(1) };
+    const { install, logIn } = readmeCommands(podEnv.ports[0]!);
     await runInShell(directory, install);
     assert.not(readdirSync(join(directory, 'secret-chasqui')).includes('ca.key.pem'));
-    await using first = new Pod(single, 0, place);
+    await using first = new Pod(single, 0, podEnv);
     await first.ready();
     await runInShell(directory, [...logIn, 'chasqui queue create q', 'chasqui queue send q 42']);
     assert.is(await first.terminate(), 0);
-    await using second = new Pod(single, 0, place);
+    await using second = new Pod(single, 0, podEnv);
     await second.ready();
     assert.match(await runInShell(directory, ['chasqui queue receive q']), '"payload":42');
   }));
 
 test("the README's backup of a running pod brings a purged message back", () =>
   withTemporaryDirectory(async (directory) => {
-    const place = { directory, ip: '127.0.0.1', ports: await freePorts(1) };
-    const { install, logIn, backUp, restore } = readmeCommands(place.ports[0]!);
+    const podEnv = { directory, ip: '127.0.0.1', ports: await freePorts(1) };
+    const { install, logIn, backUp, restore } = readmeCommands(podEnv.ports[0]!);
     await runInShell(directory, install);
-    await using first = new Pod(single, 0, place);
+    await using first = new Pod(single, 0, podEnv);
     await first.ready();
     await runInShell(directory, [...logIn, 'chasqui queue create q', 'chasqui queue send q 42']);
 
@@ -49,7 +49,7 @@ test("the README's backup of a running pod brings a purged message back", () =>
     await first.terminate();
     await runInShell(directory, [backUp[0]!, ...restore]);
 
-    await using second = new Pod(single, 0, place);
+    await using second = new Pod(single, 0, podEnv);
     await second.ready();
     assert.match(await runInShell(directory, ['chasqui queue receive q']), '"payload":42');
   }));

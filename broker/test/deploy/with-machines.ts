@@ -42,10 +42,10 @@ export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promi
       const here = (text: string) =>
         text.replaceAll(shownSubnet, subnet).replaceAll(escaped(shownSubnet), escaped(subnet));
       const program = makeProgram(join(realpathSync(directory), 'chasqui'), here);
-      const places = makeMachines(directory, subnet);
+      const roots = makeMachines(directory, subnet);
       return withShell(desk(directory, program), (shell) => {
         // There is no need to wait for ZooKeeper here: the nodes do.
-        const servers = startServers(places, subnet);
+        const servers = startServers(roots, subnet);
         return body({ shell, here }).catch((error: unknown) => {
           showLogs(directory, servers);
           throw error;
@@ -76,15 +76,15 @@ const escaped = (text: string) => text.replaceAll('.', '\\.');
 
 /** Creates the machines and returns their directories. */
 function makeMachines(directory: string, subnet: string): string[] {
-  const places = Array.from({ length: machineCount }, (_, index) =>
+  const roots = Array.from({ length: machineCount }, (_, index) =>
     join(directory, `${subnet}${index + 1}`),
   );
-  for (const place of places) {
+  for (const root of roots) {
     for (const part of parts) {
-      mkdirSync(join(place, part), { recursive: true });
+      mkdirSync(join(root, part), { recursive: true });
     }
   }
-  return places;
+  return roots;
 }
 
 function showLogs(directory: string, servers: readonly ZooKeeperServer[]): void {
@@ -107,20 +107,20 @@ function desk(directory: string, program: string): Parameters<typeof withShell>[
   return { directory: program, env, atEnd: endMachines, terminal: true };
 }
 
-function startServers(places: readonly string[], subnet: string): ZooKeeperServer[] {
-  const hosts = places.map((_, index) => `${subnet}${index + 1}`);
+function startServers(roots: readonly string[], subnet: string): ZooKeeperServer[] {
+  const hosts = roots.map((_, index) => `${subnet}${index + 1}`);
   const { clientPort, settings } = guideSettings(hosts);
-  return places.map((place, index) => {
+  return roots.map((root, index) => {
     const host = hosts[index]!;
     const server = new ZooKeeperServer({
-      directory: join(place, 'run'),
+      directory: join(root, 'run'),
       id: index + 1,
       clientPort,
       settings,
       host,
     });
     server.start();
-    writeFileSync(join(place, 'run/zookeeper.pid'), `${server.pid}\n`);
+    writeFileSync(join(root, 'run/zookeeper.pid'), `${server.pid}\n`);
     return server;
   });
 }

@@ -55,11 +55,11 @@ export function withServers(
 
     const powerSwitches = new Map<number, () => Promise<void>>();
     const powerOn = (number: number, disk: Disk) => {
-      const place = `server${number}`;
-      const home = join(directory, place);
+      const machine = `server${number}`;
+      const home = join(directory, machine);
       powerSwitches.set(
         number,
-        boot(disk, home, network.fileOf(place), files.publicKey, freeSpace),
+        boot(disk, home, network.fileOf(machine), files.publicKey, freeSpace),
       );
     };
     const destroy = (number: number) => {

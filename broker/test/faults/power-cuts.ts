@@ -26,10 +26,10 @@ export async function stormWithCuts(
   environment: Environment,
 ): Promise<StormReport> {
   const log = () => nodes.map((node) => node.output).join('\n');
-  const place = { addresses: nodes.map(({ address }) => address), token, log };
-  await prepareStorm(place);
+  const target = { addresses: nodes.map(({ address }) => address), token, log };
+  await prepareStorm(target);
   const random = new Random(seed).fork();
   return withPower(nodes, environment, (powered) =>
-    stormThrough({ ...place, interrupt: () => powered.cut(random) }, cuts, seed),
+    stormThrough({ ...target, interrupt: () => powered.cut(random) }, cuts, seed),
   );
 }

@@ -7,13 +7,13 @@ const atOnce = 16;
 const known = { queues: 'orders', topics: 'shop', subscriptions: 'all' };
 
 function aimed({ path, raw, ...rest }: HostileRequest, isAimed: boolean): HostileRequest {
-  const place = isAimed
+  const target = isAimed
     ? path.replace(
         /^\/v1\/(queues|topics|subscriptions)\/[^/?]*/,
         (_, what: keyof typeof known) => `/v1/${what}/${known[what]}`,
       )
     : path;
-  return { ...rest, path: withoutWaiting(place), raw: raw && withoutWaiting(raw) };
+  return { ...rest, path: withoutWaiting(target), raw: raw && withoutWaiting(raw) };
 }
 
 const withoutWaiting = (text: string): string => text.replaceAll(/(waitMs"?[=:])\d+/g, '$10');

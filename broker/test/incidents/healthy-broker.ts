@@ -100,8 +100,8 @@ async function firedAlerts(ask: AskPrometheus): Promise<string[]> {
   return fired.map(({ metric }) => metric.alertname!).filter((name) => !excused.includes(name));
 }
 
-async function warningEvents({ place }: Scene): Promise<unknown[]> {
-  await using admin = await connect({ nodes: [...place.nodes], token: place.onCallToken });
+async function warningEvents({ access }: Scene): Promise<unknown[]> {
+  await using admin = await connect({ nodes: [...access.nodes], token: access.onCallToken });
   const { events } = await admin.clusterEvents();
   return events.filter(({ level, code }) => level !== 'info' && !aboutTheMachine.includes(code));
 }
@@ -125,7 +125,7 @@ async function expectComplaints(scene: Scene, ask: AskPrometheus): Promise<void>
 }
 
 export function checkHealthyBroker(scene: Scene): Promise<void> {
-  return withPrometheus(scene.place.nodes, async (ask) => {
+  return withPrometheus(scene.access.nodes, async (ask) => {
     {
       await using load = new Load();
       await load.start(scene);

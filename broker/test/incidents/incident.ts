@@ -88,8 +88,8 @@ export async function checkIncident(
   staged: Staged,
   withTwin?: WithTwin,
 ): Promise<void> {
-  const { causes, askedNodes = scene.place.nodes, hitsBystander, past } = staged;
-  const isCluster = scene.place.nodes.length > 1;
+  const { causes, askedNodes = scene.access.nodes, hitsBystander, past } = staged;
+  const isCluster = scene.access.nodes.length > 1;
   let why = new Printed('');
   for (const node of askedNodes) {
     askAt(node);
@@ -105,7 +105,7 @@ export async function checkIncident(
   await expectNoHarm(scene, why, withTwin);
   await staged.repair(why);
   await scene.sendThroughBystander();
-  for (const node of scene.place.nodes) {
+  for (const node of scene.access.nodes) {
     askAt(node);
     await expectWhy([noProblem], isCluster, whyAfterRepair);
   }

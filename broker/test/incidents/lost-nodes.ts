@@ -18,7 +18,7 @@ const deadNode: ClusterIncident = {
     await scene.sendThroughBystander();
     return {
       causes: [/^n3 does not respond \(.*\n +4 partitions are missing a replica because of this/],
-      askedNodes: scene.place.nodes.slice(0, 2),
+      askedNodes: scene.access.nodes.slice(0, 2),
       async repair(why) {
         (await why.follow('cluster status')).says(/n3/);
         why.says(/Start the node/);
@@ -39,7 +39,7 @@ const twoDeadNodes: ClusterIncident = {
       );
     return {
       causes: [/^\d+ partitions? did not respond/, stopsQueue('n2'), stopsQueue('n3')],
-      askedNodes: scene.place.nodes.slice(0, 1),
+      askedNodes: scene.access.nodes.slice(0, 1),
       hitsBystander: true,
       async repair(why) {
         for (const node of cluster.nodes.slice(1)) {

@@ -19,7 +19,7 @@ async function checkAcross(
 ): Promise<void> {
   const staged = await incident.stage(scene);
   const past = staged.past!;
-  await expectWhy(staged.causes, scene.place.nodes.length > 1);
+  await expectWhy(staged.causes, scene.access.nodes.length > 1);
   await expectRecorded(past);
 
   await mishap(past.queue);

@@ -87,10 +87,10 @@ const expected: Readonly<Record<string, OnScreen>> = {
 };
 
 async function withHome(
-  { place }: Scene,
+  { access }: Scene,
   body: (ui: TestScreen) => Promise<unknown>,
 ): Promise<void> {
-  await using client = await connect({ nodes: place.nodes[0]!, token: place.onCallToken });
+  await using client = await connect({ nodes: access.nodes[0]!, token: access.onCallToken });
   await using ui = new TestScreen(client);
   await ui.resize(80, 24);
   await body(ui);

@@ -12,7 +12,7 @@ import { longPatienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 /**
  * The addresses of a broker's nodes, and the tokens of the queues' owner and of the person on call.
  */
-export interface Place {
+export interface BrokerAccess {
   readonly nodes: readonly string[];
   readonly token: string;
   readonly onCallToken: string;
@@ -22,15 +22,15 @@ export interface Place {
 export const bystander = 'newsletter';
 
 export class Scene {
-  readonly place: Place;
+  readonly access: BrokerAccess;
   readonly client: Chasqui;
   /** Whether a node was killed during the incident. */
   hasCrashed = false;
   readonly #ending = new AbortController();
   readonly #workers: Promise<unknown>[] = [];
 
-  constructor(place: Place, client: Chasqui) {
-    this.place = place;
+  constructor(access: BrokerAccess, client: Chasqui) {
+    this.access = access;
     this.client = client;
   }
 
@@ -81,17 +81,23 @@ export function askAt(url: string): void {
   process.env.CHASQUI_URL = url;
 }
 
-export function withScene(place: Place, body: (scene: Scene) => Promise<void>): Promise<void> {
+export function withScene(
+  access: BrokerAccess,
+  body: (scene: Scene) => Promise<void>,
+): Promise<void> {
   return withTemporaryDirectory(async (directory) => {
     const { CHASQUI_CONFIG_DIR, CHASQUI_TOKEN, CHASQUI_URL } = process.env;
-    Object.assign(process.env, { CHASQUI_CONFIG_DIR: directory, CHASQUI_TOKEN: place.onCallToken });
-    askAt(place.nodes[0]!);
+    Object.assign(process.env, {
+      CHASQUI_CONFIG_DIR: directory,
+      CHASQUI_TOKEN: access.onCallToken,
+    });
+    askAt(access.nodes[0]!);
     await using client = await connect({
-      nodes: [...place.nodes],
-      token: place.token,
+      nodes: [...access.nodes],
+      token: access.token,
       timeoutMs: longPatienceMs,
     });
-    const scene = new Scene(place, client);
+    const scene = new Scene(access, client);
     try {
       await client.queues.create({ name: bystander });
       scene.work(bystander);

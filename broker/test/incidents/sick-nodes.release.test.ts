@@ -69,12 +69,12 @@ async function onCluster(body: (scene: Scene, machines: Machines) => Promise<voi
   const machines = shared ?? (await startCluster());
   shared = machines;
   const { cluster, token } = machines;
-  const place = { nodes: cluster.nodes.map(({ url }) => url), token, onCallToken: token };
-  await withScene(place, (scene) => body(scene, machines)).catch(async (error: unknown) => {
+  const access = { nodes: cluster.nodes.map(({ url }) => url), token, onCallToken: token };
+  await withScene(access, (scene) => body(scene, machines)).catch(async (error: unknown) => {
     await closeCluster();
     throw error;
   });
-  await using client = await connect({ nodes: place.nodes, token, timeoutMs: longPatienceMs });
+  await using client = await connect({ nodes: access.nodes, token, timeoutMs: longPatienceMs });
   await client.queues.remove(bystander);
 }
 
@@ -135,10 +135,10 @@ async function expectNamedEverywhere(
 }
 
 async function expectOnHome(
-  { place }: Scene,
+  { access }: Scene,
   ...wanted: readonly (string | RegExp)[]
 ): Promise<void> {
-  await using client = await connect({ nodes: place.nodes[0]!, token: place.onCallToken });
+  await using client = await connect({ nodes: access.nodes[0]!, token: access.onCallToken });
   await using ui = new TestScreen(client);
   await ui.resize(80, 24);
   const shows = () => wanted.every((part) => detailsOf(ui).match(part));
@@ -146,9 +146,9 @@ async function expectOnHome(
 }
 
 /** Fails unless the alert fires, and no other one that names a node or a queue. */
-function expectAlert({ place }: Scene, labels: Readonly<Record<string, string>>): Promise<void> {
+function expectAlert({ access }: Scene, labels: Readonly<Record<string, string>>): Promise<void> {
   const effects = 'ChasquiLacksCopies|ChasquiDiskFillsUp';
-  return withPrometheus(place.nodes.slice(0, 1), async (ask) => {
+  return withPrometheus(access.nodes.slice(0, 1), async (ask) => {
     const firing = async () => {
       const alerts = await ask(
         `sum without (alertstate, severity) (ALERTS{alertstate="firing", alertname!~"${effects}"})`,

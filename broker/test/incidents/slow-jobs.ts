@@ -58,7 +58,7 @@ const killedWorkers: Incident = {
     // not reach it.
     const job = 'read -r isLong; while [ "$isLong" = 1 ] && kill -0 $PPID; do sleep 1; done';
     const args = [program, 'queue', 'work', 'tasks', '--concurrency', '2', '--', 'sh', '-c', job];
-    const env = { ...process.env, CHASQUI_TOKEN: scene.place.token };
+    const env = { ...process.env, CHASQUI_TOKEN: scene.access.token };
     const worker = spawn(process.execPath, args, { env, stdio: 'ignore', detached: true });
     const counts = async () => (await queue.info()).counts;
     try {

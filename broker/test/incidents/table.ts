@@ -32,8 +32,8 @@ export function onOneNode(
   body: (scene: Scene, node: NodeProcess) => Promise<void>,
 ): Promise<void> {
   return withNodeProcess({ webhookAllow: ['127.0.0.1'], ...settings }, (node) => {
-    const place = { nodes: [node.address], token: node.token, onCallToken: node.adminToken };
-    return withScene(place, (scene) => body(scene, node));
+    const access = { nodes: [node.address], token: node.token, onCallToken: node.adminToken };
+    return withScene(access, (scene) => body(scene, node));
   });
 }
 

@@ -23,7 +23,7 @@ const hangingInput: Incident = {
       if (isMended) {
         return;
       }
-      // Like a loop that never ends, the broken job keeps its place even after it has lost its
+      // Like a loop that never ends, the broken job keeps its slot even after it has lost its
       // lease.
       await (message.json() === 'broken' ? once(scene.signal, 'abort') : sendNext());
     };

@@ -192,7 +192,7 @@ const targetDown: Incident = {
 
 const fullQuota: Incident = {
   name: 'a full quota',
-  async stage({ place: { nodes } }) {
+  async stage({ access: { nodes } }) {
     const asBob = { nodes: [...nodes], token: await registerUser(nodes[0]!, 'bob') };
     await using bob = await connect(asBob);
     await type('user', 'quota', 'bob', '--max-bytes', '1MiB');
@@ -221,7 +221,7 @@ const fullQuota: Incident = {
 
 const usedUpBudget: Incident = {
   name: 'a used-up memory budget',
-  async stage({ place: { nodes, token } }) {
+  async stage({ access: { nodes, token } }) {
     const { hostname: host, port } = new URL(nodes[0]!);
     const head = [
       'POST /v1/messages HTTP/1.1',

@@ -133,12 +133,12 @@ function followPage(section: string, server: string): Promise<void> {
         await node.close();
         await assertAdvice(data, `${server}chasqui`);
         await convert();
-        const place = ['--data', data, '--config', join(data, 'node.env')];
+        const dataArgs = ['--data', data, '--config', join(data, 'node.env')];
         const restored = await runCommandLine([
           'storage',
           'restore',
           join(home, 'today.db'),
-          ...place,
+          ...dataArgs,
         ]);
         assert.is(restored.exitCode, 0, restored.err);
         node = await startNode(testNodeSettings(data, { store: `${server}chasqui` }));

@@ -36,8 +36,8 @@ export class IdModel {
   /** All jobs that the queue has stored, oldest first. */
   readonly jobs: ModelJob[] = [];
   readonly letters: Letter[] = [];
-  /** The cancelled jobs that still run, each with the earliest time at which its place may end. */
-  readonly places = new Map<ModelJob, number>();
+  /** The cancelled jobs that still run, each with the earliest time at which its slot may end. */
+  readonly slots = new Map<ModelJob, number>();
   readonly #kept = new Map<string, ModelJob>();
   readonly #options: { readonly keepAckedIds: boolean; readonly sendersCancel: boolean };
   readonly #operator: Caller;
@@ -67,8 +67,8 @@ export class IdModel {
     return { job: this.#store({ payload, dedupId, sender, hasId: true }), duplicate: false };
   }
 
-  /** Returns the jobs that a cancel drops. A running one keeps its place until `placeEndsAt`. */
-  cancel(caller: Caller, dedupId: string, placeEndsAt: number): ModelJob[] | 'forbidden' {
+  /** Returns the jobs that a cancel drops. A running one keeps its slot until `slotEndsAt`. */
+  cancel(caller: Caller, dedupId: string, slotEndsAt: number): ModelJob[] | 'forbidden' {
     const holders = this.holders(dedupId);
     const running = holders.find(({ state }) => state === 'leased');
     const mayStop = caller === this.#operator || this.#options.sendersCancel;
@@ -80,7 +80,7 @@ export class IdModel {
       job.state = 'cancelled';
     }
     if (running) {
-      this.places.set(running, placeEndsAt);
+      this.slots.set(running, slotEndsAt);
     }
     return holders;
   }
@@ -116,7 +116,7 @@ export class IdModel {
     if (this.holders(job.dedupId)[0] !== job) {
       return Number.POSITIVE_INFINITY;
     }
-    const own = [...this.places].filter(([run]) => run.dedupId === job.dedupId);
+    const own = [...this.slots].filter(([run]) => run.dedupId === job.dedupId);
     return Math.max(0, ...own.map(([, endsAt]) => endsAt));
   }
 

@@ -18,7 +18,7 @@ export interface IdRig {
 }
 
 const dedupIds = ['job/a', 'job/b', 'job/c'];
-const placeMs = 10_000;
+const slotMs = 10_000;
 const offsetOf = ({ id }: ModelJob) => Number(id!.split('-')[1]);
 const codeOf = ({ code }: { code: string }) => code;
 
@@ -48,7 +48,7 @@ function startSend(rig: IdRig, caller: Caller, dedupId: string, lastOfKey: Map<s
 }
 
 function startCancel({ model }: IdRig, caller: Caller, dedupId: string) {
-  const expected = model.cancel(caller, dedupId, performance.now() + placeMs);
+  const expected = model.cancel(caller, dedupId, performance.now() + slotMs);
   const cancelled = caller.client
     .queue('jobs')
     .cancel(dedupId)
@@ -130,7 +130,7 @@ async function reject({ model, operator: { client } }: IdRig, job: ModelJob): Pr
 
 async function letGo({ model, operator }: IdRig, job: ModelJob): Promise<void> {
   await operator.client.queue('jobs').settle({ release: [job.lease!] });
-  model.places.delete(job);
+  model.slots.delete(job);
 }
 
 /** Learns the message ids of the jobs that a move has stored, and checks their dedup ids. */
@@ -212,7 +212,7 @@ async function countPrefix({ random, model, callers }: IdRig): Promise<void> {
 
 /** Restarts the node. The calls of a burst begin while it is down, so each needs a retry. */
 async function restart(rig: IdRig): Promise<void> {
-  rig.model.places.clear();
+  rig.model.slots.clear();
   await rig.restart(() => burst(rig));
 }
 
@@ -221,7 +221,7 @@ export const idSteps = {
   receive: { weight: 5, run: receive },
   ack: { weight: 6, run: afterReceive(onOne(running, ack)) },
   reject: { weight: 4, run: afterReceive(onOne(running, reject)) },
-  'let go': { weight: 1.5, run: onOne(({ places }) => [...places.keys()], letGo) },
+  'let go': { weight: 1.5, run: onOne(({ slots }) => [...slots.keys()], letGo) },
   move: { weight: 2, run: move },
   'interrupted move': { weight: 2, run: interruptedMove },
   find: { weight: 10, run: find },

@@ -164,7 +164,7 @@ export class JobModel {
     );
   }
 
-  /** Whether the places of recently cancelled jobs may keep a job from being delivered. */
+  /** Whether the slots of recently cancelled jobs may keep a job from being delivered. */
   mayWaitForCancelled(job: Job): boolean {
     const { maxLeased, maxLeasedPerKey, ordered } = this.options;
     const cancelled = this.#cancelled.filter(({ diedAt }) => this.now < diedAt + 10_000);

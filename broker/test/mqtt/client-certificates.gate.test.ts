@@ -19,9 +19,9 @@ const yearMs = 365 * 86_400_000;
 
 /** Makes the certificates of a node that is called like the user `ana`, and of devices. */
 function makeCertificates(directory: string) {
-  const make = (place: string, devices: string[], now = Date.now()) =>
+  const make = (subdirectory: string, devices: string[], now = Date.now()) =>
     makeDevCertificates({
-      directory: join(directory, place),
+      directory: join(directory, subdirectory),
       nodes: ['ana'],
       devices,
       hosts: ['127.0.0.1'],

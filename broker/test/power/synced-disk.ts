@@ -27,7 +27,7 @@ const sectorBytes = 512;
 interface Directory extends Map<string, Buffer | Directory> {}
 
 /** The paths of a file's synced copy and of the file that the program sees, where they exist. */
-interface Place {
+interface FilePaths {
   readonly synced: string | undefined;
   readonly live: string | undefined;
 }
@@ -80,32 +80,38 @@ export class SyncedDisk {
     this.#keepAll(this.#directory);
   }
 
-  #whatIsLeft(place: Place, random: Random | undefined): Buffer | Directory {
-    const path = (place.live ?? place.synced)!;
+  #whatIsLeft(location: FilePaths, random: Random | undefined): Buffer | Directory {
+    const path = (location.live ?? location.synced)!;
     if (!statSync(path).isDirectory()) {
-      return sectorsLeft(place, random);
+      return sectorsLeft(location, random);
     }
     return new Map(
-      this.#namesLeft(place, random).map(([name, each]) => [name, this.#whatIsLeft(each, random)]),
+      this.#namesLeft(location, random).map(([name, each]) => [
+        name,
+        this.#whatIsLeft(each, random),
+      ]),
     );
   }
 
-  #namesLeft({ synced, live }: Place, random: Random | undefined): [string, Place][] {
+  #namesLeft({ synced, live }: FilePaths, random: Random | undefined): [string, FilePaths][] {
     if (live !== undefined && random?.chance(0.5)) {
-      return readdirSync(live).map((name) => [name, this.#placeOf(join(live, name))]);
+      return readdirSync(live).map((name) => [name, this.#pathsOf(join(live, name))]);
     }
     if (synced === undefined) {
       return [];
     }
     return readdirSync(synced).map((name) => {
-      const place = { synced: join(synced, name), live: undefined };
-      const seen = live === undefined ? undefined : this.#placeOf(join(live, name));
+      const location = { synced: join(synced, name), live: undefined };
+      const seen = live === undefined ? undefined : this.#pathsOf(join(live, name));
       // Another file may have the name by now.
-      return [name, seen?.synced !== undefined && isSame(seen.synced, place.synced) ? seen : place];
+      return [
+        name,
+        seen?.synced !== undefined && isSame(seen.synced, location.synced) ? seen : location,
+      ];
     });
   }
 
-  #placeOf(live: string): Place {
+  #pathsOf(live: string): FilePaths {
     if (!existsSync(live)) {
       return { synced: undefined, live: undefined };
     }
@@ -147,7 +153,7 @@ function keyOf(path: string): string {
 
 const isSame = (one: string, other: string): boolean => statSync(one).ino === statSync(other).ino;
 
-function sectorsLeft({ synced, live }: Place, random: Random | undefined): Buffer {
+function sectorsLeft({ synced, live }: FilePaths, random: Random | undefined): Buffer {
   const before = synced === undefined ? Buffer.alloc(0) : readFileSync(synced);
   if (random === undefined || live === undefined) {
     return before;

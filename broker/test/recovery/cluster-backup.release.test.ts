@@ -162,16 +162,16 @@ test('backups are tried beside their running cluster, and then restored twice wi
  * the cluster.
  */
 async function refusedWithSameSecret(operator: Operator): Promise<void> {
-  const place = operator.ensemble.url('/first-trial');
-  const recover = () => operator.recover('--coordinator', place, '--wait', '0s');
+  const coordinatorUrl = operator.ensemble.url('/first-trial');
+  const recover = () => operator.recover('--coordinator', coordinatorUrl, '--wait', '0s');
   const { errors } = await recover();
   assert.match(
     errors,
-    `no cluster at ${place}, and no node waits there. Correct --coordinator, or start the nodes`,
+    `no cluster at ${coordinatorUrl}, and no node waits there. Correct --coordinator, or start the nodes`,
   );
   assert.not.match(errors, 'stop confirming');
   await operator.chasqui('storage', 'restore', '--data', operator.data('copy'), 'n1.db');
-  const copy = await operator.launch('copy', '--node', 'n1', '--coordinator', place);
+  const copy = await operator.launch('copy', '--node', 'n1', '--coordinator', coordinatorUrl);
   await copy.waits(/was restored.*To restore the whole cluster/);
   assert.match(
     (await recover()).errors,

@@ -148,7 +148,7 @@ export class SimulatedCluster extends Simulation {
       const plan = await prepareRecovery({
         ...this.profile,
         id: `recovery-${++this.#recoveries}`,
-        place: homePath,
+        coordinatorUrl: homePath,
         calls: session.recovery,
         nodes: [],
         partitions,

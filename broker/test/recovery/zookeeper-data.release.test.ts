@@ -87,7 +87,7 @@ const asUser = (operator: Operator, name: string) => [
 ];
 
 /**
- * Follows the manual. A new path stands for another ZooKeeper: a node knows its cluster's place
+ * Follows the manual. A new path stands for another ZooKeeper: a node knows its cluster's location
  * only as a URL.
  */
 async function moveToAnotherPath(operator: Operator): Promise<void> {

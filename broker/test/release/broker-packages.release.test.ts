@@ -64,10 +64,10 @@ function rootWithArchive(): Promise<string> {
     await run(['tar', '-xzf', archive, '-C', join(root, 'opt')]);
     const chasqui: Command = ['chroot', root, 'chasqui'];
     const data = join(env.HOME, '.local/share/chasqui');
-    const place = { env: { ...env, ...anyPort }, data: join(root, data) };
-    await whileServing([...chasqui, 'serve', '--local-admin'], place, async () => {
-      await run([...chasqui, 'login', '--data', data], place);
-      await assertMessageArrives(chasqui, place);
+    const options = { env: { ...env, ...anyPort }, data: join(root, data) };
+    await whileServing([...chasqui, 'serve', '--local-admin'], options, async () => {
+      await run([...chasqui, 'login', '--data', data], options);
+      await assertMessageArrives(chasqui, options);
       printTime();
     });
     return root;
@@ -96,9 +96,9 @@ test('the archive can load each of its modules, and the libraries that load on d
     for (const name of ['pg', 'mysql2', 'mysql2/promise']) await import(name);
     console.log(files.length);`;
   const script = 'cd /opt/chasqui && node_modules/.bin/node --input-type=module --eval "$0"';
-  const place = { env: { ...env, LD_LIBRARY_PATH } };
+  const options = { env: { ...env, LD_LIBRARY_PATH } };
   assert.ok(
-    Number(await run(['chroot', await rootWithArchive(), 'sh', '-c', script, program], place)) >
+    Number(await run(['chroot', await rootWithArchive(), 'sh', '-c', script, program], options)) >
       300,
   );
 });
@@ -169,12 +169,12 @@ test("the container's command serves from the archive as its own user, and passe
   const container: Command = ['chroot', '--userspec=10001:10001', root];
   // The image links `chasqui` and `node` into its PATH, and installs Node's libraries.
   const PATH = `${env.PATH}:/opt/chasqui/node_modules/.bin`;
-  const place = { env: { ...env, ...settings, ...anyPort, PATH, LD_LIBRARY_PATH }, data };
+  const options = { env: { ...env, ...settings, ...anyPort, PATH, LD_LIBRARY_PATH }, data };
   await whileServing(
     [...container, ...words('ENTRYPOINT'), ...words('CMD')],
-    place,
+    options,
     async (address) => {
-      await run([...container, ...words('HEALTHCHECK')], place);
+      await run([...container, ...words('HEALTHCHECK')], options);
       for (const page of ['/docs/js/scalar.js', '/openapi.json']) {
         const response = await fetch(address + page);
         assert.ok(response.ok && (await response.text()).length > 1_000, page);
@@ -216,8 +216,12 @@ async function withService(root: string, body: () => Promise<void>): Promise<voi
   const data = join(root, service.state[0]!);
   mkdirSync(data, { mode: 0o700 });
   chownSync(data, Number(uid), Number(gid));
-  const place = { env: { ...runnerVariables, PATH: env.PATH, ...service.env, ...anyPort }, data };
-  await whileServing(['chroot', `--userspec=${uid}:${gid}`, root, ...service.command], place, body);
+  const options = { env: { ...runnerVariables, PATH: env.PATH, ...service.env, ...anyPort }, data };
+  await whileServing(
+    ['chroot', `--userspec=${uid}:${gid}`, root, ...service.command],
+    options,
+    body,
+  );
 }
 
 test('the .deb starts a service that delivers a message; removing it keeps the settings and the data', async () => {

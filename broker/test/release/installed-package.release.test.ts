@@ -11,8 +11,8 @@ import {
   newClone,
   newDirectory,
   npmInstall,
-  type Place,
   run,
+  type SpawnSettings,
   userEnv,
   whileServing,
 } from './release-rig.ts';
@@ -74,7 +74,7 @@ async function installSystem({ node, npm }: System): Promise<string> {
  * Runs the sample test of docs/workers.md, as an ES module and as CommonJS. It must leave no file
  * behind.
  */
-async function assertTestBrokerRuns({ cwd, env }: Required<Place>): Promise<void> {
+async function assertTestBrokerRuns({ cwd, env }: Required<SpawnSettings>): Promise<void> {
   const [, sample] = /## Testing your program\n.*?```js\n(.*?)```/s.exec(
     readFileSync('docs/workers.md', 'utf8'),
   )!;
@@ -103,12 +103,15 @@ async function assertTestBrokerRuns({ cwd, env }: Required<Place>): Promise<void
 async function assertSdkRuns(
   chasqui: string,
   address: string,
-  place: Required<Place>,
+  spawnSettings: Required<SpawnSettings>,
 ): Promise<void> {
   const page = readFileSync('docs/programs.md', 'utf8');
   const sample = /```js\n(.*?)```/s.exec(page)![1]!;
   const [, forNode, forBrowser] = /^\| `chasqui` \|.*\| `(.+)` \| `(.+)` \|$/m.exec(page)!;
-  const token = await run([chasqui, 'token', 'create', 'sample', '--publish', '--raw'], place);
+  const token = await run(
+    [chasqui, 'token', 'create', 'sample', '--publish', '--raw'],
+    spawnSettings,
+  );
   const options = JSON.stringify({ nodes: address, token: token.trim() });
   const programs = {
     'node.mjs': sample.replace('chasqui-client', forNode!),
@@ -118,9 +121,9 @@ async function assertSdkRuns(
     'require.cjs': `console.log(typeof require('${forNode}').connect);`,
   };
   for (const [file, program] of Object.entries(programs)) {
-    writeFileSync(join(place.cwd, file), program);
+    writeFileSync(join(spawnSettings.cwd, file), program);
     assert.match(
-      await run(['node', file], place),
+      await run(['node', file], spawnSettings),
       file.endsWith('.cjs') ? /^function\n$/ : /^\d+-\d+\n$/,
     );
   }
@@ -138,7 +141,7 @@ async function assertInstallRuns(
     XDG_CONFIG_HOME: join(cwd, 'config'),
     XDG_CACHE_HOME: join(cwd, 'cache'),
   };
-  const place = {
+  const spawnSettings = {
     cwd,
     env: { ...userEnv, ...directories, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
   };
@@ -148,28 +151,28 @@ async function assertInstallRuns(
     const where = isGlobal ? ['-g', '--prefix', cwd] : [];
     await run(
       ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...where, source],
-      place,
+      spawnSettings,
     );
     if (isGlobal) {
       symlinkSync('lib/node_modules', join(cwd, 'node_modules'));
     }
     await whileServing(
       [chasqui, 'up'],
-      { ...place, data: join(cwd, 'chasqui') },
+      { ...spawnSettings, data: join(cwd, 'chasqui') },
       async (address, output) => {
         await waitUntil('the context is saved', () => output().includes('context '));
         assert.is(/is too old\. Downloading Node/.test(output()), isTooOld, output());
-        await assertMessageArrives([chasqui], place);
+        await assertMessageArrives([chasqui], spawnSettings);
         await assertServesDocs(address);
-        await assertSdkRuns(chasqui, address, place);
+        await assertSdkRuns(chasqui, address, spawnSettings);
       },
     );
     assert.match(
-      await run(['sh', '-c', '"$0" --version 2>&1', chasqui], place),
+      await run(['sh', '-c', '"$0" --version 2>&1', chasqui], spawnSettings),
       /^[\d.]+\n$/,
       'no second download',
     );
-    await assertTestBrokerRuns(place);
+    await assertTestBrokerRuns(spawnSettings);
   } finally {
     rmSync(cwd, { recursive: true });
   }

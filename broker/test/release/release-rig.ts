@@ -30,17 +30,20 @@ export const userEnv: NodeJS.ProcessEnv = {
 };
 
 export type Command = readonly [program: string, ...args: string[]];
-export interface Place {
+export interface SpawnSettings {
   readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
 }
 
 /** Runs a command and returns its output. Rejects with the output if the command fails. */
-export async function run([program, ...args]: Command, place: Place = {}): Promise<string> {
+export async function run(
+  [program, ...args]: Command,
+  options: SpawnSettings = {},
+): Promise<string> {
   const running = promisify(execFile)(program, args, {
     env: userEnv,
     maxBuffer: 2 ** 26,
-    ...place,
+    ...options,
   });
   const { stdout } = await running.catch((error: Error & { stdout: string }) => {
     throw new Error(`${error.message}${error.stdout}`);
@@ -103,10 +106,10 @@ export async function installNode(version: string): Promise<string> {
  */
 export async function whileServing(
   [program, ...args]: Command,
-  place: Place & { readonly data: string },
+  options: SpawnSettings & { readonly data: string },
   body: (address: string, output: () => string) => Promise<void>,
 ): Promise<void> {
-  const child = spawn(program, args, { ...place, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   const ended = once(child, 'exit');
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
@@ -115,7 +118,7 @@ export async function whileServing(
   try {
     const address = await waitUntil(
       'the node is ready',
-      () => readyAddress(child, place.data),
+      () => readyAddress(child, options.data),
       slowly,
     );
     assert.is.not(address, 'ended', output);
@@ -136,11 +139,14 @@ async function readyAddress(child: ChildProcess, data: string): Promise<string |
 }
 
 /** Creates a queue, sends a message and receives it, with the command line. */
-export async function assertMessageArrives(chasqui: Command, place: Place): Promise<void> {
-  await run([...chasqui, 'queue', 'create', 'orders'], place);
-  await run([...chasqui, 'queue', 'send', 'orders', '{"n":1}'], place);
+export async function assertMessageArrives(
+  chasqui: Command,
+  options: SpawnSettings,
+): Promise<void> {
+  await run([...chasqui, 'queue', 'create', 'orders'], options);
+  await run([...chasqui, 'queue', 'send', 'orders', '{"n":1}'], options);
   assert.equal(
-    JSON.parse(await run([...chasqui, 'queue', 'receive', 'orders', '--ack'], place)).payload,
+    JSON.parse(await run([...chasqui, 'queue', 'receive', 'orders', '--ack'], options)).payload,
     { n: 1 },
   );
 }

@@ -18,8 +18,8 @@ const asker = `const socket = require('node:net').connect({ port: 7000, host: pr
   socket.on('error', (error) => end(error.code)).on('timeout', () => end('silence'));
   socket.on('connect', () => socket.write('x')).on('data', () => end('answer'));`;
 
-function run(network: NetworkNamespaces, place: string, ...args: readonly string[]) {
-  const [command, ...rest] = [...network.commandIn(place), process.execPath, '-e', ...args];
+function run(network: NetworkNamespaces, host: string, ...args: readonly string[]) {
+  const [command, ...rest] = [...network.commandIn(host), process.execPath, '-e', ...args];
   return spawn(command!, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
@@ -36,7 +36,7 @@ function withEchoes(
   ) => Promise<void>,
 ) {
   return withNetworkNamespaces(['a', 'b'], async (network) => {
-    const servers = ['a', 'b'].map((place) => run(network, place, echo));
+    const servers = ['a', 'b'].map((host) => run(network, host, echo));
     try {
       await Promise.all(servers.map(firstWordOf));
       await body(

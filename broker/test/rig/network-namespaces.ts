@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 
-interface Place {
+interface Host {
   readonly name: string;
   readonly namespace: string;
   /** Name of the veth interface on the bridge's side. */
@@ -23,7 +23,7 @@ export const outside = 'outside';
  */
 export class NetworkNamespaces {
   readonly #bridge: string;
-  readonly #places: ReadonlyMap<string, Place>;
+  readonly #hosts: ReadonlyMap<string, Host>;
   readonly #subnet: string;
   /** Reference count of each one-way cut. Cuts may overlap. */
   readonly #cuts = new Map<string, number>();
@@ -33,7 +33,7 @@ export class NetworkNamespaces {
     const number = process.pid % 65_536;
     this.#subnet = `10.${200 + ((number >> 8) % 50)}.${number & 255}`;
     this.#bridge = `cqb${process.pid}`;
-    this.#places = new Map(
+    this.#hosts = new Map(
       names.map((name, index) => {
         const id = `cq${process.pid}-${index}`;
         return [name, { name, namespace: id, cable: id, address: `${this.#subnet}.${10 + index}` }];
@@ -45,7 +45,7 @@ export class NetworkNamespaces {
     ip('link', 'add', this.#bridge, 'type', 'bridge');
     ip('addr', 'add', `${this.addressOf(outside)}/24`, 'dev', this.#bridge);
     ip('link', 'set', this.#bridge, 'up');
-    for (const { namespace, cable, address } of this.#places.values()) {
+    for (const { namespace, cable, address } of this.#hosts.values()) {
       ip('netns', 'add', namespace);
       ip('link', 'add', cable, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', namespace);
       ip('link', 'set', cable, 'master', this.#bridge, 'up');
@@ -72,7 +72,7 @@ export class NetworkNamespaces {
 
   /** Removes the namespaces that exist. Call it after their programs have exited. */
   close(): void {
-    for (const { namespace, cable } of this.#places.values()) {
+    for (const { namespace, cable } of this.#hosts.values()) {
       spawnSync('ip', ['link', 'del', cable]);
       spawnSync('ip', ['netns', 'del', namespace]);
     }
@@ -80,7 +80,7 @@ export class NetworkNamespaces {
   }
 
   addressOf(name: string): string {
-    return name === outside ? `${this.#subnet}.1` : this.#place(name).address;
+    return name === outside ? `${this.#subnet}.1` : this.#host(name).address;
   }
 
   /**
@@ -88,7 +88,7 @@ export class NetworkNamespaces {
    * id.
    */
   commandIn(name: string): readonly string[] {
-    return ['nsenter', `--net=/run/netns/${this.#place(name).namespace}`, '--'];
+    return ['nsenter', `--net=/run/netns/${this.#host(name).namespace}`, '--'];
   }
 
   /** Drops all packets from `from` to `to`. Each cut needs its own `mend`. */
@@ -105,7 +105,7 @@ export class NetworkNamespaces {
    * function that undoes it.
    */
   closePort(name: string, port: number): () => void {
-    const others = [...this.#places.values()].filter((place) => place.name !== name);
+    const others = [...this.#hosts.values()].filter((host) => host.name !== name);
     const rule = [
       'to',
       this.addressOf(name),
@@ -127,7 +127,7 @@ export class NetworkNamespaces {
 
   /** Limits the rate of a namespace's link in each direction. Returns a function that undoes it. */
   slowDown(name: string, megabitsPerSecond: number): () => void {
-    const { namespace, cable } = this.#place(name);
+    const { namespace, cable } = this.#host(name);
     const change = (verb: 'add' | 'del', ...limit: readonly string[]) => {
       run('tc', ['qdisc', verb, 'dev', cable, 'root', ...limit]);
       run('tc', ['-n', namespace, 'qdisc', verb, 'dev', 'eth0', 'root', ...limit]);
@@ -141,7 +141,7 @@ export class NetworkNamespaces {
     const before = this.#cuts.get(link) ?? 0;
     this.#cuts.set(link, before + by);
     const neighbour = [this.addressOf(to), 'dev', 'eth0'];
-    const there = ['-n', this.#place(from).namespace, 'neigh'];
+    const there = ['-n', this.#host(from).namespace, 'neigh'];
     if (before === 0) {
       ip(...there, 'replace', ...neighbour, 'lladdr', nowhere, 'nud', 'permanent');
     } else if (before + by === 0) {
@@ -149,12 +149,12 @@ export class NetworkNamespaces {
     }
   }
 
-  #place(name: string): Place {
-    const place = this.#places.get(name);
-    if (place === undefined) {
+  #host(name: string): Host {
+    const host = this.#hosts.get(name);
+    if (host === undefined) {
       throw new Error(`there is no network namespace for ${name}`);
     }
-    return place;
+    return host;
   }
 }
 

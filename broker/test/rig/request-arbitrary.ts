@@ -230,10 +230,10 @@ function requestOf(
   method: string,
   operation: Operation,
 ): fc.Arbitrary<HostileRequest> {
-  const at = (place: string) =>
+  const at = (location: string) =>
     parameterValues(
       document,
-      (operation.parameters ?? []).filter((one) => one.in === place),
+      (operation.parameters ?? []).filter((one) => one.in === location),
     );
   return fc
     .tuple(at('path'), at('query'), at('header'), bodyOf(document, operation))

@@ -16,8 +16,8 @@ export async function serveAt(
   store: string,
   ...more: readonly string[]
 ): Promise<Serving> {
-  const place = [`--data=${data}`, '--listen=http://127.0.0.1:0', '--log-level=error'];
-  const process = spawnChasqui(['serve', ...place, `--store=${store}`, ...more]);
+  const serveArgs = [`--data=${data}`, '--listen=http://127.0.0.1:0', '--log-level=error'];
+  const process = spawnChasqui(['serve', ...serveArgs, `--store=${store}`, ...more]);
   await waitUntil('the node serves', () => process.out() !== '' || process.child.exitCode !== null);
   if (process.child.exitCode !== null) {
     throw new Error(`it ended: ${process.err()}`);

@@ -40,7 +40,7 @@ export class MysqlRig {
     this.port = port;
     this.data = join(directory, 'data');
     this.#socket = join(directory, 'socket');
-    const place = [`--datadir=${this.data}`, `--port=${port}`, '--bind-address=127.0.0.1'];
+    const serverArgs = [`--datadir=${this.data}`, `--port=${port}`, '--bind-address=127.0.0.1'];
     const files = [
       `--socket=${this.#socket}`,
       `--pid-file=${join(directory, 'pid')}`,
@@ -56,7 +56,7 @@ export class MysqlRig {
         program.path,
         '--no-defaults',
         '--skip-name-resolve',
-        ...place,
+        ...serverArgs,
         ...files,
         ...sizes,
         ...program.args,

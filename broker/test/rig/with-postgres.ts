@@ -25,11 +25,11 @@ export class PostgresRig {
     this.port = port;
     this.data = directory;
     this.#directory = dirname(directory);
-    const place = ['-D', directory, '-p', `${port}`, '-h', '127.0.0.1', '-k', this.#directory];
+    const serverArgs = ['-D', directory, '-p', `${port}`, '-h', '127.0.0.1', '-k', this.#directory];
     const settings = ['-c', 'shared_buffers=64MB', '-c', 'max_connections=30'];
     // SIGINT ends sessions instead of waiting for them.
     this.process = new DatabaseProcess(
-      [postgresProgram('postgres'), ...place, ...settings, ...more],
+      [postgresProgram('postgres'), ...serverArgs, ...settings, ...more],
       () => this.ask('postgres', 'select 1'),
       'SIGINT',
     );

@@ -14,7 +14,7 @@ export type Refusal = (typeof refusals)[number];
 /** A packet begins with three bytes of length and a sequence number. */
 const headerBytes = 4;
 const queryCommand = 3;
-/** The place of the flag `CLIENT_MULTI_STATEMENTS` in a client's first packet. */
+/** The position of the flag `CLIENT_MULTI_STATEMENTS` in a client's first packet. */
 const multiStatementsFlag = { at: headerBytes + 2, bit: 1 };
 
 function packetOf(sequence: number, body: Buffer): Buffer {

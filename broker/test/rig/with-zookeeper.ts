@@ -186,12 +186,12 @@ export function ensembleInNamespaces(
   const shared = guideSettings(names.map((name) => network.addressOf(name)));
   return new ZooKeeperEnsemble(
     names.map((name, index) => {
-      const place = { host: network.addressOf(name), command: network.commandIn(name) };
+      const location = { host: network.addressOf(name), command: network.commandIn(name) };
       return new ZooKeeperServer({
         directory: join(directory, name),
         id: index + 1,
         ...shared,
-        ...place,
+        ...location,
       });
     }),
   );

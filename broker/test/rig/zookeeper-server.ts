@@ -29,7 +29,7 @@ const javaOptions = [
   '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
 ];
 
-export interface ServerPlace {
+export interface ServerSetup {
   /** The server's directory. It may contain data of an earlier run. */
   readonly directory: string;
   readonly id: number;
@@ -69,7 +69,7 @@ export class ZooKeeperServer {
     settings,
     host = '127.0.0.1',
     command = [],
-  }: ServerPlace) {
+  }: ServerSetup) {
     this.id = id;
     this.#host = host;
     this.#command = command;

@@ -1,5 +1,5 @@
 // Three users work with a small pool of names. After each step, nobody may have lost a message or a
-// place through another.
+// membership through another.
 import * as assert from 'uvu/assert';
 import { keyOf } from '../../router/mqtt/share-members.ts';
 import { type MqttNode, numbers } from '../mqtt/mqtt-node.ts';

@@ -4,8 +4,8 @@ import type { TestFile } from './list-test-files.ts';
 import { needsBuild } from './source-or-build.ts';
 
 /**
- * A file belongs to the first of these places that matches its path. The tests of a place use
- * much the same code. Split a place whose quick tests need more than a minute, because the whole
+ * A file belongs to the first of these areas that matches its path. The tests of an area use
+ * much the same code. Split an area whose quick tests need more than a minute, because the whole
  * run would wait for it.
  */
 const neighbourhoods = [
@@ -33,7 +33,7 @@ const simulator = 'broker/test/simulation/simulation.ts';
 export const isSelfContained = (file: TestFile): boolean =>
   file.tier === 'quick' || (file.tier === 'gate' && !needsBuild(file));
 
-function placeOf(file: TestFile): string | undefined {
+function areaOf(file: TestFile): string | undefined {
   const { source, program } = file;
   if (!isSelfContained(file) || readFileSync(source, 'utf8').startsWith(ownProcessLine)) {
     return source;
@@ -41,7 +41,7 @@ function placeOf(file: TestFile): string | undefined {
   if (source.startsWith('broker/test/') && importsFile(program, simulator)) {
     return simulator;
   }
-  return neighbourhoods.find((place) => place.test(source))?.source;
+  return neighbourhoods.find((area) => area.test(source))?.source;
 }
 
 /**
@@ -50,5 +50,5 @@ function placeOf(file: TestFile): string | undefined {
  * one tier share a process.
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
-  return [...Map.groupBy(files, (file) => `${file.tier} ${placeOf(file)}`).values()];
+  return [...Map.groupBy(files, (file) => `${file.tier} ${areaOf(file)}`).values()];
 }

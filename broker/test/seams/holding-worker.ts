@@ -16,7 +16,7 @@ interface Options {
 }
 
 /**
- * Starts an SDK worker whose first jobs last until after the mishap. They fill all its places, so
+ * Starts an SDK worker whose first jobs last until after the mishap. They fill all its slots, so
  * new messages wait.
  */
 export function startHoldingWorker(

@@ -289,11 +289,11 @@ export class Disaster implements Participant {
   }
 
   async #withPlan(
-    place: string,
+    coordinatorUrl: string,
     use: (plan: RecoveryPlan, session: ModelCoordinatorClient) => Promise<void>,
   ) {
     const { coordinators, time, profile } = this.#world;
-    const session = new ModelCoordinatorClient('operator', coordinators.get(place)!);
+    const session = new ModelCoordinatorClient('operator', coordinators.get(coordinatorUrl)!);
     session.open(() => {});
     const inspectAt = async (other: string) => {
       this.#wasHomeLive = this.#home.now.nodes.size > 0;
@@ -306,7 +306,7 @@ export class Disaster implements Participant {
       const plan = await prepareRecovery({
         ...given,
         id,
-        place,
+        coordinatorUrl,
         calls: session.recovery,
         after,
         inspectAt,

@@ -60,7 +60,7 @@ export class NaiveCatalog {
   }
 
   /** Returns the partitions that must hold a definition, out of `count`. */
-  placesOf({ kind, name, filter, partitions }: NaiveDefinition, count: number): number[] {
+  partitionsOf({ kind, name, filter, partitions }: NaiveDefinition, count: number): number[] {
     if (kind === 'queue') {
       return [partitionOfQueue(name, count)];
     }

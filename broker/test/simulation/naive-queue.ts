@@ -548,8 +548,8 @@ export function acceptAgain(
 ): void {
   const { messages } = queue;
   const { offset } = published;
-  const place = messages.findIndex((one) => one.offset >= offset);
-  const [before] = messages[place]?.offset === offset ? messages.splice(place, 1) : [];
+  const index = messages.findIndex((one) => one.offset >= offset);
+  const [before] = messages[index]?.offset === offset ? messages.splice(index, 1) : [];
   if (before !== undefined) {
     queue.former.push(before);
   }
@@ -558,7 +558,7 @@ export function acceptAgain(
   const accepted = acceptedFrom(queue, asSaid(published, said, now), from);
   accepted.isException = true;
   accepted.isOwn = before?.isOwn ?? false;
-  messages.splice(place < 0 ? messages.length : place, 0, accepted);
+  messages.splice(index < 0 ? messages.length : index, 0, accepted);
 }
 
 function asSaid(expected: NaivePublished, said: IFilledMessage, now: number): NaivePublished {

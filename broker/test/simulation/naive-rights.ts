@@ -34,9 +34,9 @@ export class NaivePermissions {
   applied(bytes: Uint8Array): void {
     const { grantDefined, featureLevelRaised } = Entry.decode(bytes);
     const before = this.#states.at(-1)!;
-    const places = this.#catalog.definitions.filter(({ kind }) => kind !== 'subscription');
+    const resources = this.#catalog.definitions.filter(({ kind }) => kind !== 'subscription');
     const owners = new Map(
-      places.map(({ name, owner, isPrivate }) => [name, isPrivate ? owner : undefined]),
+      resources.map(({ name, owner, isPrivate }) => [name, isPrivate ? owner : undefined]),
     );
     const grants = new Map(before.grants);
     if (grantDefined) {

@@ -66,12 +66,12 @@ export function applySought(
   queue.seek = sought.done ? undefined : { ...seek, next: until };
 }
 
-type Place = Pick<NaivePublished, 'offset' | 'publishedAt'>;
+type Position = Pick<NaivePublished, 'offset' | 'publishedAt'>;
 
-const isInSlice = ({ next, until }: NaiveSeek, { offset }: Place) =>
+const isInSlice = ({ next, until }: NaiveSeek, { offset }: Position) =>
   offset >= next && offset < until;
 
-const isBefore = ({ from, time }: NaiveSeek, { offset, publishedAt }: Place) =>
+const isBefore = ({ from, time }: NaiveSeek, { offset, publishedAt }: Position) =>
   offset < from || publishedAt < time;
 
 function passOver(

@@ -30,10 +30,10 @@ export class Random {
   /** Picks a key with a probability proportional to its weight. */
   weighted<K extends string>(weights: Readonly<Partial<Record<K, number>>>): K {
     const entries = Object.entries(weights) as [K, number][];
-    let place = this.next() * entries.reduce((sum, [, weight]) => sum + weight, 0);
+    let point = this.next() * entries.reduce((sum, [, weight]) => sum + weight, 0);
     for (const [key, weight] of entries) {
-      place -= weight;
-      if (place < 0) {
+      point -= weight;
+      if (point < 0) {
         return key;
       }
     }

@@ -170,8 +170,8 @@ for (const cluster of [false, true]) {
           consumers: profile.consumers.map((habits) => ({ ...habits, resultOf })),
         }),
       });
-      for (const place of [0, 1, 2]) {
-        void new Waiter(simulation, new Random(seed * 3 + place), seen).run();
+      for (const index of [0, 1, 2]) {
+        void new Waiter(simulation, new Random(seed * 3 + index), seen).run();
       }
       const { anomalies } = await simulation.run();
       assert.equal(anomalies, [], `seed ${seed}`);

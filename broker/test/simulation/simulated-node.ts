@@ -308,7 +308,7 @@ export class SimulatedNode {
         ),
         clock,
         address: this.name,
-        place: this.path,
+        coordinatorUrl: this.path,
         keepAside: (_storage, partitions) => this.keepAside(partitions),
         forgetFailure: this.hasFailed
           ? async () => void Object.assign(this, { hasFailed: false })

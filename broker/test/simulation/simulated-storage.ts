@@ -299,8 +299,8 @@ export class SimulatedStorage implements StorageAdapter {
     };
     this.#responses.push(response);
     this.#plan(this.#random.between(0, this.#faults().writeMs), () => {
-      const place = this.#responses.indexOf(response);
-      for (const due of this.#responses.splice(0, place + 1)) {
+      const index = this.#responses.indexOf(response);
+      for (const due of this.#responses.splice(0, index + 1)) {
         due.give();
       }
     });

@@ -60,16 +60,16 @@ export class VirtualTime {
 
   #push(planned: Planned): void {
     const heap = this.#heap;
-    let place = heap.push(planned) - 1;
-    while (place > 0) {
-      const parent = (place - 1) >>> 1;
+    let index = heap.push(planned) - 1;
+    while (index > 0) {
+      const parent = (index - 1) >>> 1;
       if (!isBefore(planned, heap[parent]!)) {
         break;
       }
-      heap[place] = heap[parent]!;
-      place = parent;
+      heap[index] = heap[parent]!;
+      index = parent;
     }
-    heap[place] = planned;
+    heap[index] = planned;
   }
 
   #pop(): Planned {
@@ -84,9 +84,9 @@ export class VirtualTime {
 
   #sink(planned: Planned): void {
     const heap = this.#heap;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      let child = 2 * place + 1;
+      let child = 2 * index + 1;
       if (child >= heap.length) {
         break;
       }
@@ -96,10 +96,10 @@ export class VirtualTime {
       if (!isBefore(heap[child]!, planned)) {
         break;
       }
-      heap[place] = heap[child]!;
-      place = child;
+      heap[index] = heap[child]!;
+      index = child;
     }
-    heap[place] = planned;
+    heap[index] = planned;
   }
 }
 

@@ -24,7 +24,7 @@ export function findForbiddenImports({ path, text }: Source): string[] {
 }
 
 function layerOf(path: string): Layer | undefined {
-  return layers.find(({ at }) => at.some((place) => isWithin(path, place)));
+  return layers.find(({ at }) => at.some((entry) => isWithin(path, entry)));
 }
 
 /** Resolves a relative import to a path from the repository root. Undefined for packages. */
@@ -56,30 +56,30 @@ function mayImport(layer: Layer, path: string, found: Import): boolean {
   }
   const target = resolveImport(path, specifier);
   if (target === undefined) {
-    return isAllowed(layer.packages, found.kind, (place) => place === packageOf(specifier));
+    return isAllowed(layer.packages, found.kind, (entry) => entry === packageOf(specifier));
   }
   if (/\.test\.tsx?$/.test(target)) {
     return false;
   }
   return (
-    layer.at.some((place) => isWithin(target, place)) ||
-    isAllowed(layer.ours, found.kind, (place) => isWithin(target, place))
+    layer.at.some((entry) => isWithin(target, entry)) ||
+    isAllowed(layer.ours, found.kind, (entry) => isWithin(target, entry))
   );
 }
 
 function isAllowed(
   list: readonly string[],
   kind: Import['kind'],
-  fits: (place: string) => boolean,
+  fits: (entry: string) => boolean,
 ): boolean {
   return list.some((item) => {
-    const [, only, place] = /^(?:(type|dynamic):)?(.*)$/.exec(item)!;
-    return fits(place!) && (only === undefined || only === kind);
+    const [, only, entry] = /^(?:(type|dynamic):)?(.*)$/.exec(item)!;
+    return fits(entry!) && (only === undefined || only === kind);
   });
 }
 
-function isWithin(path: string, place: string): boolean {
-  return place.endsWith('/') ? path.startsWith(place) : path === place;
+function isWithin(path: string, entry: string): boolean {
+  return entry.endsWith('/') ? path.startsWith(entry) : path === entry;
 }
 
 function isNodeModule(specifier: string): boolean {

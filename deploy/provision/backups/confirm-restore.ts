@@ -26,12 +26,12 @@ export async function confirmRestore(
     console.error(safeLines(warning));
   }
 
-  const question = `Stop ${placesOf([...stores.keys()])}, and replace their data with this backup?`;
+  const question = `Stop ${locationsOf([...stores.keys()])}, and replace their data with this backup?`;
   const [affected] = inUse.flatMap(({ servers }) => servers);
   await confirm(question, isYes, affected?.address);
 }
 
-const placesOf = (servers: readonly Server[]) =>
+const locationsOf = (servers: readonly Server[]) =>
   servers.map(({ name, address }) => `${name} at ${address}`).join(', ');
 
 function planText(set: RestorableSet, stores: ReadonlyMap<Server, OldStore>): string {
@@ -68,5 +68,5 @@ function otherClusterText({ servers, resources }: OtherCluster): string {
     resources === undefined
       ? 'None of its nodes responds, so it may have queues and topics.'
       : `It has ${resources} ${resources === 1 ? 'queue or topic' : 'queues and topics'}.`;
-  return `WARNING: The backup is of another cluster than the data of ${placesOf(servers)}. That cluster is replaced. ${contents}`;
+  return `WARNING: The backup is of another cluster than the data of ${locationsOf(servers)}. That cluster is replaced. ${contents}`;
 }

@@ -30,7 +30,7 @@ test('a set in another directory counts while it exists', () =>
     assert.match(textWith(laptop, record), 'No backup');
   }));
 
-test('a backup that another machine has made shows its place and age', () =>
+test('a backup that another machine has made shows its location and age', () =>
   withLaptop(async (laptop) => {
     const begunAt = new Date(Date.now() - 3 * 24 * 3_600_000).toISOString();
     const record = { host: 'vault', path: '/backups/a', begunAt, cluster: 'c1' };

@@ -51,7 +51,7 @@ export class Laptop {
       login,
       address: `203.0.113.${number}`,
       host: `10.0.0.${number}`,
-      place: `servers.txt, line ${number}`,
+      location: `servers.txt, line ${number}`,
       remote: new Remote({ name, login }),
       storeUrl: undefined,
       storeCa: undefined,

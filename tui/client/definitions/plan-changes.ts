@@ -42,7 +42,7 @@ export interface Change {
   readonly warning?: string;
   /** The next three times of a schedule that gets a new timing. */
   readonly nextTimes?: readonly string[];
-  /** The definition's place in the input, as a JSON pointer. */
+  /** The definition's location in the input, as a JSON pointer. */
   readonly path?: string;
 }
 

@@ -228,7 +228,7 @@ test('a batch goes on after it has cancelled its messages, and a loop after an a
 
 for (const canceller of ['itself', 'another client']) {
   for (const ending of ['returns', 'throws']) {
-    test(`a job that is cancelled by ${canceller} keeps its place until its handler ${ending}`, () =>
+    test(`a job that is cancelled by ${canceller} keeps its slot until its handler ${ending}`, () =>
       withQueue(async ({ queue, other, untilRefused }) => {
         await queue.send(job('x'));
         const started = gate();

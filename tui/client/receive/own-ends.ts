@@ -65,17 +65,17 @@ export function recordAcks(
   request: SettleRequest,
   call: Promise<{ readonly results: readonly (Settled | SettleRefused)[] }>,
 ): void {
-  const places = placesOfAcks(request);
-  if (places.size === 0) {
+  const indexes = indexesOfAcks(request);
+  if (indexes.size === 0) {
     return;
   }
 
   for (const heartbeat of activeHeartbeats) {
     for (const message of heartbeat.messagesOf(group)) {
-      const place = places.get(message.lease);
-      if (place !== undefined) {
+      const index = indexes.get(message.lease);
+      if (index !== undefined) {
         const effect = call.then<Effect>(({ results }) =>
-          'error' in results[place]! ? 'none' : 'ended',
+          'error' in results[index]! ? 'none' : 'ended',
         );
         recordCall(message, effect, () => 'none');
       }
@@ -84,7 +84,7 @@ export function recordAcks(
 }
 
 /** The position of each ack among the results of a request, by its lease. */
-function placesOfAcks(request: SettleRequest): Map<string, number> {
+function indexesOfAcks(request: SettleRequest): Map<string, number> {
   // The node checks the request. Until then, its fields may be anything.
   const listOf = <T>(list: readonly T[] | undefined) => (Array.isArray(list) ? (list as T[]) : []);
   const { ack, nack, reject, extend, release, ackWithResult } = request ?? {};

@@ -28,9 +28,9 @@ class ResponsePayloads {
     this.#path = path;
   }
 
-  at(place: number): Uint8Array | undefined {
+  at(index: number): Uint8Array | undefined {
     this.#spans ??= findValues(this.#json, this.#path) ?? [];
-    const span = this.#spans[place];
+    const span = this.#spans[index];
     return span && withSpaceAround(this.#json, span);
   }
 }
@@ -69,16 +69,16 @@ class SameObject {
  */
 class PayloadOrigin extends SameObject {
   readonly #payloads: ResponsePayloads;
-  readonly #place: number;
+  readonly #index: number;
 
-  constructor(message: object, payloads: ResponsePayloads, place: number) {
+  constructor(message: object, payloads: ResponsePayloads, index: number) {
     super(message);
     this.#payloads = payloads;
-    this.#place = place;
+    this.#index = index;
   }
 
   static textOf(message: object): Uint8Array | undefined {
-    return #place in message ? message.#payloads.at(message.#place) : undefined;
+    return #index in message ? message.#payloads.at(message.#index) : undefined;
   }
 }
 
@@ -95,9 +95,9 @@ export function keepPayloadText(json: Uint8Array, body: unknown): void {
   const { messages, message, schedules } = body as Readonly<Record<string, unknown>>;
   if (Array.isArray(messages)) {
     const payloads = new ResponsePayloads(json, ['messages', '*', 'payload']);
-    for (const [place, message] of messages.entries()) {
+    for (const [index, message] of messages.entries()) {
       if (isObject(message) && 'payload' in message) {
-        new PayloadOrigin(message, payloads, place);
+        new PayloadOrigin(message, payloads, index);
       }
     }
   } else if ('payload' in body) {
@@ -106,8 +106,8 @@ export function keepPayloadText(json: Uint8Array, body: unknown): void {
     new PayloadOrigin(message, new ResponsePayloads(json, ['message', 'payload']), 0);
   } else if (Array.isArray(schedules)) {
     const payloads = new ResponsePayloads(json, ['schedules', '*', 'message', 'payload']);
-    for (const [place, schedule] of schedules.entries()) {
-      new PayloadOrigin(schedule.message, payloads, place);
+    for (const [index, schedule] of schedules.entries()) {
+      new PayloadOrigin(schedule.message, payloads, index);
     }
   }
 }

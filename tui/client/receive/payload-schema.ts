@@ -120,7 +120,7 @@ export class PayloadCheck {
     options: WorkOptions = {},
   ): Promise<ReceivedMessage[]> {
     const fits = await Promise.all(messages.map((message) => this.#admit(message, options)));
-    return messages.filter((_, place) => fits[place]);
+    return messages.filter((_, index) => fits[index]);
   }
 
   async #admit(message: ReceivedMessage, { onError, backoff }: WorkOptions): Promise<boolean> {

@@ -157,7 +157,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     message.#aborter?.abort(message.#loss);
   }
 
-  /** Frees the place that a cancelled job keeps under its queue's limits. Never rejects. */
+  /** Frees the slot that a cancelled job keeps under its queue's limits. Never rejects. */
   static async releaseIfCancelled(message: ReceivedMessage): Promise<void> {
     if (message.#loss?.kind === 'cancelled' && !message.settled) {
       await message.release().catch(() => {});
@@ -293,7 +293,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /**
    * Gives the message back to the broker unprocessed. No delivery attempt is counted. For a
-   * cancelled job, it frees the job's place under the queue's limits.
+   * cancelled job, it frees the job's slot under the queue's limits.
    */
   async release(): Promise<void> {
     await this.#end({ kind: 'release', lease: this.lease });

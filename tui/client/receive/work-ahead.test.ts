@@ -67,7 +67,7 @@ test('quick handlers far from the broker do over four times the jobs with a pref
   assert.ok(prefetching > 4 * concurrency, `${prefetching} with a prefetch`);
 });
 
-test('a new worker asks for its free places, and never for more jobs than it has done', () =>
+test('a new worker asks for its free slots, and never for more jobs than it has done', () =>
   withFarQueue(async (rig) => {
     rig.fill(10_000);
     const { jobs } = await startWorker(rig, () => 1);
@@ -84,7 +84,7 @@ for (const [name, runMs] of [
   ['5 s', () => 5_000],
   ['1 ms and 100 ms in turn', (payload: number) => (payload % 2 ? 100 : 1)],
 ] as const) {
-  test(`a worker with jobs of ${name} never asks for more than its places`, () =>
+  test(`a worker with jobs of ${name} never asks for more than its slots`, () =>
     withFarQueue(async (rig) => {
       rig.fill(1_000);
       await startWorker(rig, runMs);
@@ -112,7 +112,7 @@ for (const [name, runMs] of [
     }));
 }
 
-test('the time of hung handlers counts, so the last place gets a buffer for one place', () =>
+test('the time of hung handlers counts, so the last slot gets a buffer for one slot', () =>
   withFarQueue(async (rig) => {
     const { jobs } = await startQuickWorker(rig);
     let hung = 0;
@@ -124,7 +124,7 @@ test('the time of hung handlers counts, so the last place gets a buffer for one 
     assert.ok(Math.max(...sizesOf(rig, from)) <= concurrency + 1, `${sizesOf(rig, from)}`);
   }));
 
-test('one hung handler does not slow down the other places, and no job is given back', () =>
+test('one hung handler does not slow down the other slots, and no job is given back', () =>
   withFarQueue(async (rig) => {
     rig.fill(10_000);
     const { jobs } = await startWorker(rig, (payload) => (payload === 0 ? hangMs : 1));
@@ -134,7 +134,7 @@ test('one hung handler does not slow down the other places, and no job is given 
     assert.equal(rig.queue.leases('release'), []);
   }));
 
-test('a worker that has been idle takes only its places from a burst of slow jobs', () =>
+test('a worker that has been idle takes only its slots from a burst of slow jobs', () =>
   withFarQueue(async (rig) => {
     rig.fill(1_000);
     const { jobs } = await startWorker(rig, () => 1);

@@ -9,7 +9,7 @@ export const staleMs = 1_000;
  *
  * Such a worker mostly waits for a receive, so it settles few messages in `windowMs` however quick
  * its handlers are. This class counts quick jobs on a clock of work instead, whose speed is the
- * share of the worker's places that are taken. A wait for the broker then hardly counts, but a job
+ * share of the worker's slots that are taken. A wait for the broker then hardly counts, but a job
  * that still runs does. The clock never stands still, so an idle worker forgets its jobs. Past jobs
  * cannot show that the next ones will hang, so the class also watches the buffer that it has
  * filled, and gives it back when the handlers have become slow.

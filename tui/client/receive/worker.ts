@@ -71,10 +71,10 @@ export interface WorkerOptions extends CheckedOptions {
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
 /**
- * The most acks for each place of a worker that the node has not confirmed yet. A crash of the node
+ * The most acks for each slot of a worker that the node has not confirmed yet. A crash of the node
  * repeats their jobs.
  */
-const unconfirmedPerPlace = 16;
+const unconfirmedPerSlot = 16;
 /**
  * The abandoned handlers beyond `concurrency` at which a worker pauses. A job that hangs in each of
  * its attempts stays below it, and a service that hangs for all jobs gets no flood of calls.
@@ -93,7 +93,7 @@ export class Worker implements WorkerControls {
   /** Undefined unless the option `worksAhead` is set. */
   readonly #ahead: WorkAhead | undefined;
   /**
-   * The number of places that are taken: by a running handler, or by a job whose settlement has not
+   * The number of slots that are taken: by a running handler, or by a job whose settlement has not
    * left.
    */
   #taken = 0;
@@ -129,7 +129,7 @@ export class Worker implements WorkerControls {
    * handles one message at a time.
    */
   #oneByOne = false;
-  /** Frees the places of the acks that left in this turn. */
+  /** Frees the slots of the acks that left in this tick. */
   readonly #leftAcks: (() => void)[] = [];
   /** Wakes the worker's fetch loop when it has capacity for another message. */
   #wake: () => void = () => {};
@@ -340,11 +340,9 @@ export class Worker implements WorkerControls {
     }
 
     const { batch } = this.#options;
-    const places = this.#oneByOne
-      ? 1 - this.#taken
-      : (this.#concurrency - this.#taken) * batch.size;
-    const free = Math.max(0, places - this.#waiting.length);
-    const freeWithPrefetch = this.#oneByOne ? free : places + prefetch - this.#waiting.length;
+    const slots = this.#oneByOne ? 1 - this.#taken : (this.#concurrency - this.#taken) * batch.size;
+    const free = Math.max(0, slots - this.#waiting.length);
+    const freeWithPrefetch = this.#oneByOne ? free : slots + prefetch - this.#waiting.length;
 
     const usualSize = prefetcher.sizeOf(free, freeWithPrefetch);
     const lacking = this.#ahead?.lacking(usualSize);
@@ -413,13 +411,13 @@ export class Worker implements WorkerControls {
     const next = this.#mayStart ? this.#waiting.splice(0, this.#options.batch.size) : [];
     const messages = next.filter((message) => this.#heartbeat.holds(message));
     if (messages.length > 0) {
-      void this.#takePlace(messages);
+      void this.#takeSlot(messages);
     } else {
       this.#goOn();
     }
   };
 
-  async #takePlace(messages: readonly ReceivedMessage[]): Promise<void> {
+  async #takeSlot(messages: readonly ReceivedMessage[]): Promise<void> {
     this.#taken += 1;
     const startedAt = this.#ahead?.started(this.#taken / this.#concurrency);
     try {
@@ -460,14 +458,14 @@ export class Worker implements WorkerControls {
     );
     this.#calls -= 1;
 
-    const endings = messages.map((message, place) => {
+    const endings = messages.map((message, index) => {
       // A Reject counts even when it is late: a retry would repeat what must not be repeated.
       const isLate =
         job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
-      let ownEnd = failed[place];
+      let ownEnd = failed[index];
       ownEnd ??= isLate ? { error: job.overdue } : this.#unlessCutShort(message, end, job);
       if ('error' in ownEnd) {
-        trace?.fail(place, ownEnd.error);
+        trace?.fail(index, ownEnd.error);
       }
       return this.#conclude(message, ownEnd, job);
     });
@@ -572,7 +570,7 @@ export class Worker implements WorkerControls {
   #ack(message: ReceivedMessage, report: (error: unknown) => void): Promise<void> {
     return new Promise((resolve) => {
       this.#unconfirmed += 1;
-      const unconfirmedMax = unconfirmedPerPlace * this.#concurrency * this.#options.batch.size;
+      const unconfirmedMax = unconfirmedPerSlot * this.#concurrency * this.#options.batch.size;
       const mayGoOn = this.#unconfirmed <= unconfirmedMax;
 
       const onResponse = () => {
@@ -591,7 +589,7 @@ export class Worker implements WorkerControls {
     });
   }
 
-  /** Frees a place in the next turn. Places that are freed together are refilled by one fetch. */
+  /** Frees a slot in the next tick. Slots that are freed together are refilled by one fetch. */
   #freeSoon(free: () => void): void {
     this.#leftAcks.push(free);
     if (this.#leftAcks.length > 1) {

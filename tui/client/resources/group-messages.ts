@@ -72,7 +72,7 @@ interface IdSelection {
  */
 export const releaseTimeoutMs = 2_000;
 
-const placesMax = 10_000;
+const lastPartitionsMax = 10_000;
 
 type SettleOptions = OwnCallOptions & Pick<RestCall, 'onSent'>;
 
@@ -114,7 +114,7 @@ export class GroupMessages {
    * The partition of each subscription's last message. A subscription may have many leaders, but
    * that one gets the ack, and most likely has the next message.
    */
-  #lastPlaces = new Map<string, { readonly partition: number }>();
+  #lastPartitions = new Map<string, { readonly partition: number }>();
   readonly #paths: GroupPaths;
   #isOfWorker = false;
 
@@ -131,7 +131,7 @@ export class GroupMessages {
   static ofWorker(messages: GroupMessages): GroupMessages {
     const own = new GroupMessages(messages.#calls, messages.#paths);
     own.#isOfWorker = true;
-    own.#lastPlaces = messages.#lastPlaces;
+    own.#lastPartitions = messages.#lastPartitions;
     return own;
   }
 
@@ -438,10 +438,10 @@ export class GroupMessages {
     if (messageId === undefined || this.#paths === queuePaths) {
       return;
     }
-    if (this.#lastPlaces.size >= placesMax) {
-      this.#lastPlaces.clear();
+    if (this.#lastPartitions.size >= lastPartitionsMax) {
+      this.#lastPartitions.clear();
     }
-    this.#lastPlaces.set(group, { partition: Number.parseInt(messageId, 10) });
+    this.#lastPartitions.set(group, { partition: Number.parseInt(messageId, 10) });
   }
 
   #carry(
@@ -458,7 +458,7 @@ export class GroupMessages {
     const { signal, timeoutMs, requestId, onSent } = options;
     const group =
       this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
-    const place = group.queue === undefined ? this.#lastPlaces.get(name) : group;
+    const place = group.queue === undefined ? this.#lastPartitions.get(name) : group;
     const repeatable = kind === 'settle' ? true : 'once';
     const body = encodeJson(request);
     const isOfWorker = this.#isOfWorker;

@@ -72,13 +72,13 @@ export class Messages extends GroupMessages {
     const body = encodeJson({ messages });
     // Payloads are checked singly too: inside an object, NaN silently becomes null and a function
     // is left out.
-    for (const [place, { payload }] of messages.entries()) {
+    for (const [index, { payload }] of messages.entries()) {
       if (
         typeof payload === 'number' ||
         typeof payload === 'function' ||
         isErrorOrPattern(payload)
       ) {
-        encodeJson(payload, `/messages/${place}/payload`);
+        encodeJson(payload, `/messages/${index}/payload`);
       }
     }
 

@@ -18,7 +18,7 @@ export const isErrorOrPattern = (value: unknown): boolean =>
   isError(value) || typeOf(value) === 'RegExp';
 
 /**
- * Encodes a value as JSON. `path` points to its place in the request, for error messages.
+ * Encodes a value as JSON. `path` points to its location in the request, for error messages.
  * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that
  * would arrive empty.
  */

@@ -364,17 +364,17 @@ test('long chains of one id and of one key start in order', async () => {
   const count = 20_000;
   for (let at = 0; at < count; at += 2) {
     void order.cancel('q', at < count / 2 ? 'x' : 'y', {}, async () => {});
-    for (const place of [at, at + 1]) {
-      const turn = order.takeTurn('q', { key: 'k', dedupId: place === at ? 'x' : undefined })!;
+    for (const position of [at, at + 1]) {
+      const turn = order.takeTurn('q', { key: 'k', dedupId: position === at ? 'x' : undefined })!;
       turn.wait!.waiting!.add(() => {
-        started.push(place);
+        started.push(position);
         order.endTurn(turn);
       });
     }
   }
 
   await waitUntil('all sends have started', () => started.length === count);
-  assert.ok(started.every((place, index) => place === index));
+  assert.ok(started.every((position, index) => position === index));
   assert.is(order.takeTurn('q', { key: 'k' }), undefined);
 });
 

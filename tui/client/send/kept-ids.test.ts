@@ -12,7 +12,7 @@ test('a parent that runs again gets the stored results, also after a restart of 
     async (client, node) => {
       await client.queues.create(keeping);
       const jobs = client.queue('jobs');
-      const children = [0, 1, 2].map((place) => ({ payload: place, dedupId: `parent/${place}` }));
+      const children = [0, 1, 2].map((index) => ({ payload: index, dedupId: `parent/${index}` }));
       const worker = jobs.work((message) => message.json(), { results: true });
       const ends = await jobs.send(children, { wait: true });
       await worker.stop();
@@ -74,7 +74,7 @@ for (const [keepAckedIds, expected] of [
 test('the jobs of a list whose results have gone wait for space in the send buffer', () =>
   withNodeAndClient(async (client, node) => {
     await client.queues.create(keeping);
-    const children = [0, 1, 2].map((place) => ({ payload: place, dedupId: `parent/${place}` }));
+    const children = [0, 1, 2].map((index) => ({ payload: index, dedupId: `parent/${index}` }));
     const oldIds = (await client.queue('jobs').send(children)).map(({ id }) => id);
     const { token } = await client.tokens.create({
       name: 'parent',

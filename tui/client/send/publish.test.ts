@@ -27,10 +27,11 @@ async function withTopic(
 
 /** A key whose messages go elsewhere when the topic has `after` partitions instead of `before`. */
 function movedKey(before: number, after: number): string {
-  const place = (key: string, spread: number) => partitionOfTopicMessage('orders', spread, key, 32);
+  const partitionFor = (key: string, spread: number) =>
+    partitionOfTopicMessage('orders', spread, key, 32);
   return numbers(100)
     .map((n) => `key-${n}`)
-    .find((key) => place(key, before) !== place(key, after))!;
+    .find((key) => partitionFor(key, before) !== partitionFor(key, after))!;
 }
 
 test('a publish carries topic and path, and fetches the partition count once', () =>
@@ -74,8 +75,8 @@ test('each partition has its own sequence, shared by queues and topics', () =>
     }
     const next = new Map<number, number>();
     for (const { queue, key, path = '', sequence } of log.accepted) {
-      const place = partitionOfTopicMessage('orders', 3, key || path, 32);
-      const partition = queue === undefined ? place : partitionOfQueue(queue, 32);
+      const expectedPartition = partitionOfTopicMessage('orders', 3, key || path, 32);
+      const partition = queue === undefined ? expectedPartition : partitionOfQueue(queue, 32);
       assert.is(sequence, next.get(partition) ?? 0);
       next.set(partition, sequence + 1);
     }

@@ -5,7 +5,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { hasResults, type MessageResponse } from '../transport/message-call.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
-/** A message with its place in the sequence of its producer. */
+/** A message with its position in the sequence of its producer. */
 export interface NumberedMessage extends EncodedMessage {
   readonly route: { readonly isTopic: boolean };
   readonly partition: number;

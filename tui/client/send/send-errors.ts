@@ -44,7 +44,7 @@ export function judge(item: Tried, error: ChasquiError, msLeft: number): Verdict
   if (item.isUncertain && !inherent.has(error.code)) {
     return unknownOutcome(error);
   }
-  if (inTime && (isNumberLost(error) || isPlaceLost(item, error))) {
+  if (inTime && (isNumberLost(error) || isRouteStale(item, error))) {
     return 'renumber';
   }
 
@@ -61,7 +61,7 @@ export function isNumberLost({ code }: ChasquiError): boolean {
  * Whether a publish failed because its topic was deleted or recreated, so its cached partitions are
  * stale.
  */
-export function isPlaceLost({ route }: Tried, { code }: ChasquiError): boolean {
+export function isRouteStale({ route }: Tried, { code }: ChasquiError): boolean {
   return route.isTopic && code === 'topic_not_found';
 }
 

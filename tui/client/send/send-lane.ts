@@ -62,7 +62,7 @@ import {
 } from './send-body.ts';
 import {
   isNumberLost,
-  isPlaceLost,
+  isRouteStale,
   isUnknown,
   judge,
   refusesPacked,
@@ -74,7 +74,7 @@ import {
 import {
   batchSize,
   digests,
-  forgetPlace,
+  forgetPartitions,
   msLeft,
   partitionOf,
   type SendRoute,
@@ -544,8 +544,8 @@ export class SendLane {
     if (isNumberLost(error)) {
       this.#resetProducer(request);
     }
-    if (isPlaceLost(item, error)) {
-      forgetPlace(item.route);
+    if (isRouteStale(item, error)) {
+      forgetPartitions(item.route);
     }
 
     const verdict = judge(item, error, item.until - performance.now());
@@ -560,7 +560,7 @@ export class SendLane {
     } else {
       request.returned.push(item);
     }
-    if (isPlaceLost(item, error)) {
+    if (isRouteStale(item, error)) {
       this.#missedTopic.set(item, error);
     }
     return error.retryAfterMs ?? 0;

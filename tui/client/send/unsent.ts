@@ -57,7 +57,7 @@ export interface Unsent extends EncodedMessage {
 /** The digests of the awaited messages, by their receipts. */
 export const digests = new WeakMap<Receipt, string>();
 
-export function forgetPlace(topic: SendRoute): void {
+export function forgetPartitions(topic: SendRoute): void {
   topic.spread = undefined;
   topic.partition = undefined;
 }

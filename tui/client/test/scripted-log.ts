@@ -94,8 +94,8 @@ export class ScriptedLog {
     const previous = new Map<number, number>();
     const unknown = new Set<number>();
     const results: Judged[] = body.messages.map((message: Sent) => {
-      const place = this.#partitionOf(message);
-      const partition = message.partition ?? place;
+      const partitionNo = this.#partitionOf(message);
+      const partition = message.partition ?? partitionNo;
       const before = previous.get(partition);
       previous.set(partition, message.sequence);
       const isKnown = this.#remembered.has(`${body.producerId}/${partition}`);
@@ -109,7 +109,7 @@ export class ScriptedLog {
         return { error: { code: 'unknown_producer' } };
       }
       const generation = this.#topics.get(message.topic ?? '')?.generation ?? 0;
-      const isThere = message.topic === undefined || (generation > 0 && partition === place);
+      const isThere = message.topic === undefined || (generation > 0 && partition === partitionNo);
       return this.#judge(
         { ...message, producerId: body.producerId, generation },
         partition,

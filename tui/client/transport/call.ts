@@ -1,6 +1,6 @@
 import { callOptions } from '../known-options.ts';
 import type { Signal } from './aborter.ts';
-import type { Place } from './leaders.ts';
+import type { PartitionRef } from './leaders.ts';
 
 export interface CallOptions {
   /** Cancels the call. It then rejects with the signal's reason. */
@@ -46,7 +46,7 @@ export interface RestCall extends OwnCallOptions {
   /**
    * The queue or partition that the call concerns. Its leader is tried first, which saves a hop.
    */
-  readonly place?: Place | undefined;
+  readonly place?: PartitionRef | undefined;
   /** Called at each try when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
   /** Called with the error of each try that is repeated. */

@@ -2,7 +2,7 @@ import type { Cluster } from '../../../proto/http/cluster.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 
 /** The partition that a call concerns, given directly or by a queue's name. */
-export type Place = { readonly queue: string } | { readonly partition: number };
+export type PartitionRef = { readonly queue: string } | { readonly partition: number };
 
 /**
  * The last known leader of each partition. Calling the leader saves a hop. A wrong guess is
@@ -17,12 +17,12 @@ export class Leaders {
     this.#names = new Map(partitions.map(({ partition, leader }) => [partition, leader]));
   }
 
-  nameOf(place: Place | undefined): string | undefined {
-    if (place === undefined || this.#names.size === 0) {
+  nameOf(target: PartitionRef | undefined): string | undefined {
+    if (target === undefined || this.#names.size === 0) {
       return undefined;
     }
     return this.#names.get(
-      'queue' in place ? partitionOfQueue(place.queue, this.#partitionCount) : place.partition,
+      'queue' in target ? partitionOfQueue(target.queue, this.#partitionCount) : target.partition,
     );
   }
 }

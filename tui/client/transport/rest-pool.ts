@@ -70,7 +70,7 @@ export class RestPool implements Pool {
     if (request.isPoll) {
       handler.onEnd = this.watch.addPoll();
     }
-    // Long-polls would hold their places for as long as nothing happens.
+    // Long-polls would hold their slots for as long as nothing happens.
     if (request.isPoll || request.isProbe) {
       return start();
     }

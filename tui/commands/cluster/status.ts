@@ -68,7 +68,7 @@ const isSettled = (cluster: ClusterReport): boolean =>
  */
 function shapeOf(cluster: ClusterReport): string {
   const { nodes, partitions, controller, coordinatorReachable, storage, findings } = cluster;
-  const places = partitions.map(({ leader, leaderEpoch, replicas, target }) => {
+  const placements = partitions.map(({ leader, leaderEpoch, replicas, target }) => {
     const states = replicas.map(({ node, inSync }) => [node, inSync]);
     const progress = replicas
       .filter(({ catchUp }) => catchUp?.remainingBytes !== undefined)
@@ -80,7 +80,7 @@ function shapeOf(cluster: ClusterReport): string {
   const problems = findings?.map(({ kind, short, text }) => (kind === 'node' ? short : text));
   return JSON.stringify([
     members,
-    places,
+    placements,
     controller,
     coordinatorReachable,
     storage.full,

@@ -107,7 +107,7 @@ function isBehind(cluster: ClusterReport, { name, draining }: ReportedNode): boo
   const isUnavailable = !isLive(cluster, name);
   return partitions.some(({ leader, replicas }) => {
     const own = replicas.find(({ node }) => node === name);
-    // After a recovery, a partition has no place for a missing node, but still counts on it.
+    // After a recovery, a partition has no replica slot for a missing node, but still counts on it.
     if (own === undefined) {
       return isUnavailable && !draining && replicas.length > 0 && replicas.length < copies;
     }

@@ -19,7 +19,7 @@ export function bashCompletion(commands: readonly AnyCommand[]): string {
 ${[...namesByOption(commands), ...arms(valuesByOption(commands))].join('\n')}
   esac
   [ -n "$words$names" ] || case $place in
-${arms(wordsByPlace(commands)).join('\n')}
+${arms(offersByTypedWords(commands)).join('\n')}
   esac
   COMPREPLY=()
   case $current in
@@ -51,18 +51,20 @@ interface Offer {
 }
 
 const arms = (entries: Iterable<readonly [place: string, Offer]>): string[] =>
-  [...entries].map(([place, { words, names }]) => {
-    return `    '${place}') words='${words.join(' ')}'${names === undefined ? '' : ` names=${names}`} ;;`;
+  [...entries].map(([typedWords, { words, names }]) => {
+    return `    '${typedWords}') words='${words.join(' ')}'${names === undefined ? '' : ` names=${names}`} ;;`;
   });
 
 /**
  * Maps the words typed so far to their completions: `''` to the nouns, `queue` to its verbs,
  * `queue send` to options and queue names.
  */
-function wordsByPlace(commands: readonly AnyCommand[]): Map<string, Offer> {
-  const places = new Map<string, Offer>();
-  const add = (place: string, ...words: string[]): void => {
-    places.set(place, { words: [...new Set([...(places.get(place)?.words ?? []), ...words])] });
+function offersByTypedWords(commands: readonly AnyCommand[]): Map<string, Offer> {
+  const offers = new Map<string, Offer>();
+  const add = (typedWords: string, ...words: string[]): void => {
+    offers.set(typedWords, {
+      words: [...new Set([...(offers.get(typedWords)?.words ?? []), ...words])],
+    });
   };
   add('');
   for (const command of commands) {
@@ -75,10 +77,10 @@ function wordsByPlace(commands: readonly AnyCommand[]): Map<string, Offer> {
     const choices = parameters.flatMap((argument) => argument.choices ?? []);
     const options = Object.keys(optionsOf(command)).map((key) => `--${optionName(key)}`);
     const names = parameters.find((argument) => argument.names !== undefined)?.names;
-    places.set(command.name, { words: [...choices, ...options, '--help'], names });
+    offers.set(command.name, { words: [...choices, ...options, '--help'], names });
   }
   add('', 'help', '--help', '--version');
-  return places;
+  return offers;
 }
 
 /** Maps each option with fixed choices, such as `queue ls --sort`, to those choices. */

@@ -111,13 +111,13 @@ export async function saveSession(
     ? wanted
     : contextForUser(username, wanted, await store.read());
   const { nodes, ca, ...rest } = context;
-  const place = {
+  const connection = {
     ...markOf(rest),
     nodes,
     ...client.learnedNodes(),
     ...(ca === undefined ? {} : { ca }),
   };
-  await store.save(name, { ...place, username, ...tokens }, { makeCurrent });
+  await store.save(name, { ...connection, username, ...tokens }, { makeCurrent });
   return { name, username };
 }
 

@@ -7,8 +7,8 @@ import { type Item, type Kind, keyOf } from '../../client/internal.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { CommandError } from '../command-error.ts';
 
-export const invalid = (place: string, cause: string) =>
-  new CommandError('invalid_definitions', `${place}: ${cause}`);
+export const invalid = (location: string, cause: string) =>
+  new CommandError('invalid_definitions', `${location}: ${cause}`);
 
 /** The sentence that says how to give a grant that the import has left out. */
 export const grantByHand = (
@@ -30,7 +30,7 @@ export interface Skipped {
   readonly kind: string;
   readonly name: string;
   readonly reason: string;
-  /** Its place in the file: a JSON pointer, or `file:line`. */
+  /** Its location in the file: a JSON pointer, or `file:line`. */
   readonly path: string;
 }
 
@@ -41,7 +41,7 @@ export class Conversion {
   readonly #origins = new Map<string, string>();
   readonly #defined = new Map<string, Item>();
 
-  /** Converts a JSON pointer into `definitions` to a place in the file. */
+  /** Converts a JSON pointer into `definitions` to a location in the file. */
   originOf(path: string): string {
     return this.#origins.get(path.split('/', 3).join('/')) ?? '';
   }

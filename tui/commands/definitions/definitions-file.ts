@@ -39,7 +39,7 @@ export interface DefinitionsFile {
   /** The parts of another broker's file that have no equivalent. */
   readonly skipped: readonly (Omit<Skipped, 'path'> & { readonly at: string })[];
   /** Returns `file:line` for a JSON pointer into `definitions`. */
-  placeOf(path: string): string;
+  locationOf(path: string): string;
 }
 
 /**
@@ -108,7 +108,7 @@ function definitionsOf(
   const value = parsed?.value;
   const inFile = (path: string) => (parsed ? `${name}:${parsed.lineOf(path)}` : path);
   const converted = isRabbitMq(value) ? fromRabbitMq(value) : mosquitto;
-  const placeOf = (path: string) => inFile(converted?.originOf(path) ?? path);
+  const locationOf = (path: string) => inFile(converted?.originOf(path) ?? path);
   const unset: Issue[] = [];
   const filled = converted?.definitions ?? withVariables(value, context.shell.env, unset);
   const { definitions, issues } = checkDefinitions(filled);
@@ -116,7 +116,7 @@ function definitionsOf(
     ...(converted?.issues ?? unset).map(({ path, message }) => invalid(inFile(path), message)),
     ...issues
       .slice(0, mistakesShownMax)
-      .map(({ path, message }) => invalid(placeOf(path), message)),
+      .map(({ path, message }) => invalid(locationOf(path), message)),
   ].slice(0, mistakesShownMax);
   const last = mistakes.pop();
   for (const { message } of mistakes) {
@@ -129,7 +129,7 @@ function definitionsOf(
     ...rest,
     at: inFile(path),
   }));
-  return { definitions, skipped, placeOf };
+  return { definitions, skipped, locationOf };
 }
 
 /**

@@ -41,10 +41,10 @@ export function rowText(row: ChangeRow): string {
     const shown = withUnit(kind as Kind, field, value);
     return typeof shown === 'string' && /^\S+$/.test(shown) ? shown : JSON.stringify(shown);
   };
-  const place = action === 'conflict' || action === 'skip' ? ` (${at})` : '';
+  const location = action === 'conflict' || action === 'skip' ? ` (${at})` : '';
   const reason = action === 'keep' ? `Only on the broker. ${row.reason ?? ''}`.trim() : row.reason;
   return [
-    `${signs[action]} ${kind} ${name}${reason === undefined ? '' : `: ${reason}`}${place}`,
+    `${signs[action]} ${kind} ${name}${reason === undefined ? '' : `: ${reason}`}${location}`,
     ...fields.map(({ field, from, to }) => {
       if (from === to) {
         return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;

@@ -126,7 +126,7 @@ async function planFile(name: string, prune: boolean, context: CommandContext) {
 }
 
 function toRow(source: DefinitionsFile, { path, ...change }: Change): ChangeRow {
-  return path === undefined ? change : { ...change, at: source.placeOf(path) };
+  return path === undefined ? change : { ...change, at: source.locationOf(path) };
 }
 
 /** Makes the changes and returns them. An error names the definition that the node refused. */

@@ -167,7 +167,7 @@ test("a copied directory is never mixed up with this machine's, and the plan lis
     assert.match(corrected.out, /conf.d\/a.conf, \S+copy\/conf.d\/passwd/);
   }));
 
-test('a file that cannot be imported is refused with its place and the way out, and changes nothing', () =>
+test('a file that cannot be imported is refused with its location and a fix, and changes nothing', () =>
   withAdmin(async ({ apply, run }) => {
     const refusals: [Record<string, string>, RegExp][] = [
       [

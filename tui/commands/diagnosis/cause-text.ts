@@ -86,8 +86,8 @@ export async function fetchVerdicts(ranked: readonly AffectedGroup[], context: C
 function rankedGroups(causes: readonly BrokerCause[]): AffectedGroup[] {
   return causes
     .filter((cause) => adviceOfBroker(cause) === undefined)
-    .flatMap(({ affected }) => affected.map((group, place) => ({ group, place })))
-    .sort((a, b) => bySeverity(a.group, b.group) || a.place - b.place)
+    .flatMap(({ affected }) => affected.map((group, rank) => ({ group, rank })))
+    .sort((a, b) => bySeverity(a.group, b.group) || a.rank - b.rank)
     .map(({ group }) => group);
 }
 

@@ -22,14 +22,14 @@ export class RealPipes {
   /** Returns a new pipe. Undefined if the system needs none, or cannot make one. */
   take(): Pipe | undefined {
     // A container with a read-only file system still has /dev/shm.
-    const places = process.platform === 'linux' ? [tmpdir(), '/dev/shm'] : [];
-    for (const place of places) {
+    const candidates = process.platform === 'linux' ? [tmpdir(), '/dev/shm'] : [];
+    for (const candidate of candidates) {
       try {
         if (this.#spare.length === 0) {
-          this.#makeIn(place);
+          this.#makeIn(candidate);
         }
       } catch {
-        // The next place may work, and without a pipe the program still runs.
+        // The next directory may work, and without a pipe the program still runs.
       }
     }
     return this.#spare.pop();
@@ -43,8 +43,8 @@ export class RealPipes {
     }
   }
 
-  #makeIn(place: string): void {
-    const directory = mkdtempSync(join(place, 'chasqui-work-'));
+  #makeIn(candidate: string): void {
+    const directory = mkdtempSync(join(candidate, 'chasqui-work-'));
     try {
       const names = Array.from({ length: pipesAtOnce }, (_, index) => String(index));
       const env = { PATH: `/usr/bin:/bin:${process.env.PATH}` };

@@ -17,7 +17,7 @@ import { shownMessage } from './manage-commands.ts';
 /** A message, and its state in its queue. */
 export interface QueuedMessage {
   readonly message: MessageStatus;
-  readonly place: MessageStatus['groups'][number];
+  readonly groupStatus: MessageStatus['groups'][number];
 }
 
 /**
@@ -29,13 +29,13 @@ export async function waitingMessage(
   context: CommandContext,
 ): Promise<QueuedMessage> {
   const message = await shownMessage(id, context);
-  const place = message.groups.find((group) => group.kind === 'queue' && group.name === name);
-  if (place === undefined) {
+  const groupStatus = message.groups.find((group) => group.kind === 'queue' && group.name === name);
+  if (groupStatus === undefined) {
     throw new CommandError('message_not_found', `Queue ${name} has no message ${id}.`);
   }
-  const { state } = place;
+  const { state } = groupStatus;
   if (state === 'ready' || state === 'scheduled') {
-    return { message, place };
+    return { message, groupStatus };
   }
   const fact =
     state === 'leased' || state === 'acked' ? `ran meanwhile, and is ${state}` : `is ${state}`;
@@ -61,10 +61,10 @@ async function* browsed(
  * knows its count.
  */
 async function countBehind(
-  { message, place }: QueuedMessage,
+  { message, groupStatus }: QueuedMessage,
   context: CommandContext,
 ): Promise<number> {
-  const { blocks = 0, blockedBy, name, state } = place;
+  const { blocks = 0, blockedBy, name, state } = groupStatus;
   if (blockedBy === undefined || state !== 'ready') {
     return blocks;
   }
@@ -99,7 +99,7 @@ export async function overtakingText(
  * postponement, because the rule tests the correction itself.
  */
 export function keptDueTime(queued: QueuedMessage | undefined) {
-  const { dueAt, attempts, postponed } = queued?.place ?? {};
+  const { dueAt, attempts, postponed } = queued?.groupStatus ?? {};
   return dueAt !== undefined && attempts === 0 && !postponed ? { deliverAt: dueAt } : {};
 }
 
@@ -110,7 +110,7 @@ export async function keptExpiry(
   queued: QueuedMessage | undefined,
   { client, call }: CommandContext,
 ) {
-  const expiresAt = queued?.place.expiresAt;
+  const expiresAt = queued?.groupStatus.expiresAt;
   if (expiresAt === undefined) {
     return {};
   }
@@ -133,11 +133,14 @@ export function requireCapacity(group: Queue | Subscription, bytes: number): voi
 }
 
 /** The dedup id of a message, if its queue keeps jobs unique. */
-async function uniqueIdOf({ message: { dedupId }, place }: QueuedMessage, context: CommandContext) {
+async function uniqueIdOf(
+  { message: { dedupId }, groupStatus }: QueuedMessage,
+  context: CommandContext,
+) {
   if (dedupId === '') {
     return undefined;
   }
-  const { options } = await (await context.client()).queues.info(place.name, context.call);
+  const { options } = await (await context.client()).queues.info(groupStatus.name, context.call);
   if (options.dedupUntil !== 'end') {
     return undefined;
   }
@@ -179,7 +182,7 @@ export async function replacingFields(queued: QueuedMessage | undefined, context
   // `replace` drops the newest job with the id. That is another one if this job was redriven, or
   // has a successor.
   const newest = await (await context.client())
-    .queue(queued.place.name)
+    .queue(queued.groupStatus.name)
     .find(dedupId, context.call);
   if (
     newest !== undefined &&
@@ -197,18 +200,18 @@ export async function replacingFields(queued: QueuedMessage | undefined, context
  * to it.
  */
 export async function removeOriginal(
-  { message: { id }, place }: QueuedMessage,
+  { message: { id }, groupStatus }: QueuedMessage,
   context: CommandContext,
 ) {
   const { messages, queues } = await context.client();
   const { state, reason, attempts } = (await messages.status(id, context.call)).groups[0]!;
-  const ran = state === 'leased' || state === 'acked' || attempts > place.attempts;
+  const ran = state === 'leased' || state === 'acked' || attempts > groupStatus.attempts;
   if (state === 'leased' || state === 'acked' || state === 'expired') {
     return { deleted: false, ran };
   }
   if (state === 'dropped') {
     return { deleted: reason === 'replaced', ran };
   }
-  await queues.messages.remove(place.name, id, context.call);
+  await queues.messages.remove(groupStatus.name, id, context.call);
   return { deleted: true, ran };
 }

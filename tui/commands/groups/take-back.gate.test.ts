@@ -41,7 +41,7 @@ test('a hung worker loses its message, and its signal aborts at the next extensi
     assert.is((await chasqui.queue('q').browse()).messages[0]?.attempts, 1);
   }));
 
-test('a worker with free places that gets a taken-back message again stops the old handler, and begins anew', () =>
+test('a worker with free slots that gets a taken-back message again stops the old handler, and begins anew', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --lease 1h');
     const [{ id }] = (await run('queue send q 1')).rows;

@@ -95,9 +95,11 @@ async function* lettersOf(
   for (const id of new Set(ids)) {
     // The redrive itself reports an id that is no dead letter.
     const status = await messages.status(id, context.call).catch(() => undefined);
-    const place = status?.groups.find(({ name, state }) => name === queue && state === 'dead');
-    if (status && place) {
-      yield { ...status, ...place };
+    const groupStatus = status?.groups.find(
+      ({ name, state }) => name === queue && state === 'dead',
+    );
+    if (status && groupStatus) {
+      yield { ...status, ...groupStatus };
     }
   }
 }

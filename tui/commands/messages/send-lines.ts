@@ -96,8 +96,8 @@ class BatchSender {
     try {
       const results = await sendBatch(this.#context, messages, `${this.#key}.${this.#batches}`);
       this.sent += results.filter((result) => !('error' in result)).length;
-      return results.map((result, place) =>
-        'error' in result ? { line: lines[place]!.number, ...result } : result,
+      return results.map((result, index) =>
+        'error' in result ? { line: lines[index]!.number, ...result } : result,
       );
     } catch (error) {
       if (this.sent > 0) {

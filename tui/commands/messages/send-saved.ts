@@ -48,7 +48,7 @@ export async function* sendSaved(
       tally.batches += 1;
       const key = `${options.idempotencyKey}.${tally.batches}`;
       const results = await sendCopies(context, batch, options.fields, key);
-      const accepted = batch.filter((_, place) => !('error' in results[place]!));
+      const accepted = batch.filter((_, index) => !('error' in results[index]!));
       tally.sent += accepted.length;
       tally.lastLine = accepted.at(-1)?.number ?? tally.lastLine;
       yield* results;
@@ -127,13 +127,13 @@ async function sendCopies(
   const copies = batch.map((line) => copyOf(line, fields));
   try {
     const results = await sendBatch(context, copies, idempotencyKey);
-    return results.map((result, place) =>
-      'error' in result ? { line: batch[place]!.number, ...result } : result,
+    return results.map((result, index) =>
+      'error' in result ? { line: batch[index]!.number, ...result } : result,
     );
   } catch (error) {
     const issue = error instanceof ChasquiError ? error.issues[0] : undefined;
-    const [, place, field] = /messages\/(\d+)\/(.+)/.exec(issue?.path ?? '') ?? [];
-    const line = batch[Number(place)];
+    const [, index, field] = /messages\/(\d+)\/(.+)/.exec(issue?.path ?? '') ?? [];
+    const line = batch[Number(index)];
     throw issue && line ? usageError(`Line ${line.number}: ${field} ${issue.message}.`) : error;
   }
 }

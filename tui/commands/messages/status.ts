@@ -11,8 +11,8 @@ import { details, text } from '../print/view.ts';
 import { messageDetails } from '../queues/message-view.ts';
 import { decodingOf, decodingOptions } from './decoding-options.ts';
 
-function placeDetails(
-  place: MessageStatus['groups'][number],
+function groupStatusDetails(
+  groupStatus: MessageStatus['groups'][number],
 ): (readonly [label: string, text: string])[] {
   const {
     attempts,
@@ -24,23 +24,25 @@ function placeDetails(
     leaseUntil,
     name,
     reason,
-  } = place;
+  } = groupStatus;
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
   const why = reason === undefined ? '' : `, ${reasonText(reason)}`;
   const movedTo = events.at(-1)?.movedTo;
-  const blocked = place.blockedBy === undefined ? '' : `, blocked by ${place.blockedBy}`;
-  const blocking = place.blocks === undefined ? '' : `, blocks ${place.blocks} more of its key`;
+  const blocked =
+    groupStatus.blockedBy === undefined ? '' : `, blocked by ${groupStatus.blockedBy}`;
+  const blocking =
+    groupStatus.blocks === undefined ? '' : `, blocks ${groupStatus.blocks} more of its key`;
   return [
     [
       `${kind} ${name}`,
       movedTo
         ? `dead letter, moved to ${movedTo.queue}`
-        : `${stateWord(place)}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
+        : `${stateWord(groupStatus)}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
     ],
-    ...(place.progress === undefined
+    ...(groupStatus.progress === undefined
       ? []
-      : [['', `progress ${progressText(place.progress)}`] as const]),
+      : [['', `progress ${progressText(groupStatus.progress)}`] as const]),
     ...(eventsMissing
       ? [['', 'earlier events are no longer in the log, or too far back'] as const]
       : []),
@@ -63,7 +65,7 @@ export const status = defineCommand({
     return text((message: MessageStatus | (MessageStatus & ResultFields)) =>
       details([
         ['message', message.id],
-        ...message.groups.flatMap(placeDetails),
+        ...message.groups.flatMap(groupStatusDetails),
         ['went to', hiddenText({ subscription: message.hiddenSubscriptions }) || undefined],
         ...messageDetails(message, decoding),
         ['result', 'resultBase64' in message ? readableResult(message) : undefined],

@@ -129,15 +129,15 @@ test('a file is read as Windows saves it: with a byte order mark, and in UTF-16'
     Buffer.from(utf16).swap16(),
     Buffer.from(marked).swap16(),
   ];
-  for (const [place, file] of saved.entries()) {
+  for (const [index, file] of saved.entries()) {
     for (const size of [1, 3, 1000]) {
       const pieces = Array.from({ length: Math.ceil(file.length / size) }, (_, n) =>
         file.subarray(n * size, (n + 1) * size),
       );
       const read = await lines({ ...none, argument: '-', stdin: stdin(...pieces) });
-      assert.equal(read, ['{"n":1}', 'Grüße 😀'], `${place}, ${size} bytes at a time`);
+      assert.equal(read, ['{"n":1}', 'Grüße 😀'], `${index}, ${size} bytes at a time`);
     }
-    assert.is(decodeText(file).toString(), text, `${place} as a whole`);
+    assert.is(decodeText(file).toString(), text, `${index} as a whole`);
   }
 });
 

@@ -32,7 +32,7 @@ function isNodeError(error: unknown): error is NodeError {
   return error instanceof Error && isErrorCode(String((error as Partial<NodeError>).code));
 }
 
-/** The place that shows an error. The screen has keys for most steps, so it gets fewer commands. */
+/** Where an error is shown. The screen has keys for most steps, so it gets fewer commands. */
 type Reader = 'shell' | 'screen';
 
 export function describeError(error: unknown, reader: Reader = 'shell'): ErrorReport {

@@ -52,10 +52,10 @@ const aimed = (report: ErrorReport, target: Target): ErrorReport => ({
   message: aimCommands(report.message, target),
 });
 
-function write(report: ErrorReport, place: string, shell: Shell, json: boolean): number {
+function write(report: ErrorReport, location: string, shell: Shell, json: boolean): number {
   const line = json
     ? safeJson({ error: report })
-    : safeText(`chasqui: ${place}${report.message} (${report.code})`);
+    : safeText(`chasqui: ${location}${report.message} (${report.code})`);
   shell.writeError(`${line}\n`);
   return report.exitCode;
 }

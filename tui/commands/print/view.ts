@@ -15,7 +15,7 @@ export interface TableColumn<Row> {
    * Marks a table column whose title is hidden while its cells are empty. Such columns come last.
    */
   readonly isOptional?: true;
-  /** Marks a table column that keeps its place, but takes no room while its cells are empty. */
+  /** Marks a table column that keeps its position, but takes no space while its cells are empty. */
   readonly isLeftOutIfEmpty?: true;
   /** Marks a table column of long ids that the user copies, so it is never narrowed. */
   readonly isUncut?: true;

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../command-error.ts';
 
-export interface StorePlace {
+export interface StoreLocation {
   /** The node's data directory. */
   readonly data: string;
   /** URL of the database in which the node stores its data. */
@@ -17,7 +17,7 @@ const storeFiles = ['chasqui.db', 'store.json', join('n1', 'chasqui.db')];
  * looked with the same settings.
  * @throws CommandError `usage`
  */
-export function refuseForgottenStore(now: StorePlace, before: StorePlace): void {
+export function refuseForgottenStore(now: StoreLocation, before: StoreLocation): void {
   const hasData = (data: string): boolean =>
     storeFiles.some((file) => existsSync(join(data, file)));
   refuse(now.data, before.data, hasData);
@@ -37,6 +37,6 @@ function refuse(now: string, before: string, hasStore: (path: string) => boolean
   );
 }
 
-function sqliteFile({ store }: StorePlace): string | undefined {
+function sqliteFile({ store }: StoreLocation): string | undefined {
   return store.startsWith('sqlite:') ? resolve(store.slice('sqlite:'.length)) : undefined;
 }

@@ -16,7 +16,7 @@ import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { parsePemOption, storeCaVariable, withStoreCa } from './authority-settings.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
-import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
+import { refuseForgottenStore, type StoreLocation } from './forgotten-store.ts';
 import {
   type ConfigFile,
   type Env,
@@ -72,8 +72,8 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   const before = mergeVariables(file && { ...file, variables: file.before }, env, variables);
   const options = { data: typed.data, store: typed.store, config: typed.config };
   refuseForgottenStore(
-    placeOf(options, merged, fromHome),
-    placeOf(options, before, (path) => path),
+    locationOf(options, merged, fromHome),
+    locationOf(options, before, (path) => path),
   );
   return merged;
 }
@@ -92,7 +92,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
   checkMqtt(given);
   return {
     ...toFields(given),
-    ...storePlace(typed, env),
+    ...storeLocationOf(typed, env),
     ...tlsOf(given),
     node: nodeName(given.node),
     listen,
@@ -162,8 +162,8 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
 }
 
 /** The data directory and store that a node would use with these options. */
-export function storePlace(typed: StoreOptions, env: Env): StorePlace {
-  const { data, store } = placeOf(typed, env, fromHome);
+export function storeLocationOf(typed: StoreOptions, env: Env): StoreLocation {
+  const { data, store } = locationOf(typed, env, fromHome);
   return { data, store: withStoreCa(store, env) };
 }
 
@@ -172,23 +172,23 @@ export function storePlace(typed: StoreOptions, env: Env): StorePlace {
  * @throws CommandError `usage` if the settings name no store, and the node of the data directory
  * uses another one
  */
-export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<StorePlace> {
+export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<StoreLocation> {
   const env = nodeVariables(typed, shellEnv);
-  const place = storePlace(typed, env);
+  const location = storeLocationOf(typed, env);
   const { store: named = typed.store } = fromVariables(storeOptions, typed, env);
   if (named !== undefined) {
-    return place;
+    return location;
   }
   const { requireDefaultStore } = await import('../../../broker/offline/stopped-store.ts');
-  await unlessRefused(requireDefaultStore(place.store, place.data));
-  return place;
+  await unlessRefused(requireDefaultStore(location.store, location.data));
+  return location;
 }
 
 /**
  * Refuses a store that the running node of the data directory does not use.
  * @throws CommandError `data_in_use`
  */
-export async function refuseOtherStore({ store, data }: StorePlace): Promise<void> {
+export async function refuseOtherStore({ store, data }: StoreLocation): Promise<void> {
   const { lastStoreUnless } = await import('../../../broker/offline/stopped-store.ts');
   const other = await lastStoreUnless(store, data);
   if (other !== undefined) {
@@ -208,19 +208,19 @@ export async function prepareStore(
   ...otherStores: string[]
 ) {
   const env = nodeVariables(typed, shellEnv);
-  const place = await locateStore(typed, shellEnv);
+  const location = await locateStore(typed, shellEnv);
   const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
   const files = plugin.map((file) => fromHome(file, env));
   const { loadStorePlugins } = await import('../../../broker/plugins/load-plugins.ts');
-  await unlessRefused(loadStorePlugins(files, [place.store, ...otherStores]));
-  return place;
+  await unlessRefused(loadStorePlugins(files, [location.store, ...otherStores]));
+  return location;
 }
 
-function placeOf(
+function locationOf(
   typed: StoreOptions,
   env: Env,
   expand: (path: string, env: Env) => string,
-): StorePlace {
+): StoreLocation {
   const given = { ...typed, ...fromVariables(storeOptions, typed, env) };
   // Usually an unset shell variable. An empty path would mean the current directory.
   if (given.data === '') {

@@ -97,17 +97,17 @@ function refuseAmbiguous({ name, line, beforeComment, hasBareHash }: Setting, pa
   if (!critical.includes(name)) {
     return;
   }
-  const place = `${path}, line ${line}`;
+  const location = `${path}, line ${line}`;
   if (beforeComment !== undefined) {
     throw usageError(
-      `${place}: put the comment on a line of its own, or the value in quotes if "#" belongs to it.`,
+      `${location}: put the comment on a line of its own, or the value in quotes if "#" belongs to it.`,
     );
   }
   if (!hasBareHash || !name.endsWith('SECRET')) {
     return;
   }
   throw usageError(
-    `${place}: put the secret in quotes if "#" belongs to it. Earlier versions ended it there: to stay in a cluster that runs with it, leave out "#" and what follows.`,
+    `${location}: put the secret in quotes if "#" belongs to it. Earlier versions ended it there: to stay in a cluster that runs with it, leave out "#" and what follows.`,
   );
 }
 
@@ -128,13 +128,17 @@ export function mergeVariables(
   return { ...file?.variables, ...Object.fromEntries(set) };
 }
 
-function refuseUnknown(names: readonly string[], known: ReadonlySet<string>, place: string): void {
+function refuseUnknown(
+  names: readonly string[],
+  known: ReadonlySet<string>,
+  location: string,
+): void {
   const unknown = names.find((name) => !known.has(name));
   if (unknown === undefined) {
     return;
   }
   throw usageError(
-    `${unknown} in ${place} is no setting of a node; there are ${[...known].join(', ')}.`,
+    `${unknown} in ${location} is no setting of a node; there are ${[...known].join(', ')}.`,
   );
 }
 

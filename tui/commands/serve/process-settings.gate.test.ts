@@ -20,9 +20,9 @@ const ourFlags = withNodeSettings({ execArgv: [], env: {} }).execArgv;
 for (const command of ['serve', 'up']) {
   test(`${command} runs its node with the settings, in the process that the user started`, () =>
     withTemporaryDirectory(async (directory) => {
-      const place = ['--data', directory, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
+      const nodeArgs = ['--data', directory, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
       const env = { ...noSettings, HOME: directory, XDG_CONFIG_HOME: directory };
-      const node = spawnChasqui([command, ...place, '--json'], { env });
+      const node = spawnChasqui([command, ...nodeArgs, '--json'], { env });
       try {
         await waitUntil('it serves', () => node.out().endsWith('\n'), slowly);
         const read = (name: string) =>

@@ -16,7 +16,7 @@ interface Start {
   readonly options?: readonly string[];
 }
 
-interface Place {
+interface StartRig {
   /** Runs `chasqui serve` and waits until it serves. */
   started(start: Start): Promise<Spawned>;
   /** The output and exit code of a node that refuses to start. */
@@ -24,12 +24,12 @@ interface Place {
 }
 
 /** Provides a directory and a ZooKeeper for starting one-node clusters. */
-function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
+function withStartRig(body: (rig: StartRig) => Promise<void>): Promise<void> {
   return withCoordinator((coordinator) =>
     withTemporaryDirectory(async (directory) => {
       const spawned: Spawned[] = [];
       const serve = ({ data, cluster, options = [] }: Start) => {
-        const place = [
+        const nodeArgs = [
           `--data=${join(directory, data)}`,
           '--listen=http://127.0.0.1:0',
           '--log-level=silent',
@@ -39,7 +39,7 @@ function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
           '--peer-listen=127.0.0.1:0',
           '--expect-nodes=1',
         ];
-        const args = ['serve', ...place, ...(cluster === undefined ? [] : among), ...options];
+        const args = ['serve', ...nodeArgs, ...(cluster === undefined ? [] : among), ...options];
         const process = spawnChasqui(args, {
           env: { CHASQUI_NODE_CLUSTER_SECRET: 'a secret of tests' },
         });
@@ -73,7 +73,7 @@ async function stop({ child, ended }: Spawned): Promise<void> {
 }
 
 test('a node that does not fit its cluster refuses to start, and says why in one sentence', () =>
-  withPlace(async ({ started, refusal }) => {
+  withStartRig(async ({ started, refusal }) => {
     await stop(await started({ data: 'alone', options: ['--partitions=4'] }));
     const first = await started({
       data: 'first',

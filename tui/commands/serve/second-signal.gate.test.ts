@@ -20,8 +20,15 @@ test('a node that something keeps from stopping ends at the second signal', () =
   withTemporaryDirectory(async (directory) => {
     const plugin = join(directory, 'stuck.mjs');
     writeFileSync(plugin, stuckListener);
-    const place = ['--data', directory, '--log-level', 'silent', '--config', 'none'];
-    const node = spawnChasqui(['serve', ...place, '--plugin', plugin, '--listen', 'stuck://here']);
+    const nodeArgs = ['--data', directory, '--log-level', 'silent', '--config', 'none'];
+    const node = spawnChasqui([
+      'serve',
+      ...nodeArgs,
+      '--plugin',
+      plugin,
+      '--listen',
+      'stuck://here',
+    ]);
     try {
       await waitUntil('it serves', () => node.out() !== '');
       node.child.kill('SIGTERM');

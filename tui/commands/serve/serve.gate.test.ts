@@ -161,8 +161,8 @@ test('a file that a setting names and nobody can use stops the start, is named, 
       ],
       [['--data', ''], '--data is empty: name a directory, or leave it out.'],
     ] as const) {
-      const place = wrong[0] === '--data' ? [] : ['--data', data];
-      const ran = await runCommandLine(['serve', ...place, ...anywhere, ...quiet, ...wrong]);
+      const nodeArgs = wrong[0] === '--data' ? [] : ['--data', data];
+      const ran = await runCommandLine(['serve', ...nodeArgs, ...anywhere, ...quiet, ...wrong]);
       assert.equal([ran.exitCode, ran.err], [2, `chasqui: ${sentence} (usage)\n`]);
       assert.not(existsSync(data));
     }
@@ -211,11 +211,11 @@ test('invalid options of serve and up are usage errors that name valid values', 
 test('a login from another store is called that, and each way out works', () =>
   withCommands(async ({ directory, run }) => {
     const url = await closedUrl();
-    const place = ['--data', join(directory, 'own'), '--listen', url, ...quiet];
-    const second = [...place, '--store', `sqlite:${join(directory, 'second.db')}`];
+    const nodeArgs = ['--data', join(directory, 'own'), '--listen', url, ...quiet];
+    const second = [...nodeArgs, '--store', `sqlite:${join(directory, 'second.db')}`];
     const whoami = () => run('whoami --context local');
 
-    await whileRunning(['up', ...place], async () => {
+    await whileRunning(['up', ...nodeArgs], async () => {
       const refused = await run(['up', ...second]);
       assert.match(refused.err, /directory, with the store sqlite:\S+chasqui.db. Stop it first/);
     });
@@ -225,12 +225,12 @@ test('a login from another store is called that, and each way out works', () =>
       assert.match((await whoami()).err, /^chasqui: This login belongs to another store\./);
     });
 
-    await whileRunning(['serve', ...place], async ({ shell }) => {
+    await whileRunning(['serve', ...nodeArgs], async ({ shell }) => {
       assert.not.match(shell.err(), 'none yet');
       assert.is((await whoami()).rows[0].username, 'admin');
     });
 
-    for (const options of [second, place]) {
+    for (const options of [second, nodeArgs]) {
       await whileRunning(['up', ...options], async () =>
         assert.is((await whoami()).rows[0].admin, true),
       );

@@ -96,10 +96,10 @@ for (const [name, withServer] of Object.entries({
     withSmallDisk('400m', (disk) =>
       withServer(
         (server) =>
-          withBackup(server, async ({ store, data, file, place }) => {
+          withBackup(server, async ({ store, data, file, storeArgs }) => {
             leaveFree(disk, 40 * mebibyte);
             assert.match(
-              (await storage('restore', file, ...place)).err,
+              (await storage('restore', file, ...storeArgs)).err,
               /needs \d+ MiB on the disk of/,
             );
             assert.not(existsSync(data));
@@ -110,7 +110,7 @@ for (const [name, withServer] of Object.entries({
               assert.match(refused.err, 'no disk space is left for');
               assert.equal(readdirSync(tiny), []);
             });
-            await succeed('verify', ...place);
+            await succeed('verify', ...storeArgs);
           }),
         [],
         disk,

@@ -38,14 +38,14 @@ export const copy = defineCommand({
   client: false,
   view: () => text(copiedText),
   async run({
-    options: { to: typed, toFile, acceptWeakDurability, ...place },
+    options: { to: typed, toFile, acceptWeakDurability, ...source },
     context,
   }): Promise<Copied> {
     const to = toFile === undefined ? typed : readUrl(toFile);
     if (to === undefined || (typed !== undefined && toFile !== undefined)) {
       throw usageError('Say where to: either --to URL or --to-file FILE.');
     }
-    const { store: from } = await prepareStore(place, context.shell.env, to);
+    const { store: from } = await prepareStore(source, context.shell.env, to);
     const { copyStore } = await import('../../../broker/offline/copy-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number, rows: number) =>

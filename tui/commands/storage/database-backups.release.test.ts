@@ -72,33 +72,33 @@ test("MySQL: a running node's backup is restored under the same name, also after
   withBackup(await servers.MySQL.get(), checkRoundTrip));
 
 testEach('a backup writes nothing, and a refused restore changes nothing', async (backedUp) => {
-  const { store, directory, data, file, place } = backedUp;
+  const { store, directory, data, file, storeArgs } = backedUp;
   const rows = await hashRows(backedUp);
-  await succeed('backup', join(directory, 'second.db'), ...place);
+  await succeed('backup', join(directory, 'second.db'), ...storeArgs);
 
   const damaged = join(directory, 'damaged.db');
   writeFileSync(damaged, damage(readFileSync(file)));
-  assert.match((await storage('restore', damaged, ...place)).err, 'so nothing was restored');
+  assert.match((await storage('restore', damaged, ...storeArgs)).err, 'so nothing was restored');
   assert.is(await hashRows(backedUp), rows);
   assert.not(existsSync(data));
 
-  const refused = await withStore(store, () => storage('restore', file, ...place));
+  const refused = await withStore(store, () => storage('restore', file, ...storeArgs));
   assert.is(refused.exitCode, 6);
 });
 
 testEach(
   'a restore saves damaged rows, and the rest of a store that lacks tables',
   async (backedUp) => {
-    const { server, database, store, file, place } = backedUp;
+    const { server, database, store, file, storeArgs } = backedUp;
     const column = { table: 'log_segments', name: 'bodies' };
     assert.ok((await server.flipBit(database, column, Buffer.from('a79'))) > 0);
 
-    const first = await succeed('restore', file, ...place);
+    const first = await succeed('restore', file, ...storeArgs);
     assert.is((await storage('verify', first.before)).exitCode, 3);
-    await succeed('verify', ...place);
+    await succeed('verify', ...storeArgs);
 
     await server.ask(database, 'drop table knex_migrations, epochs, node');
-    const second = await succeed('restore', file, ...place);
+    const second = await succeed('restore', file, ...storeArgs);
     assert.ok(readFileSync(second.before).includes('a79'));
     assert.not(await hasLaterQueue(store));
   },
@@ -128,13 +128,13 @@ testEach(
 testOnce(
   'a backup refuses a recorded loss and a newer schema, and a restore ends the loss',
   async (backedUp) => {
-    const { server, database, store, directory, file, place } = backedUp;
-    const refusalOf = async (...args: string[]) => (await storage(...args, ...place)).err;
+    const { server, database, store, directory, file, storeArgs } = backedUp;
+    const refusalOf = async (...args: string[]) => (await storage(...args, ...storeArgs)).err;
     const next = join(directory, 'next.db');
 
     await server.ask(database, "insert into seen_loss values (1, 'c0de', 0, 'it is gone')");
     assert.match(await refusalOf('backup', next), /would hide a loss \(it is gone\).* c0de/);
-    await succeed('restore', file, ...place);
+    await succeed('restore', file, ...storeArgs);
     assert.not(await hasLaterQueue(store));
 
     await server.ask(database, "insert into knex_migrations (name) values ('0099-later')");
@@ -147,10 +147,10 @@ testOnce(
 testOnce(
   'an interrupted restore is saved if its first file is in another data directory',
   async (backedUp) => {
-    const { store, directory, file, place } = backedUp;
+    const { store, directory, file, storeArgs } = backedUp;
     await interruptRestore(backedUp);
     assert.match(
-      (await storage('backup', join(directory, 'next.db'), ...place)).err,
+      (await storage('backup', join(directory, 'next.db'), ...storeArgs)).err,
       'is unfinished',
     );
 
@@ -190,12 +190,12 @@ testEach(
     const { server, directory, data, file } = backedUp;
     const { program } = unpackRelease(newestRelease);
     const store = server.url(await server.createDatabase());
-    const place = ['--store', store, '--data', data];
+    const storeArgs = ['--store', store, '--data', data];
     const old = join(directory, 'old.db');
 
     await withServe(async (serve) => {
       const node = await (await serve(store, [], { data, program })).ready();
-      await succeed('backup', old, ...place);
+      await succeed('backup', old, ...storeArgs);
       assert.is((await node.stop()).code, 0);
 
       for (const args of [
@@ -213,14 +213,14 @@ testEach(
         assert.match(said, /restore .*is unfinished.* run chasqui storage restore/);
       }
 
-      await succeed('restore', old, ...place);
+      await succeed('restore', old, ...storeArgs);
       await (await serve(store, [], { data, program })).ready();
     });
   },
 );
 
 testEach('after SIGKILL at any moment, the store is old, refused or restored', async (backedUp) => {
-  const { store, data, file, place, server, database } = backedUp;
+  const { store, data, file, storeArgs, server, database } = backedUp;
   const oldId = await readStorageId(store);
   const hasTable = (table: string) =>
     server.ask(database, `select 1 from ${table} limit 1`).then(
@@ -234,18 +234,18 @@ testEach('after SIGKILL at any moment, the store is old, refused or restored', a
   ];
 
   for (const hasCome of moments) {
-    const { child, ended } = spawnChasqui(['storage', 'restore', file, ...place]);
+    const { child, ended } = spawnChasqui(['storage', 'restore', file, ...storeArgs]);
     let isOver = false;
     void ended.then(() => (isOver = true));
     await waitUntil('the moment has come', async () => isOver || hasCome());
     child.kill('SIGKILL');
     await ended;
 
-    const { exitCode, err } = await storage('verify', ...place);
+    const { exitCode, err } = await storage('verify', ...storeArgs);
     assert.ok(exitCode === 0 || err.includes('is unfinished'), err);
   }
 
-  await succeed('restore', file, ...place);
+  await succeed('restore', file, ...storeArgs);
   assert.is(await readStorageId(store), oldId);
   const [first] = readdirSync(data)
     .filter((name) => /^chasqui\.db\.before-[\w-]+$/.test(name))
@@ -255,11 +255,11 @@ testEach('after SIGKILL at any moment, the store is old, refused or restored', a
 
 testOnce(
   'a restore deletes the draft of one that was killed while it saved',
-  async ({ data, file, place }) => {
+  async ({ data, file, storeArgs }) => {
     mkdirSync(data);
     writeFileSync(join(data, 'chasqui.db.before-20260301T120000Z.unfinished'), 'half');
 
-    const { before } = await succeed('restore', file, ...place);
+    const { before } = await succeed('restore', file, ...storeArgs);
     assert.equal(readdirSync(data), [basename(before)]);
   },
 );
@@ -267,7 +267,7 @@ testOnce(
 testOnce(
   'a restore changes nothing if a row that no replica needs is unreadable',
   async (backedUp) => {
-    const { file, place } = backedUp;
+    const { file, storeArgs } = backedUp;
     const rows = await hashRows(backedUp);
     const backup = new Database(file);
     backup.prepare('insert into checkpoints values (999, 1, ?, 0)').run(Buffer.alloc(20_000, 'Q'));
@@ -280,19 +280,19 @@ testOnce(
     writeFileSync(file, bytes);
 
     await succeed('verify', file);
-    assert.match((await storage('restore', file, ...place)).err, 'backup.db is damaged');
+    assert.match((await storage('restore', file, ...storeArgs)).err, 'backup.db is damaged');
     assert.is(await hashRows(backedUp), rows);
   },
 );
 
 testOnce(
   'the contents that root saves belong to the owner of the data directory',
-  async ({ data, file, place }) => {
+  async ({ data, file, storeArgs }) => {
     const owner = process.getuid?.() === 0 ? 1234 : process.getuid!();
     mkdirSync(data);
     chownSync(data, owner, -1);
 
-    const { before } = await succeed('restore', file, ...place);
+    const { before } = await succeed('restore', file, ...storeArgs);
     assert.is(statSync(before).uid, owner);
   },
 );
@@ -353,10 +353,10 @@ test('a backup of SQLite is restored into each database, and comes back from the
 
     for (const [name, shared] of Object.entries(servers)) {
       const server = await shared.get();
-      const place = ['--store', server.url(await server.createDatabase()), '--data', directory];
-      await succeed('restore', file, ...place);
+      const storeArgs = ['--store', server.url(await server.createDatabase()), '--data', directory];
+      await succeed('restore', file, ...storeArgs);
       file = join(directory, `${name}.db`);
-      await succeed('backup', file, ...place);
+      await succeed('backup', file, ...storeArgs);
       assert.equal((await storage('verify', file)).rows, rows);
     }
   }));

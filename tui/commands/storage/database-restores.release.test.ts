@@ -48,19 +48,19 @@ for (const [name, shared] of Object.entries(servers)) {
       await assertRefused(backedUp, url, 'Restore as a user who may drop and create them');
       assert.ok(await hasLaterQueue(url));
 
-      await succeed('restore', backedUp.file, ...backedUp.place);
+      await succeed('restore', backedUp.file, ...backedUp.storeArgs);
       assert.not(await hasLaterQueue(url));
     }));
 
   test(`${name}: a restore changes nothing while another transaction has read a table`, async () =>
     withBackup(await shared.get(), async (backedUp) => {
-      const { server, database, store, file, place } = backedUp;
+      const { server, database, store, file, storeArgs } = backedUp;
       const idle = await server.openSession(database);
       await idle.ask('begin');
       await idle.ask('select count(*) from boots');
       await assertRefused(backedUp, store, 'End the open transactions').finally(() => idle.end());
 
-      await succeed('restore', file, ...place);
+      await succeed('restore', file, ...storeArgs);
     }));
 }
 
@@ -132,13 +132,13 @@ test('PostgreSQL: a view of a table stops a restore before it changes anything',
   }));
 
 test('MySQL: read-only transactions stop a restore, but no backup and no verification', async () =>
-  withBackup(await servers.MySQL.get(), async ({ server, directory, file, place }) => {
+  withBackup(await servers.MySQL.get(), async ({ server, directory, file, storeArgs }) => {
     await server.ask('mysql', 'set global transaction_read_only = 1');
     try {
-      await succeed('backup', join(directory, 'read-only.db'), ...place);
-      await succeed('verify', ...place);
+      await succeed('backup', join(directory, 'read-only.db'), ...storeArgs);
+      await succeed('verify', ...storeArgs);
 
-      const { err } = await storage('restore', file, ...place);
+      const { err } = await storage('restore', file, ...storeArgs);
       assert.match(err, 'is read-only (transaction_read_only is on)');
       assert.not.match(err, 'DROP DATABASE');
     } finally {
@@ -158,7 +158,7 @@ test('MySQL: a restore replaces a store that lacks the file of a table', () =>
     withBackup(server, async (backedUp) => {
       await damageLog(backedUp, rmSync);
 
-      const { exitCode, err } = await storage('restore', backedUp.file, ...backedUp.place);
+      const { exitCode, err } = await storage('restore', backedUp.file, ...backedUp.storeArgs);
       assert.is(exitCode, 0, err);
       assert.match(err, 'The table log_segments is saved only in part');
       assert.not(await hasLaterQueue(backedUp.store));
@@ -168,20 +168,20 @@ test('MySQL: a restore replaces a store that lacks the file of a table', () =>
 test('MySQL: if a damaged page crashes the server, the steps in the error of a restore work', () =>
   withMysql((server) =>
     withBackup(server, async (backedUp) => {
-      const { store, file, place } = backedUp;
+      const { store, file, storeArgs } = backedUp;
       await damageLog(backedUp, (path) => {
         const bytes = readFileSync(path);
         const at = bytes.lastIndexOf('a79');
         writeFileSync(path, bytes.fill('Z', at, at + 200));
       });
 
-      const { err } = await storage('restore', file, ...place);
+      const { err } = await storage('restore', file, ...storeArgs);
       const [steps] = /DROP DATABASE .*;/.exec(err) ?? assert.unreachable(err)!;
       await server.process.stop('SIGKILL');
       await server.process.start();
 
       await server.ask('mysql', steps!);
-      await succeed('restore', file, ...place);
+      await succeed('restore', file, ...storeArgs);
       assert.not(await hasLaterQueue(store));
     }),
   ));

@@ -30,11 +30,11 @@ test('a backup is verified and restored over a store or into an empty directory,
     assert.ok(verified.rows.length > 1);
     // A leftover write-ahead log, which SQLite would apply to the restored backup.
     writeFileSync(join(data, 'chasqui.db-wal'), 'of another database');
-    for (const place of [data, join(directory, 'empty')]) {
-      const { exitCode, err, rows } = await storage('restore', file, '--data', place);
+    for (const destination of [data, join(directory, 'empty')]) {
+      const { exitCode, err, rows } = await storage('restore', file, '--data', destination);
       assert.is(exitCode, 0, err);
-      assert.is(existsSync(`${rows[0].before}-wal`), place === data);
-      const again = await startNode(testNodeSettings(place));
+      assert.is(existsSync(`${rows[0].before}-wal`), destination === data);
+      const again = await startNode(testNodeSettings(destination));
       try {
         await again.router.getQueue(ann, 'before');
         assert.is(

@@ -35,12 +35,12 @@ export const verify = defineCommand({
     ),
   async *run({ args: { file }, options, context }) {
     const store = file === undefined ? options.store : `sqlite:${backupFile(file)}`;
-    const place = await prepareStore({ ...options, store }, context.shell.env);
-    const found = await verified(place.store, context);
+    const location = await prepareStore({ ...options, store }, context.shell.env);
+    const found = await verified(location.store, context);
     yield* found;
     if (file === undefined) {
       await adviseOnFailure(
-        place,
+        location,
         found.some((one) => 'error' in one),
         context,
       );

@@ -33,8 +33,8 @@ onLinux('the process list does not show the password of a store', () =>
       '127.0.0.1',
     );
     await once(database, 'listening');
-    const place = `127.0.0.1:${(database.address() as AddressInfo).port}/x`;
-    const store = `postgres://ana:secret@${place}`;
+    const address = `127.0.0.1:${(database.address() as AddressInfo).port}/x`;
+    const store = `postgres://ana:secret@${address}`;
     for (const args of [
       ['serve', '--listen', 'http://127.0.0.1:0', '--data', data, '--store', store],
       ['storage', 'info', `--store=${store}`],
@@ -43,7 +43,7 @@ onLinux('the process list does not show the password of a store', () =>
       try {
         await Promise.race([once(database, 'connection'), ended]);
         const shown = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-        assert.match(shown, `postgres://ana@${place}`);
+        assert.match(shown, `postgres://ana@${address}`);
         assert.not.match(shown, 'secret');
       } finally {
         child.kill('SIGKILL');

@@ -280,11 +280,11 @@ export const read = defineCommand({
     ]),
   async *run({ args: { topic }, options, context }) {
     const { count = countDefault, newest, search } = options;
-    const place = { from: options.from, filter: options.filter };
-    if (newest && (place.from ?? search) !== undefined) {
+    const range = { from: options.from, filter: options.filter };
+    if (newest && (range.from ?? search) !== undefined) {
       throw usageError('--newest cannot be combined with --from or --search.');
     }
-    const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
+    const query = { ...defined(range), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
     const printHint = hintNoter(context);
     const isMore = yield* searchWithProgress(context, count, {

@@ -2,7 +2,7 @@ import { isAlive } from '../../client/internal.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { text } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { nodeVariables, storeLocationOf, storeOptions } from '../serve/node-options.ts';
 import { readLiveClusterFile } from './cluster/cluster-note.ts';
 import { type LocalNode, readNodeFile } from './local-node.ts';
 import { isFree } from './plan-node.ts';
@@ -29,7 +29,7 @@ export const down = defineCommand({
   client: false,
   view: () => text(({ data }: Stopped) => `Stopped. The data is kept in ${data}.`),
   async run({ options, context: { shell, signal } }): Promise<Stopped> {
-    const { data } = storePlace(
+    const { data } = storeLocationOf(
       { ...options, store: undefined },
       nodeVariables(options, shell.env),
     );

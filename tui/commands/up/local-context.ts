@@ -25,7 +25,7 @@ export async function saveLocalContext(
 ): Promise<void> {
   const store = new ContextStore();
   const { ca, cluster } = (await readNodeFile(data)) ?? {};
-  const place = {
+  const connection = {
     nodes,
     ...(ca === undefined ? {} : { ca }),
     ...(cluster === undefined ? {} : { cluster }),
@@ -35,13 +35,16 @@ export async function saveLocalContext(
   if (saved?.refreshToken !== undefined) {
     // The learned addresses belong to the node that this context pointed to before.
     const { learned, identity, ca: _ca, cluster: _cluster, ...session } = saved;
-    await store.save(name, { ...session, ...place });
+    await store.save(name, { ...session, ...connection });
     if (await worksAsAdmin(name, context)) {
       return;
     }
   }
   const logIn = async () => {
-    await store.save(name, { ...place, refreshToken: await readAdminToken(data, context.signal) });
+    await store.save(name, {
+      ...connection,
+      refreshToken: await readAdminToken(data, context.signal),
+    });
     return (await worksAsAdmin(name, context)) || undefined;
   };
   // After a replacement of the signing key, the node needs a moment to write a new token.

@@ -8,7 +8,7 @@ import {
   type NodeOptions,
   nodeVariables,
   refuseOtherStore,
-  storePlace,
+  storeLocationOf,
 } from '../serve/node-options.ts';
 import { type Env, variableName } from '../serve/node-variables.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
@@ -108,7 +108,7 @@ export const up = defineCommand({
 async function clusterVariables(options: NodeOptions, context: CommandContext): Promise<Env> {
   const variables = nodeVariables(options, context.shell.env);
   const name = variableName('store');
-  const { data } = storePlace(options, variables);
+  const { data } = storeLocationOf(options, variables);
   if (options.store !== undefined || !variables[name] || !(await usesSqlite(data))) {
     return variables;
   }

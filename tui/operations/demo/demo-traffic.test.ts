@@ -13,7 +13,7 @@ interface Job {
   readonly payload: { readonly currency?: string; readonly customer?: string };
 }
 
-interface Place {
+interface WorkerSlot {
   readonly consumer: string | undefined;
   readonly handler: (message: object) => Promise<void>;
 }
@@ -21,10 +21,10 @@ interface Place {
 /** A queue without a node. It is in trouble while it has a backlog or dead letters. */
 class CountingQueue {
   handled = 0;
-  readonly failures: (Job & Place)[] = [];
+  readonly failures: (Job & WorkerSlot)[] = [];
   #dead: Job[] = [];
   #waiting: Job[] = [];
-  readonly #freePlaces: Place[] = [];
+  readonly #freeSlots: WorkerSlot[] = [];
 
   get trouble(): string | undefined {
     if (this.#dead.length > 0) {
@@ -59,26 +59,26 @@ class CountingQueue {
   }
 
   work(
-    handler: Place['handler'],
+    handler: WorkerSlot['handler'],
     { concurrency = 1, consumer, signal }: WorkOptions,
   ): Promise<unknown> {
-    this.#freePlaces.push(...Array.from({ length: concurrency }, () => ({ consumer, handler })));
+    this.#freeSlots.push(...Array.from({ length: concurrency }, () => ({ consumer, handler })));
     return new Promise((resolve) => signal!.addEventListener('abort', resolve));
   }
 
   #deliver(): void {
-    while (this.#freePlaces.length > 0 && this.#waiting.length > 0) {
-      void this.#run(this.#freePlaces.shift()!, this.#waiting.shift()!);
+    while (this.#freeSlots.length > 0 && this.#waiting.length > 0) {
+      void this.#run(this.#freeSlots.shift()!, this.#waiting.shift()!);
     }
   }
 
-  async #run(place: Place, job: Job): Promise<void> {
-    await place.handler({ text: () => JSON.stringify(job.payload) }).catch(() => {
-      this.failures.push({ ...job, ...place });
+  async #run(slot: WorkerSlot, job: Job): Promise<void> {
+    await slot.handler({ text: () => JSON.stringify(job.payload) }).catch(() => {
+      this.failures.push({ ...job, ...slot });
       this.#dead.push(job);
     });
     this.handled += 1;
-    this.#freePlaces.push(place);
+    this.#freeSlots.push(slot);
     this.#deliver();
   }
 }

@@ -71,13 +71,13 @@ test('on home, P postpones all culprits, and shows the counts and the undo', () 
 });
 
 /** The keys that reach the queue: home's incidents and queues, its view, its messages, the map. */
-const places = ['0', '0<tab>', '1', '1<enter>', '0F'];
+const keysToViews = ['0', '0<tab>', '1', '1<enter>', '0F'];
 
 test('P takes the same offer in every view, and : still opens the form', () =>
   withScreen({ given: lateWith([flood]) }, async (ui) => {
     await ui.resize(100, 24);
     await ui.until(/P postpones these messages/);
-    for (const keys of places) {
+    for (const keys of keysToViews) {
       await ui.press(keys);
       assert.match(await ui.press('P'), /3 of 4 waiting.*json.project:88213 --when-idle/s, keys);
       await ui.press('<escape>');
@@ -98,7 +98,7 @@ const failWith = (error: string, allowFailuresPercent: number) => async (client:
 test('R retries only the message that blocks a key in every view', () =>
   withScreen({ given: failWith('no', 100) }, async (ui, client) => {
     await ui.resize(100, 24);
-    for (const keys of places) {
+    for (const keys of keysToViews) {
       await ui.press(`<ctrl-r>${keys}`);
       assert.match(await ui.press('R'), '1 message ready now', keys);
       assert.is((await client.queues.info('steps')).retrying, 4);
@@ -111,7 +111,7 @@ test('R retries only the message that blocks a key in every view', () =>
 test('after HTTP 429, R is refused and O opens at the rate in every view', () =>
   withScreen({ given: failWith('HTTP 429', 0) }, async (ui) => {
     await ui.resize(100, 24);
-    for (const keys of places) {
+    for (const keys of keysToViews) {
       await ui.press(keys);
       assert.match(await ui.press('R'), 'A retry would repeat the burst', keys);
       assert.match(await ui.press('O5/s'), 'queue update steps --rate 5/s', keys);

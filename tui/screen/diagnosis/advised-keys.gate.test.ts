@@ -174,7 +174,7 @@ const cases: Record<CauseKey, readonly Case[]> = {
   ],
 };
 
-const places = { home: '0', 'the view of queues': '1', 'the map': '0F' };
+const views = { home: '0', 'the view of queues': '1', 'the map': '0F' };
 
 /** The words of all panes, without their line breaks. */
 const wordsOf = ({ frame }: TestScreen): string =>
@@ -186,10 +186,10 @@ const wordsOf = ({ frame }: TestScreen): string =>
 test.after.each(() => mock.restoreAll());
 
 for (const { effect, stage, answer, isDone, isHarmless } of Object.values(cases).flat()) {
-  const shown = isHarmless ? { 'the view of queues': '1' } : places;
+  const shown = isHarmless ? { 'the view of queues': '1' } : views;
 
-  for (const [place, keys] of Object.entries(shown)) {
-    test(`in ${place}, the key that "${effect}" does so`, () =>
+  for (const [view, keys] of Object.entries(shown)) {
+    test(`in ${view}, the key that "${effect}" does so`, () =>
       withScreen({ given: stage }, async (ui, client) => {
         await ui.resize(100, 30);
         await ui.press(keys);

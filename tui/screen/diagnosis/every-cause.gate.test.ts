@@ -38,9 +38,9 @@ const changedFromTheStart = [
 ];
 
 /** Fails unless a text has each of the parts. A full stop may give way to the next step. */
-function expectParts(place: string, text: string, ...parts: string[]): void {
+function expectParts(where: string, text: string, ...parts: string[]): void {
   for (const part of parts) {
-    assert.ok(text.includes(part.replace(/\.$/, '')), `${place} lacks "${part}":\n${text}`);
+    assert.ok(text.includes(part.replace(/\.$/, '')), `${where} lacks "${part}":\n${text}`);
   }
 }
 

@@ -109,13 +109,13 @@ function headingOf(screen: Screen, row: IncidentRow, width: number, { listed }: 
     return { title: headline, scope, below: '' };
   }
 
-  const place = groupCount(row) === 1 ? `${row.group!.kind} ${scope}` : scope;
+  const subject = groupCount(row) === 1 ? `${row.group!.kind} ${scope}` : scope;
   if (headline && fits(headline)) {
-    return { title: headline, scope: '', below: place };
+    return { title: headline, scope: '', below: subject };
   }
-  return place && fits(place)
-    ? { title: place, scope: '', below: headline }
-    : { title: 'Incident', scope: '', below: [place, headline].filter(Boolean).join(': ') };
+  return subject && fits(subject)
+    ? { title: subject, scope: '', below: headline }
+    : { title: 'Incident', scope: '', below: [subject, headline].filter(Boolean).join(': ') };
 }
 
 function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surroundings): Part[] {

@@ -10,12 +10,12 @@ import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts
 function listed(text: string) {
   const causes = text.split(' ').map((word) => {
     const [kind = '', names = ''] = word.split(':');
-    const groups = Array.from(names, (name, place) => ({
+    const groups = Array.from(names, (name, index) => ({
       kind: 'queue',
       name,
       problem: kind,
       severity: 'warning',
-      messages: 100 - place,
+      messages: 100 - index,
     }));
     return withTotals(
       { id: kind, kind, title: kind, advice: '', facts: {} },
@@ -37,7 +37,7 @@ test('rows keep their order while the node ranks them by changing counts', () =>
   assert.is(refreshed(shown('full:ab paused:cd'), 'full:ba paused:dc'), 'a b c d');
 });
 
-test('a row that is new or has become worse takes its place', () => {
+test('a row that is new or has become worse moves to its position', () => {
   const rows = shown('paused:ab');
   assert.is(refreshed(rows, 'full:xb paused:a'), 'x b a');
 });

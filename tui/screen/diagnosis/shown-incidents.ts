@@ -76,7 +76,7 @@ const classOf = (row: IncidentRow): string => `${incidentStyle(row).sign} ${row.
 
 /**
  * Keeps the rows of equal sign and harm in the order in which they were `shown`. A row that is new,
- * or whose sign or harm has changed, keeps its place in `rows`.
+ * or whose sign or harm has changed, keeps its position in `rows`.
  */
 function withoutSwaps(shown: readonly IncidentRow[], rows: readonly IncidentRow[]): IncidentRow[] {
   const byId = new Map(rows.map((row) => [row.id, row]));

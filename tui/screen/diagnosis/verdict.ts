@@ -64,19 +64,19 @@ export function worstStyle(why: readonly Reason[]): VerdictStyle | undefined {
   return worst && reasonStyle(worst);
 }
 
-const placeOf = (style: VerdictStyle = severityStyles.fine): number => styles.indexOf(style);
+const styleRank = (style: VerdictStyle = severityStyles.fine): number => styles.indexOf(style);
 
 /** Sorts rows by their signs, the worst first. Rows with the same sign keep their order. */
 export function worstFirst<Row>(
   rows: readonly Row[],
   styleOfRow: (row: Row) => VerdictStyle | undefined,
 ): Row[] {
-  return rows.toSorted((a, b) => placeOf(styleOfRow(a)) - placeOf(styleOfRow(b)));
+  return rows.toSorted((a, b) => styleRank(styleOfRow(a)) - styleRank(styleOfRow(b)));
 }
 
 /** A number above 0 that is larger for a worse trouble: by its sign, and then by its cause. */
 export const weightOf = (trouble: Reason): number =>
-  (styles.length - placeOf(reasonStyle(trouble))) * causes.length - rankOf(trouble);
+  (styles.length - styleRank(reasonStyle(trouble))) * causes.length - rankOf(trouble);
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
 export function signedLines({ sign, token }: VerdictStyle, text: string, width: number): Line[] {

@@ -41,10 +41,15 @@ const ofGroups: KeysByVerb = {
 };
 
 /**
- * The places of the verbs that need a view: the command's noun, the view, the thing to select, and
- * the verbs.
+ * The locations of the commands that need a view: the command's noun, the view, the thing to
+ * select, and the verbs.
  */
-const places: readonly (readonly [noun: string, view: string, row: string, verbs: KeysByVerb])[] = [
+const viewCommands: readonly (readonly [
+  noun: string,
+  view: string,
+  row: string,
+  verbs: KeysByVerb,
+])[] = [
   ['queue', 'queues', 'a queue', ofGroups],
   ['sub', 'subscriptions', 'a subscription', ofGroups],
   ['topic', 'topics', 'a topic', { ...ofResources, ...shown('read') }],
@@ -76,7 +81,7 @@ const places: readonly (readonly [noun: string, view: string, row: string, verbs
   ['', 'home', 'a queue', shown('why', 'stats', 'history')],
 ];
 
-const placed = places.flatMap(([noun, view, row, keys]) =>
+const placed = viewCommands.flatMap(([noun, view, row, keys]) =>
   Object.entries(keys).map(([verb, key]) => ({ name: `${noun} ${verb}`.trim(), view, row, key })),
 );
 
@@ -93,7 +98,7 @@ export const isPartOfCommand = (typed: string): boolean =>
  * An action for each verb that needs a view. It opens the view and names the key. The open view's
  * come first.
  */
-export function placeActions(screen: Screen, here: readonly Action[]): Action[] {
+export function viewCommandActions(screen: Screen, here: readonly Action[]): Action[] {
   const isOpen = ({ view }: { view: string }) => Number(view === screen.view?.name);
   return placed
     .toSorted((a, b) => isOpen(b) - isOpen(a))

@@ -18,7 +18,7 @@ import {
   fieldOf,
   oneLine,
 } from '../terminal/text-field.ts';
-import { formVerbs, namesOf, placeActions } from './command-names.ts';
+import { formVerbs, namesOf, viewCommandActions } from './command-names.ts';
 import { keyOverview } from './key-overview.ts';
 
 interface FinderEntry {
@@ -159,7 +159,7 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): F
       verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') }),
     ),
     webhookAction(screen),
-    ...placeActions(screen, here),
+    ...viewCommandActions(screen, here),
   ];
   // There are many options, so one is offered only if its name contains the last typed word.
   const word = typed.toLowerCase().split(' ').at(-1)!;
@@ -226,9 +226,9 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
     ],
     entries: (typed) =>
       namedEntries(screen, here(), typed || (recent[0] ?? ''))
-        .map((entry) => ({ entry, place: typed === '' ? recency(entry) : rank(typed, entry) }))
-        .filter(({ place }) => place >= 0)
-        .sort((a, b) => a.place - b.place)
+        .map((entry) => ({ entry, order: typed === '' ? recency(entry) : rank(typed, entry) }))
+        .filter(({ order }) => order >= 0)
+        .sort((a, b) => a.order - b.order)
         .map(({ entry }) => remembered(entry)),
     empty: (typed, { width }) =>
       paragraph(

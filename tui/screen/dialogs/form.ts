@@ -68,7 +68,7 @@ export function openForm(screen: Screen, spec: FormSpec): Page {
   const form = new Form(screen, spec);
   const page: Page = {
     isDialog: true,
-    layout: (area) => [[form, form.place(area)]],
+    layout: (area) => [[form, form.areaIn(area)]],
     hasUnsentText: () => form.isChanged,
   };
   screen.open(page);
@@ -127,7 +127,7 @@ class Form implements Pane {
     return this.#fields.some((field) => this.#text(field).value !== this.#initial(field));
   }
 
-  place(area: Area): Area {
+  areaIn(area: Area): Area {
     const isQuestion = this.#spec.text !== undefined;
     const width = Math.min(isQuestion ? questionWidth : formWidth, area.width);
     const rows = [
@@ -135,8 +135,8 @@ class Form implements Pane {
       ...this.#fieldRows(width - 2),
       this.#preview(width - 2),
     ].flat().length;
-    const placeIn = isQuestion ? questionArea : centered;
-    return placeIn(area, {
+    const positionIn = isQuestion ? questionArea : centered;
+    return positionIn(area, {
       width,
       height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2,
     });

@@ -1,4 +1,4 @@
-// The first page of the help: the keys of the current place, under the headings of their groups.
+// The first page of the help: the keys of the current pane, under the headings of their groups.
 import { keyGroups, keysOf } from '../keys.ts';
 import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';

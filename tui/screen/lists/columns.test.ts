@@ -25,7 +25,7 @@ test('the numbers in the rows do not decide which columns a table has', () => {
   }
 });
 
-test('a column keeps its place when its widest value goes', () => {
+test('a column keeps its position when its widest value goes', () => {
   const widths = new Map<string, number>();
   const headings = (row: Row) => lineText(tableLines(columns, [row], 80, { widths })[0]!);
   const first = headings({ name, leased: 999_999, note: 'blocks 3' });

@@ -36,7 +36,7 @@ async function postponed(client: Chasqui): Promise<void> {
   await client.queue('orders').postpone('order');
 }
 
-interface Place {
+interface ListCase {
   given(client: Chasqui): Promise<void>;
   readonly keys: string;
   readonly tab?: string;
@@ -44,7 +44,7 @@ interface Place {
   readonly after?: string;
 }
 
-const places: Readonly<Record<string, Place>> = {
+const listCases: Readonly<Record<string, ListCase>> = {
   'a search': { given: ready, keys: '<tab>/order<enter>' },
   'the ready tab, with a received message': { given: ready, keys: 'r<tab>', tab: 'ready' },
   'the own leases': { given: ready, keys: 'rrrr<tab>' },
@@ -60,7 +60,7 @@ const places: Readonly<Record<string, Place>> = {
 };
 
 const withMarks = (
-  { given, keys, tab, after = '' }: Place,
+  { given, keys, tab, after = '' }: ListCase,
   body: (ui: TestScreen) => Promise<void>,
 ) =>
   withScreen({ view: 'queues', given }, async (ui) => {
@@ -85,10 +85,10 @@ async function outcomeOf(ui: TestScreen, key: Meaning): Promise<string> {
   return [title, ...lines].map(lineText).join(' ');
 }
 
-for (const [name, place] of Object.entries(places)) {
+for (const [name, listCase] of Object.entries(listCases)) {
   test(`in ${name}, each key acts on both marked messages, or says that it cannot`, async () => {
     const working: Meaning[] = [];
-    await withMarks(place, async (ui) => {
+    await withMarks(listCase, async (ui) => {
       for (const [key, bound] of Map.groupBy(actionsHere(ui.screen), (action) => action.key)) {
         if (typeof key !== 'string' || independent.has(key)) {
           continue;
@@ -100,10 +100,10 @@ for (const [name, place] of Object.entries(places)) {
         }
       }
     });
-    assert.is(working.includes('save'), place.after === undefined);
+    assert.is(working.includes('save'), listCase.after === undefined);
 
     for (const key of working) {
-      await withMarks(place, async (ui) => {
+      await withMarks(listCase, async (ui) => {
         const outcome = await outcomeOf(ui, key);
         assert.match(outcome, /\b2 (marked|messages|leases)/, `${key}: ${outcome}`);
       });

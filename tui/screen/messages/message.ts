@@ -77,7 +77,7 @@ export const errorOf = ({ error = '' }: Message): string =>
   withoutFrames(error).trimStart().split('\n', 1)[0]!;
 
 /**
- * A message's place among the messages of its key. Empty unless it waits for another, or others
+ * A message's position among the messages of its key. Empty unless it waits for another, or others
  * wait for it.
  */
 export function keyOrderText({ blocks, blockedBy }: Message): string {

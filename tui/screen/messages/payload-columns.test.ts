@@ -27,7 +27,7 @@ test('a row shows each value of JSON with its name, exactly as it was written', 
   assert.is(summaryOf(message('\0\x01a', false)), '00 01 61');
 });
 
-test('a long string can be cut at any place in an escape', () => {
+test('a long string can be cut at any position in an escape', () => {
   for (let start = 0; start < 20; start++) {
     assert.match(
       summaryOf(message(`{"a":"${'x'.repeat(start)}${'\\\\\\u00f1\\"\\\\u12'.repeat(100)}"}`)),

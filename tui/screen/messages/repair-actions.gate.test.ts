@@ -24,17 +24,17 @@ test('a correction replaces a delayed message, and keeps its due time and expiry
   withQueues(
     queueWith({}, [{ payload: 1, delayMs: 3_600_000, ttlMs: 7_200_000 }]),
     async (ui, client) => {
-      const place = async () => {
+      const readTimes = async () => {
         const [message] = (await client.queue('orders').browse({ state: 'scheduled' })).messages;
         return (await client.messages.status(message!.id)).groups[0]!;
       };
-      const before = await place();
+      const before = await readTimes();
       assert.match(
         await ui.press('<tab>lllE'),
         /Edit and replace.*keeps the due time and the expiry/s,
       );
       assert.match(await ui.press('0<enter>'), /✔ Resent as \S+, which replaces/);
-      const after = await place();
+      const after = await readTimes();
       assert.equal([await payloadsOf(client, 'scheduled'), after.dueAt], [[10], before.dueAt]);
       assert.ok(Math.abs(Date.parse(after.expiresAt!) - Date.parse(before.expiresAt!)) < 30_000);
     },

@@ -106,7 +106,8 @@ export function eventOf(sequence: string): KeyEvent | MouseEvent | undefined {
   if (final !== 'u') {
     return undefined;
   }
-  // On a layout such as the Russian one, Ctrl-C is known only by the key's place on a US keyboard.
+  // On a layout such as the Russian one, Ctrl-C is known only by the key's position on a US
+  // keyboard.
   const [code = 0, , codeInUs] = first.split(':').map(Number);
   return modifiedCharacter(code < 0x80 ? code : (codeInUs ?? 0), modifiers);
 }

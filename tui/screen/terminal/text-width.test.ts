@@ -54,7 +54,7 @@ test('each character of borders, charts and signs takes one column', () => {
   );
 });
 
-test('text is broken at newlines and at the width, and each row knows its place', () => {
+test('text is broken at newlines and at the width, and each row knows its position', () => {
   assert.equal(wrapText('abcde\nf\n', 3), [
     { text: 'abc', start: 0, end: 3 },
     { text: 'de', start: 3, end: 5 },

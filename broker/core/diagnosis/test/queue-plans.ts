@@ -84,20 +84,20 @@ class Usual {
   constructor(random: Random) {
     this.random = random;
     this.perSecond = pick(random, [0.5, 1, 2, 5]);
-    const places = between(random, 2, 4);
+    const slots = between(random, 2, 4);
     this.workers = Array.from({ length: between(random, 2, 5) }, (_, n) => ({
       name: `web-${n}`,
-      places,
+      slots,
     }));
-    this.usualMs = (500 * this.places) / this.perSecond;
+    this.usualMs = (500 * this.slots) / this.perSecond;
     this.changeAt = start + between(random, 8 * minuteMs, 12 * minuteMs);
     this.now = this.changeAt + between(random, 4 * minuteMs, 8 * minuteMs);
     this.#sigma = 0.2 + 0.5 * random();
     this.#burstMax = pick(random, [1, 1, 5]);
   }
 
-  get places(): number {
-    return this.workers.length * this.workers[0]!.places;
+  get slots(): number {
+    return this.workers.length * this.workers[0]!.slots;
   }
 
   /** A message with values that are common, rare or unique, and with times and ids that grow. */
@@ -215,13 +215,13 @@ export const healthyQueues = plans({
     });
   },
   'a hot key': (usual) => {
-    const sends = usual.marked(usual.sends(), marks[1]!, 2.5 / usual.places);
+    const sends = usual.marked(usual.sends(), marks[1]!, 2.5 / usual.slots);
     return usual.plan({ sends, isOrdered: true });
   },
   'one kind of job that is always slow': (usual, mark) =>
     usual.plan({ sends: usual.marked(usual.sends(), mark, 0.1) }, usual.alwaysSlow(mark)),
   prefetch: (usual) => {
-    const workers = usual.workers.map((worker) => ({ ...worker, prefetch: 4 * worker.places }));
+    const workers = usual.workers.map((worker) => ({ ...worker, prefetch: 4 * worker.slots }));
     const peak = usual.sends(usual.changeAt, usual.now, 1.1);
     return usual.plan({ workers, sends: [...usual.sends(), ...peak] });
   },
@@ -289,7 +289,7 @@ export const incidentsWithoutCulprit = plans({
   },
   'most workers leave, and one kind was always slow': (usual, mark) => {
     const leaving = usual.workers.map((worker) => ({ ...worker, until: usual.changeAt }));
-    const workers = [...leaving, { name: 'last', places: 1 }];
+    const workers = [...leaving, { name: 'last', slots: 1 }];
     return usual.plan(
       { workers, sends: usual.marked(usual.sends(), mark, 0.1) },
       usual.alwaysSlow(mark),
@@ -321,7 +321,7 @@ export const incidentsWithCulprit = plans({
     return usual.plan({ sends }, (job, at) => (mark.has(job) ? factorAt(at) : 1));
   },
   'one kind of job gets slow, and the others wait behind it in the prefetch': (usual, mark) => {
-    const workers = usual.workers.map((worker) => ({ ...worker, prefetch: 3 * worker.places }));
+    const workers = usual.workers.map((worker) => ({ ...worker, prefetch: 3 * worker.slots }));
     const sends = usual.marked(usual.sends(), mark, 0.125);
     const factor = 30_000 / usual.usualMs + 20;
     const now = usual.changeAt + 10 * factor * usual.usualMs;
@@ -344,8 +344,8 @@ export const incidentsWithCulprit = plans({
     return usual.plan({ sends }, (job) => (mark.has(job) ? 40 : 1));
   },
   'some jobs hang because of their input': (usual, mark) => {
-    const { changeAt, places, perSecond } = usual;
-    const share = places / (60 * perSecond);
+    const { changeAt, slots, perSecond } = usual;
+    const share = slots / (60 * perSecond);
     const sends = [
       ...usual.sends(start, changeAt),
       ...usual.marked(usual.sends(changeAt), mark, share),

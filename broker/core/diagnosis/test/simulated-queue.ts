@@ -27,8 +27,8 @@ export interface Attempt {
 export interface PlannedWorker {
   readonly name: string;
   /** The number of jobs that it runs at once. */
-  readonly places: number;
-  /** The number of jobs that it holds in addition, until a place is free. */
+  readonly slots: number;
+  /** The number of jobs that it holds in addition, until a slot is free. */
   readonly prefetch?: number;
   readonly from?: number;
   /** From this time on it takes no more jobs, but finishes its own. */
@@ -166,12 +166,12 @@ class Simulation {
   #hasCapacity({
     from = start,
     until = Number.POSITIVE_INFINITY,
-    places,
+    slots,
     prefetch = 0,
     busy,
     buffer,
   }: Worker): boolean {
-    return this.#now >= from && this.#now < until && busy + buffer.length < places + prefetch;
+    return this.#now >= from && this.#now < until && busy + buffer.length < slots + prefetch;
   }
 
   #poll(): void {
@@ -224,7 +224,7 @@ class Simulation {
   }
 
   #startNext(worker: Worker): void {
-    if (worker.busy === worker.places || worker.buffer.length === 0) {
+    if (worker.busy === worker.slots || worker.buffer.length === 0) {
       return;
     }
     const attempt = worker.buffer.shift()!;

@@ -87,9 +87,9 @@ export class EventStreams {
     if (this.#byLease.size === 0) {
       return;
     }
-    for (const [place, lease] of leasesOf(request).entries()) {
+    for (const [index, lease] of leasesOf(request).entries()) {
       const sent = this.#byLease.get(lease);
-      const result = results[place];
+      const result = results[index];
       if (sent !== undefined && result !== undefined) {
         recordSettlement(sent, lease, result, this.#clock);
       }

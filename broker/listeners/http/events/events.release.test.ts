@@ -114,7 +114,7 @@ test('at most max messages are in flight, and any settlement or expired lease le
   withServed(async ({ follow, send, settle, clock, counts }) => {
     await send(1, 2, 3, 4, 5);
     const reader = await follow({ query: 'max=2&leaseMs=5000' });
-    const lease = (place: number) => reader.events[place]?.data.lease;
+    const lease = (index: number) => reader.events[index]?.data.lease;
     await reader.until(2);
     await settle({ extend: [{ lease: lease(1), leaseMs: 60_000 }] });
     assert.equal((await counts()).leased, 2);

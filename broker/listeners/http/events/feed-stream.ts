@@ -229,9 +229,9 @@ class FeedStream {
  */
 function eventIds(cursor: string, { messages, dropped, gap }: FeedView): string[] {
   let checksum = crc32(`${gap} ${dropped}`);
-  return messages.map(({ id }, place) => {
+  return messages.map(({ id }, index) => {
     checksum = crc32(`${id} `, checksum);
-    return `${cursor}.${place}.${checksum.toString(36)}`;
+    return `${cursor}.${index}.${checksum.toString(36)}`;
   });
 }
 

@@ -143,7 +143,7 @@ test("one visitor's streams leave capacity for the other visitors, and a closed 
     await waitUntil('the place is free', () => view(1).catch(() => false));
   }));
 
-test('new viewers do not take the place of a viewer that reconnects', () =>
+test('new viewers do not take the slot of a viewer that reconnects', () =>
   withShop(async ({ view, publish, runtime }) => {
     const { connections } = runtime.memory;
     leaveCapacity(connections, twentyCallsBytes);

@@ -16,24 +16,24 @@ export interface Viewer {
 
 /**
  * The part of a user's waiting calls that new viewers leave free. A viewer between two polls so
- * gets its place back, and the user's workers can still receive.
+ * gets its slot back, and the user's workers can still receive.
  */
 const reservedPart = 0.1;
 
 /** Shares a user's waiting calls among the viewers of feeds. */
 export class FeedViewers {
-  readonly #waiting: Pick<WaitingCalls, 'begin' | 'placesOf'>;
+  readonly #waiting: Pick<WaitingCalls, 'begin' | 'slotsOf'>;
   /** The number of open calls with tickets, by user and feed. */
   readonly #withTickets = new BusyMap<string, number>();
 
-  constructor(waiting: Pick<WaitingCalls, 'begin' | 'placesOf'>) {
+  constructor(waiting: Pick<WaitingCalls, 'begin' | 'slotsOf'>) {
     this.#waiting = waiting;
   }
 
   /** Registers a viewer's call. @throws BrokerError `limit_reached`, `too_many_requests` */
   begin(reply: FastifyReply, viewer: Viewer, waitMs: number): WaitingCall {
     const { identity, feed, isNew, hasTicket } = viewer;
-    const { used, free } = this.#waiting.placesOf(identity.user);
+    const { used, free } = this.#waiting.slotsOf(identity.user);
     if (isNew && free < (used + free) * reservedPart) {
       const detail = `The user has ${used} waiting calls at this node, which leaves no room for a new viewer. Close some feeds, or spread the viewers over more nodes or users.`;
       throw new BrokerError('limit_reached', { detail });
@@ -42,7 +42,8 @@ export class FeedViewers {
       return this.#waiting.begin(reply, identity, waitMs);
     }
 
-    // A visitor can use a ticket many times, so a feed gets only half of the places that others leave.
+    // A visitor can use a ticket many times, so a feed gets only half of the slots that others
+    // leave.
     const key = JSON.stringify([identity.user, feed]);
     const count = this.#withTickets.get(key) ?? 0;
     if (count > 0 && count >= free) {

@@ -295,7 +295,7 @@ const propertiesById = new Map(
 function readProperties(
   packet: PacketReader,
   version: Version,
-  place: PacketType | 'will',
+  location: PacketType | 'will',
 ): Properties {
   const length = version === 5 ? packet.varint() : 0;
   if (length === 0) {
@@ -309,7 +309,7 @@ function readProperties(
   }
   const properties: Record<string, unknown> = {};
   for (const { rule, value } of found) {
-    checkProperty({ rule, value }, place);
+    checkProperty({ rule, value }, location);
     const earlier = properties[rule.name];
     if (earlier === undefined) {
       properties[rule.name] = rule.isList ? [value] : value;
@@ -337,13 +337,14 @@ function readProperty(reader: PacketReader): Property {
 
 function checkProperty(
   { rule: { name, type, from }, value }: Property,
-  place: PacketType | 'will',
+  location: PacketType | 'will',
 ): void {
-  if (!from.includes(place)) {
+  if (!from.includes(location)) {
     // Either code closes the connection. The choice follows Mosquitto, against which most clients
     // are tested.
-    const refuse = place === 'subscribe' || place === 'unsubscribe' ? malformed : protocolError;
-    throw refuse(`A client must not send the property ${name} in ${place.toUpperCase()}.`);
+    const refuse =
+      location === 'subscribe' || location === 'unsubscribe' ? malformed : protocolError;
+    throw refuse(`A client must not send the property ${name} in ${location.toUpperCase()}.`);
   }
   if (type === 'flag' && (value as number) > 1) {
     throw protocolError(`The property ${name} is neither 0 nor 1.`);

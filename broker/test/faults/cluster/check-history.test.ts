@@ -59,7 +59,7 @@ class Story extends History {
       id: `7-${offset}`,
       payload,
       attempt: 1,
-      place: 0,
+      index: 0,
       ...times,
       lease: `7.3.${offset}.0.9.1.${epoch}.${nonce}.tag`,
       leaseUntil: times.receivedAt + forMs,
@@ -287,7 +287,7 @@ test('the order within one response counts', () => {
   const story = new Story().sent('a-1', { id: '7-1' }).sent('a-2', { id: '7-2' });
   const later = story.came('a-2', 2);
   const { askedAt, receivedAt } = later;
-  story.settled(later).settled(story.came('a-1', 1, { askedAt, receivedAt, place: 1 }));
+  story.settled(later).settled(story.came('a-1', 1, { askedAt, receivedAt, index: 1 }));
   assert.equal(story.ended(2), ['disordered']);
 });
 

@@ -6,18 +6,18 @@ import { type Delivery, type History, leaseOrigin, type Settlement } from './his
  * still serve.
  */
 export function* checkLeases(history: History): Generator<Anomaly> {
-  const settlements = Map.groupBy(history.settlements, placeOf);
-  for (const [place, deliveries] of Map.groupBy(history.deliveries, placeOf)) {
-    const settled = settlements.get(place) ?? [];
+  const settlements = Map.groupBy(history.settlements, messageKeyOf);
+  for (const [messageKey, deliveries] of Map.groupBy(history.deliveries, messageKeyOf)) {
+    const settled = settlements.get(messageKey) ?? [];
     yield* findResurrected(deliveries, settled);
     yield* findLeasedTwice(deliveries, settled);
     yield* findDeposedSettlement(deliveries, settled);
-    yield* findSettledTwice(place, settled);
+    yield* findSettledTwice(messageKey, settled);
   }
   yield* findDeposedHandOut(history.deliveries);
 }
 
-function placeOf({ group, id }: { readonly group: string; readonly id: string }): string {
+function messageKeyOf({ group, id }: { readonly group: string; readonly id: string }): string {
   return `${group} ${id}`;
 }
 
@@ -30,7 +30,7 @@ function* findResurrected(
     if (delivery.askedAt <= acked!.respondedAt) {
       continue;
     }
-    const text = `${placeOf(delivery)} was acked, and came again ${ms(delivery.askedAt - acked!.respondedAt)} later`;
+    const text = `${messageKeyOf(delivery)} was acked, and came again ${ms(delivery.askedAt - acked!.respondedAt)} later`;
     yield { kind: 'resurrected', text };
   }
 }
@@ -65,7 +65,7 @@ function* findLeasedTwice(
       const left = ms(earlier.leaseUntil - delivery.receivedAt);
       yield {
         kind: 'leasedTwice',
-        text: `${placeOf(delivery)} came as ${delivery.lease}, ${left} before ${earlier.lease} ran out`,
+        text: `${messageKeyOf(delivery)} came as ${delivery.lease}, ${left} before ${earlier.lease} ran out`,
       };
     }
   }
@@ -79,11 +79,14 @@ function byLeaseCount(a: number, b: number): number {
   return Math.abs(a - b) > 2 ** 19 ? b - a : a - b;
 }
 
-function* findSettledTwice(place: string, settled: readonly Settlement[]): Generator<Anomaly> {
+function* findSettledTwice(messageKey: string, settled: readonly Settlement[]): Generator<Anomaly> {
   const done = settled.filter(({ kind, outcome }) => kind === 'ack' && outcome === 'done');
   const leases = new Set(done.map(({ lease }) => lease));
   if (leases.size > 1) {
-    yield { kind: 'settledTwice', text: `${place} was acked by ${[...leases].join(' and by ')}` };
+    yield {
+      kind: 'settledTwice',
+      text: `${messageKey} was acked by ${[...leases].join(' and by ')}`,
+    };
   }
 }
 
@@ -118,7 +121,7 @@ function* findDeposedSettlement(
       }
       yield {
         kind: 'deposedLeader',
-        text: `${placeOf(newer)}: ${kind} of ${lease} was taken after ${newer.lease}`,
+        text: `${messageKeyOf(newer)}: ${kind} of ${lease} was taken after ${newer.lease}`,
       };
     }
   }

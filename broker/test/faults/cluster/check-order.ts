@@ -126,7 +126,7 @@ function* withOvertakers(firsts: readonly First[]): Generator<[First, First | un
 
 function isBefore(a: Delivery, b: Delivery): boolean {
   const isSameResponse = a.askedAt === b.askedAt && a.receivedAt === b.receivedAt;
-  return isSameResponse ? a.place < b.place : a.receivedAt < b.askedAt;
+  return isSameResponse ? a.index < b.index : a.receivedAt < b.askedAt;
 }
 
 /**

@@ -195,13 +195,13 @@ function deliveriesOf(
   call: Pick<Delivery, 'via' | 'askedAt' | 'receivedAt'>,
 ): Delivery[] {
   return (body.messages as readonly DeliveryJson[]).map(
-    ({ id, key, payload, lease, attempt, leaseUntil }, place) => {
+    ({ id, key, payload, lease, attempt, leaseUntil }, index) => {
       const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
       // A leader whose clock is unconfirmed may report a date that is too late. The lease then
       // began no sooner than the call.
       const reported = Date.parse(leaseUntil);
       const until = reported > call.receivedAt + leaseMs ? call.askedAt + leaseMs : reported;
-      return { group, id, key, payload: text, lease, attempt, leaseUntil: until, place, ...call };
+      return { group, id, key, payload: text, lease, attempt, leaseUntil: until, index, ...call };
     },
   );
 }

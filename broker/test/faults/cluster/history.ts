@@ -47,7 +47,7 @@ export interface Delivery {
   readonly askedAt: number;
   readonly receivedAt: number;
   /** The message's index in the receive response. */
-  readonly place: number;
+  readonly index: number;
 }
 
 export interface Settlement {

@@ -34,10 +34,10 @@ export function leaseOverlaps({ deliveries, settlements }: History): LeaseOverla
         (least, { receivedAt }) => Math.min(least, receivedAt),
         Number.POSITIVE_INFINITY,
       );
-      const again = Map.groupBy(next, placeOf);
+      const again = Map.groupBy(next, messageKeyOf);
       const inFlight = leased.filter((delivery) => isGood(delivery, tookOverAt));
       const doubled = inFlight.filter((held) =>
-        again.get(placeOf(held))?.some(({ receivedAt }) => isGood(held, receivedAt)),
+        again.get(messageKeyOf(held))?.some(({ receivedAt }) => isGood(held, receivedAt)),
       );
       overlaps.inFlight += inFlight.length;
       overlaps.duplicates += doubled.length;
@@ -46,4 +46,4 @@ export function leaseOverlaps({ deliveries, settlements }: History): LeaseOverla
   return overlaps;
 }
 
-const placeOf = ({ group, id }: Delivery): string => `${group} ${id}`;
+const messageKeyOf = ({ group, id }: Delivery): string => `${group} ${id}`;

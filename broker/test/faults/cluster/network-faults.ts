@@ -26,7 +26,7 @@ async function split(
   return true;
 }
 
-function placesOf({ cluster }: Storm): {
+function hostsOf({ cluster }: Storm): {
   readonly nodes: readonly string[];
   readonly servers: readonly string[];
 } {
@@ -35,13 +35,13 @@ function placesOf({ cluster }: Storm): {
 
 function shuffled<T>(random: Random, all: readonly T[]): T[] {
   return all
-    .map((one) => ({ one, place: random.next() }))
-    .sort((a, b) => a.place - b.place)
+    .map((one) => ({ one, sortKey: random.next() }))
+    .sort((a, b) => a.sortKey - b.sortKey)
     .map(({ one }) => one);
 }
 
 export const cutInHalves: Fault = (storm, random) => {
-  const { nodes, servers } = placesOf(storm);
+  const { nodes, servers } = hostsOf(storm);
   const all = [shuffled(random, nodes), shuffled(random, servers)];
   const size = random.between(1, nodes.length - 1);
   const one = all.map((names, index) => names.slice(0, index === 0 ? size : 1));
@@ -69,7 +69,7 @@ export const cutInHalves: Fault = (storm, random) => {
  * chain instead.
  */
 export const cutToRing: Fault = (storm, random) => {
-  const nodes = shuffled(random, placesOf(storm).nodes);
+  const nodes = shuffled(random, hostsOf(storm).nodes);
   const isNear = (a: number, b: number) =>
     Math.abs(a - b) === 1 || (nodes.length > 3 && Math.abs(a - b) === nodes.length - 1);
   const links = nodes.flatMap((one, a) =>
@@ -89,7 +89,7 @@ export function cutLeader(name: CutName, ms?: number): Fault {
     if (node === undefined || cluster.network === undefined) {
       return false;
     }
-    const others = placesOf(storm).nodes.filter((other) => other !== node.name);
+    const others = hostsOf(storm).nodes.filter((other) => other !== node.name);
     const target = { cluster, network: cluster.network, node, peers: shuffled(random, others) };
     const lastsMs = ms ?? cutMs(random);
     // A node with a cut link may suffer other faults too. A lost machine must not be started by

@@ -10,7 +10,7 @@ import type { History, Send } from './history.ts';
  * The destination of a batch: its address fields, and the queues or subscriptions that should
  * receive it.
  */
-interface Place {
+interface Destination {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly groups: readonly string[];
   /** The key of the producer's sequence counter. Each partition has its own counter. */
@@ -20,7 +20,7 @@ interface Place {
 /** A queue or topic that test producers send to. */
 export interface Stream {
   readonly name: string;
-  readonly place: (random: Random) => Place;
+  readonly destination: (random: Random) => Destination;
 }
 
 export interface ProducerOptions {
@@ -31,7 +31,7 @@ export interface ProducerOptions {
 }
 
 interface Batch {
-  readonly place: Place;
+  readonly destination: Destination;
   readonly messages: readonly { readonly payload: string; readonly sequence: number }[];
 }
 
@@ -93,13 +93,13 @@ export class Producer {
 
   #newBatch(): Batch {
     const { stream, random } = this.#options;
-    const place = stream.place(random);
-    const from = this.#next.get(place.counter) ?? 0;
+    const destination = stream.destination(random);
+    const from = this.#next.get(destination.counter) ?? 0;
     const messages = Array.from({ length: random.between(1, 4) }, (_, index) => {
       return { payload: payloadOf(`${this.#name}-${++this.#count}`), sequence: from + index };
     });
-    this.#next.set(place.counter, from + messages.length);
-    return { place, messages };
+    this.#next.set(destination.counter, from + messages.length);
+    return { destination, messages };
   }
 
   /**
@@ -113,10 +113,10 @@ export class Producer {
       await pause(pauseMs.nobody);
       return false;
     }
-    const { place, messages } = batch;
+    const { destination, messages } = batch;
     const body = {
       producerId: this.#id,
-      messages: messages.map((message) => ({ ...place.fields, ...message })),
+      messages: messages.map((message) => ({ ...destination.fields, ...message })),
     };
     const askedAt = now();
     const response = await client
@@ -126,7 +126,7 @@ export class Producer {
     const sends = messages.map(({ payload }, index): Send => {
       return {
         payload,
-        groups: place.groups,
+        groups: destination.groups,
         via: node.name,
         askedAt,
         respondedAt,

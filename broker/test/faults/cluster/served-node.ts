@@ -18,7 +18,7 @@ const againMs = 1_000;
  */
 export type NodePorts = Readonly<Record<'http' | 'mqtt' | 'peer', number>>;
 
-export interface NodePlace {
+export interface NodeSetup {
   readonly name: string;
   /** The node's data directory, kept across restarts. */
   readonly data: string;
@@ -54,20 +54,20 @@ export class ServedNode {
   ownOptions: readonly string[] = [];
   /** Extra environment variables for the node's next start. */
   environment: Readonly<Record<string, string>> = {};
-  readonly #place: NodePlace;
+  readonly #setup: NodeSetup;
   #child: ChildProcess | undefined;
   #isWanted = false;
   #isPaused = false;
   #again: NodeJS.Timeout | undefined;
 
-  constructor(place: NodePlace) {
-    this.#place = place;
-    this.name = place.name;
-    this.data = place.data;
-    this.host = place.host;
-    this.ports = place.ports;
-    this.database = place.database;
-    mkdirSync(place.data, { recursive: true });
+  constructor(setup: NodeSetup) {
+    this.#setup = setup;
+    this.name = setup.name;
+    this.data = setup.data;
+    this.host = setup.host;
+    this.ports = setup.ports;
+    this.database = setup.database;
+    mkdirSync(setup.data, { recursive: true });
   }
 
   get runs(): boolean {
@@ -121,9 +121,9 @@ export class ServedNode {
       return;
     }
     clearTimeout(this.#again);
-    const { name, host, ports, command, options, data, log, secret } = this.#place;
+    const { name, host, ports, command, options, data, log, secret } = this.#setup;
     const store = this.database === undefined ? [] : ['--store', this.database.url];
-    const places = [
+    const addressArgs = [
       '--data',
       data,
       ...store,
@@ -134,7 +134,7 @@ export class ServedNode {
     ];
     // The first release has no MQTT.
     if (this.release?.featureLevel !== 1) {
-      places.push('--listen', `mqtt://${host}:${ports.mqtt}`);
+      addressArgs.push('--listen', `mqtt://${host}:${ports.mqtt}`);
     }
     const program = this.release?.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
@@ -145,7 +145,7 @@ export class ServedNode {
       ...this.environment,
       CHASQUI_NODE_CLUSTER_SECRET: secret,
     };
-    args.push(...places, ...options, ...this.ownOptions);
+    args.push(...addressArgs, ...options, ...this.ownOptions);
     const child = spawn(first!, args, { stdio: ['ignore', output, output], env });
     closeSync(output);
     this.#child = child;
@@ -196,7 +196,7 @@ export class ServedNode {
     if (!this.#isWanted || child !== this.#child) {
       return;
     }
-    this.#place.ended(this.name, `${how}, ${lastWords(this.#place.log)}`);
+    this.#setup.ended(this.name, `${how}, ${lastWords(this.#setup.log)}`);
     this.#again = setTimeout(() => this.start(), againMs);
   }
 }

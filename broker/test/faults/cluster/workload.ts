@@ -72,18 +72,18 @@ export class Workload {
       ...(isCurrent ? [keyedStream] : []),
       topicStream(partitions),
     ];
-    const place = { client, history: this.history };
+    const common = { client, history: this.history };
     this.#results = isCurrent ? new ResultReader(client, this.history, keyed.name) : undefined;
     this.#producers = streams.flatMap((stream) =>
       Array.from(
         { length: producersPerQueue },
-        () => new Producer({ ...place, stream, random: random.fork() }),
+        () => new Producer({ ...common, stream, random: random.fork() }),
       ),
     );
     this.#consumers = this.history.groups.flatMap((group) =>
       Array.from(
         { length: consumersPerGroup },
-        () => new Consumer({ ...place, group, random: random.fork() }),
+        () => new Consumer({ ...common, group, random: random.fork() }),
       ),
     );
   }
@@ -182,12 +182,12 @@ function queueInEach(partitions: number): string[] {
 }
 
 function queueStream(name: string): Stream {
-  return { name, place: () => ({ fields: { queue: name }, groups: [name], counter: name }) };
+  return { name, destination: () => ({ fields: { queue: name }, groups: [name], counter: name }) };
 }
 
 const keyedStream: Stream = {
   name: keyed.name,
-  place(random) {
+  destination(random) {
     const fields = {
       queue: keyed.name,
       key: `k${random.between(1, 300)}`,
@@ -208,7 +208,7 @@ function topicStream(partitions: number): Stream {
   });
   return {
     name,
-    place: (random) => {
+    destination: (random) => {
       const { key, partition } = random.pick(keys);
       const path = random.chance(0.5) ? 'a/x' : 'b/x';
       const groups = path.startsWith('a/') ? ['all', 'some'] : ['all'];

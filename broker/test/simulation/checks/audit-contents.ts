@@ -8,7 +8,7 @@ import type { Audited } from './audited.ts';
 /** Compares definitions, counts, messages and topics, as clients see them, with the model. */
 export async function auditContents(simulation: Audited): Promise<void> {
   await auditListing(simulation);
-  auditPlaces(simulation);
+  auditPartitionContents(simulation);
   auditRemovals(simulation);
   for (const group of liveGroups(simulation)) {
     await auditGroup(simulation, group);
@@ -18,11 +18,11 @@ export async function auditContents(simulation: Audited): Promise<void> {
 
 /** Whether no subscription is being filled or seeking, and no queue is sealed for deletion. */
 export function isSettled(fold: GroupFold): boolean {
-  return fold.filling.size === 0 && isInPlace(fold) && fold.sealed.size === 0;
+  return fold.filling.size === 0 && areSeeksStalled(fold) && fold.sealed.size === 0;
 }
 
 /** Whether every remaining seek is blocked until consumers take the messages that it returned. */
-export function isInPlace(fold: GroupFold): boolean {
+export function areSeeksStalled(fold: GroupFold): boolean {
   return [...fold.seeking].every(isSeekStalled);
 }
 
@@ -67,10 +67,10 @@ function nameOf({
 const isStanding = ({ isRemoved }: { readonly isRemoved: boolean }) => !isRemoved;
 
 /** Checks that every definition is in exactly its partitions, unchanged. */
-function auditPlaces({ catalog, models, ledger }: Audited): void {
+function auditPartitionContents({ catalog, models, ledger }: Audited): void {
   for (const [partition, { queues, topics }] of models) {
     const isHere = (definition: NaiveDefinition) =>
-      catalog.placesOf(definition, models.size).includes(partition);
+      catalog.partitionsOf(definition, models.size).includes(partition);
     const expected = catalog.definitions
       .filter(isHere)
       .map((one) => `${one.id} ${one.filter} ${catalog.fillOf(one, partition)}`);

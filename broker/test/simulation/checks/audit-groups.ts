@@ -27,7 +27,7 @@ export interface LiveGroup {
   readonly name: string;
   readonly isSubscription: boolean;
   /** The group's parts, in partition order. */
-  readonly places: readonly GroupPart[];
+  readonly parts: readonly GroupPart[];
 }
 
 export function liveGroups(simulation: Audited): LiveGroup[] {
@@ -36,15 +36,15 @@ export function liveGroups(simulation: Audited): LiveGroup[] {
       .filter(({ isRemoved }) => !isRemoved)
       .map((queue) => ({ partition, queue })),
   );
-  return [...Map.groupBy(parts, ({ queue }) => queue.id).values()].map((places) => {
-    const { name, filter } = places[0]!.queue;
-    return { name, isSubscription: filter !== '', places };
+  return [...Map.groupBy(parts, ({ queue }) => queue.id).values()].map((parts) => {
+    const { name, filter } = parts[0]!.queue;
+    return { name, isSubscription: filter !== '', parts };
   });
 }
 
 export async function auditGroup(simulation: Audited, group: LiveGroup): Promise<void> {
   await auditCounts(simulation, group);
-  for (const { partition, queue } of group.places) {
+  for (const { partition, queue } of group.parts) {
     auditIntervals(simulation, partition, queue);
     if (group.isSubscription) {
       auditLimit(simulation, queue);
@@ -81,7 +81,7 @@ function auditLimit({ ledger }: Audited, queue: NaiveQueue): void {
 
 async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void> {
   const { world, ledger } = simulation;
-  const { name, isSubscription, places } = group;
+  const { name, isSubscription, parts } = group;
   const inspect = (router: Router): Promise<GroupView> =>
     isSubscription
       ? router.subscriptions.get(world.actor, name)
@@ -91,7 +91,7 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
     return;
   }
   ledger.checks += 1;
-  const messages = places.flatMap(({ queue }) => [...queue.former, ...queue.messages]);
+  const messages = parts.flatMap(({ queue }) => [...queue.former, ...queue.messages]);
   const live = messages.filter(isLive);
   const { waiting, ...rest } = countsOf({
     messages: messages.map((message) => ({ ...message, state: shownState(message) })),
@@ -124,14 +124,14 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
 
 async function auditBrowsing(
   simulation: Audited,
-  { name, isSubscription, places }: LiveGroup,
+  { name, isSubscription, parts }: LiveGroup,
   state: BrowseState,
 ): Promise<void> {
   const { world, ledger } = simulation;
   const modelState = { ready: 'waiting', leased: undefined, scheduled: 'scheduled', dead: 'dead' }[
     state
   ];
-  const wanted = places.flatMap(({ partition, queue }) =>
+  const wanted = parts.flatMap(({ partition, queue }) =>
     queue.messages
       .filter((message) => shownState(message) === modelState)
       .map(

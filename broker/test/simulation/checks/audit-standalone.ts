@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storage-adapter.ts';
 import { isStaged } from '../../../core/groups/postponed-messages.ts';
-import { placesOf } from '../../../core/routing/place.ts';
+import { hostingPartitionsOf } from '../../../core/routing/place.ts';
 import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';
 import { installSnapshot } from '../../../runtime/store/snapshot.ts';
 import { isBlocked } from '../naive-queue.ts';
@@ -115,7 +115,11 @@ export function readyNow(simulation: AuditedCluster, name: string): ReadonlySet<
   if (record === undefined) {
     return new Set();
   }
-  const partitions = placesOf(record, (topic) => topics.get(topic), simulation.profile.partitions);
+  const partitions = hostingPartitionsOf(
+    record,
+    (topic) => topics.get(topic),
+    simulation.profile.partitions,
+  );
   return new Set(
     partitions.flatMap((partition) => readyIn(simulation, runtime.runner(partition)!, record.id)),
   );

@@ -165,24 +165,24 @@ function compare(
   after: ReadonlySet<NaivePublished>,
 ): void {
   ledger.checks += 1;
-  let place = 0;
+  let index = 0;
   for (const message of read) {
     while (
-      place < expected.length &&
-      !isSame(message, expected[place]!) &&
-      !after.has(expected[place]!)
+      index < expected.length &&
+      !isSame(message, expected[index]!) &&
+      !after.has(expected[index]!)
     ) {
-      place += 1;
+      index += 1;
     }
-    const next = expected[place];
+    const next = expected[index];
     if (next === undefined || !isSame(message, next)) {
       const wanted = next === undefined ? 'the end' : next.offset;
       ledger.report('misread', `${message.id} was read from ${name} in the place of ${wanted}`);
       return;
     }
-    place += 1;
+    index += 1;
   }
-  const unread = expected.slice(place).filter((one) => after.has(one));
+  const unread = expected.slice(index).filter((one) => after.has(one));
   if (unread.length > 0) {
     ledger.report('misread', `${unread.map(({ offset }) => offset)} of ${name} cannot be read`);
   }

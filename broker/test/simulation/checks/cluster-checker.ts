@@ -92,16 +92,16 @@ export class ClusterChecker {
   }
 
   #compareFold(name: string, { partition, log }: CheckedReplica): void {
-    const place = `${partition} at ${log.highWatermark}`;
+    const position = `${partition} at ${log.highWatermark}`;
     const hash = log.fold.hash();
-    const known = this.#hashes.get(place);
+    const known = this.#hashes.get(position);
     this.checks += 1;
     if (known === undefined) {
-      this.#hashes.set(place, { hash, node: name });
+      this.#hashes.set(position, { hash, node: name });
     } else if (known.hash !== hash) {
       this.#report(
         'fold differs',
-        `partition ${place}: ${name} has ${hash}, ${known.node} had ${known.hash}`,
+        `partition ${position}: ${name} has ${hash}, ${known.node} had ${known.hash}`,
       );
     }
   }
@@ -166,12 +166,12 @@ export class ClusterChecker {
   }
 
   #checkLeader(partition: number, leaderEpoch: number, incarnation: string): void {
-    const place = `${partition} in ${leaderEpoch}`;
-    const other = this.#leaders.get(place);
-    this.#leaders.set(place, incarnation);
+    const position = `${partition} in ${leaderEpoch}`;
+    const other = this.#leaders.get(position);
+    this.#leaders.set(position, incarnation);
     if (other === undefined || other === incarnation) {
       return;
     }
-    this.#report('two leaders', `${other} and ${incarnation} lead partition ${place}`);
+    this.#report('two leaders', `${other} and ${incarnation} lead partition ${position}`);
   }
 }

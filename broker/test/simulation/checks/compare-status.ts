@@ -3,11 +3,14 @@ import { shownState } from '../naive-postponing.ts';
 import type { NaiveMessage } from '../naive-queue.ts';
 import type { Audited } from './audited.ts';
 
-type Place = MessageStatus['groups'][number];
+type GroupStatus = MessageStatus['groups'][number];
 
 const live = [undefined, 'returned', 'due', 'redriven', 'again'] as const;
 const ledBy: Readonly<
-  Record<Place['state'], readonly (NonNullable<Place['events']>[number]['type'] | undefined)[]>
+  Record<
+    GroupStatus['state'],
+    readonly (NonNullable<GroupStatus['events']>[number]['type'] | undefined)[]
+  >
 > = {
   ready: live,
   leased: live,
@@ -25,7 +28,7 @@ export function compareStatus(
   { ledger }: Audited,
   id: string,
   message: NaiveMessage,
-  shown: Place | undefined,
+  shown: GroupStatus | undefined,
   isDue = true,
 ): void {
   if (shown === undefined) {
@@ -50,7 +53,7 @@ function shownAs(message: NaiveMessage): string {
 }
 
 /** Whether the last event explains the state. With `eventsMissing`, the list may be empty. */
-function leadsToState({ events = [], eventsMissing = false, state }: Place): boolean {
+function leadsToState({ events = [], eventsMissing = false, state }: GroupStatus): boolean {
   const last = events.at(-1)?.type;
   return ledBy[state].includes(last) || (eventsMissing && last === undefined);
 }

@@ -1,6 +1,6 @@
 import type { Router } from '../../../router/router.ts';
 import { isLive } from '../naive-queue.ts';
-import { isInPlace } from './audit-contents.ts';
+import { areSeeksStalled } from './audit-contents.ts';
 import { type LiveGroup, liveGroups } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 
@@ -37,8 +37,8 @@ export async function drain(simulation: Audited): Promise<void> {
   report(true);
 }
 
-function leftIn({ places }: LiveGroup): string[] {
-  return places.flatMap(({ partition, queue }) =>
+function leftIn({ parts }: LiveGroup): string[] {
+  return parts.flatMap(({ partition, queue }) =>
     queue.messages
       .filter(isLive)
       .map(({ offset, state }) => `${partition}-${offset} ${state} in ${queue.name}`),
@@ -48,12 +48,12 @@ function leftIn({ places }: LiveGroup): string[] {
 /** Whether all seeks have gone as far as they can without a consumer. */
 function isMoved({ models, foldOf }: Audited): boolean {
   const folds = [...models.keys()].map(foldOf);
-  return folds.every((fold) => fold !== undefined && isInPlace(fold));
+  return folds.every((fold) => fold !== undefined && areSeeksStalled(fold));
 }
 
 /** Resumes the subscription if it is paused. */
-async function resume(simulation: Audited, { name, places }: LiveGroup): Promise<void> {
-  if (!places.some(({ queue }) => queue.isPaused)) {
+async function resume(simulation: Audited, { name, parts }: LiveGroup): Promise<void> {
+  if (!parts.some(({ queue }) => queue.isPaused)) {
     return;
   }
   const { world } = simulation;

@@ -8,7 +8,7 @@ import {
   type NaiveQueue,
 } from '../naive-queue.ts';
 import { scheduledPayload } from '../naive-schedules.ts';
-import { placeOf, type Send, SendLedger } from './send-ledger.ts';
+import { positionOf, type Send, SendLedger } from './send-ledger.ts';
 
 /** Positions of fields in a lease token. */
 const groupField = 1;
@@ -163,7 +163,7 @@ export class Ledger extends SendLedger {
       if (!this.#deliveredOne(queue, delivery, askedAt, now, leasedAt)) {
         continue;
       }
-      const [partition, fresh] = placeOf(delivery.id);
+      const [partition, fresh] = positionOf(delivery.id);
       const last = lastFresh.get(partition) ?? -1;
       if (fresh < last) {
         this.report('out of order', `${fresh} of ${queue} comes after ${last} in one answer`);
@@ -289,7 +289,7 @@ export class Ledger extends SendLedger {
   }
 
   #currentTerm(id: string): number {
-    return this.#rules?.leaderEpoch(placeOf(id)[0]) ?? this.#boot;
+    return this.#rules?.leaderEpoch(positionOf(id)[0]) ?? this.#boot;
   }
 
   /**
@@ -474,14 +474,14 @@ export class Ledger extends SendLedger {
 
   /** Finds the message by the group id in the lease, because the name may have been reused. */
   #granted(name: string, { id, lease }: Delivery): Found | undefined {
-    const [partition, offset] = placeOf(id);
+    const [partition, offset] = positionOf(id);
     const group = Number(lease.split('.')[groupField]);
     return this.partitions.get(partition)?.matchOf(group, offset) ?? this.find(name, id);
   }
 
   /** Finds a message in the queue or subscription with this name. */
   find(name: string, id: string): Found | undefined {
-    const [partition, offset] = placeOf(id);
+    const [partition, offset] = positionOf(id);
     const model = this.partitions.get(partition);
     return model?.matchAt(name, offset) ?? model?.messageAt(offset);
   }
@@ -614,8 +614,8 @@ export class Ledger extends SendLedger {
    * surplus messages are released unseen.
    */
   #checkOrder(queue: NaiveQueue, id: string, askedAt: number): void {
-    const places = [...this.partitions.values()].filter(({ queues }) => queues.has(queue.id));
-    if (places.length > 1) {
+    const hosts = [...this.partitions.values()].filter(({ queues }) => queues.has(queue.id));
+    if (hosts.length > 1) {
       return;
     }
     // In a cluster, messages granted to a cancelled receive are released through another node and
@@ -623,7 +623,7 @@ export class Ledger extends SendLedger {
     if (this.#rules !== undefined && this.#cancelled.has(queue.name)) {
       return;
     }
-    const [, offset] = placeOf(id);
+    const [, offset] = positionOf(id);
     const earlier = this.#firstDeliveries.get(queue) ?? [];
     this.#firstDeliveries.set(queue, earlier);
     const ahead = earlier.find((one) => one.respondedAt < askedAt && one.offset > offset);

@@ -117,7 +117,7 @@ export class SendLedger {
    */
   checkDates(earlyMs: number): void {
     for (const [text, { id, at }] of this.sends) {
-      const [partition, offset] = placeOf(id ?? '0-0');
+      const [partition, offset] = positionOf(id ?? '0-0');
       const publishedAt =
         this.partitions.get(partition)?.messageAt(offset)?.message.publishedAt ?? at;
       if (publishedAt < at - earlyMs) {
@@ -144,7 +144,7 @@ export class SendLedger {
    */
   checkKeyLimit(deliveries: readonly Pick<Delivery, 'id' | 'key'>[]): void {
     for (const [key, own] of Map.groupBy(deliveries, ({ key }) => key)) {
-      const [partition, offset] = placeOf(own[0]!.id);
+      const [partition, offset] = positionOf(own[0]!.id);
       const max = this.partitions.get(partition)?.messageAt(offset)?.queue.maxLeasedPerKey;
       if (key && max && own.length > max) {
         this.report('doubled', `${own.length} messages of ${key} are leased at once`);
@@ -173,7 +173,7 @@ export class SendLedger {
   }
 
   protected stored(id: string): Stored | undefined {
-    const [partition, offset] = placeOf(id);
+    const [partition, offset] = positionOf(id);
     const model = this.partitions.get(partition);
     const published = model?.publishedAt(offset);
     if (published !== undefined) {
@@ -245,7 +245,7 @@ export class SendLedger {
 }
 
 /** Parses a message id. */
-export function placeOf(id: string): readonly [partition: number, offset: number] {
+export function positionOf(id: string): readonly [partition: number, offset: number] {
   const [partition, offset] = id.split('-').map(Number);
   return [partition!, offset!];
 }

@@ -49,7 +49,7 @@ export class TopicLedger {
       this.#ledger.report('misplaced', `${name} was subscribed and is not in the catalog`);
       return;
     }
-    for (const partition of this.#catalog.placesOf(definition, this.#models.size)) {
+    for (const partition of this.#catalog.partitionsOf(definition, this.#models.size)) {
       const group = this.#models.get(partition)!.queues.get(definition.id);
       if (group === undefined) {
         this.#ledger.report('misplaced', `${name} was subscribed and is not in ${partition}`);
@@ -149,9 +149,9 @@ export class TopicLedger {
 
 export function isSame(read: TopicMessage, published: NaivePublished): boolean {
   const { offset, address, key, publishedAt } = published;
-  const isPlace = read.offset === offset && read.address === address && read.key === key;
+  const isSamePosition = read.offset === offset && read.address === address && read.key === key;
   return (
-    isPlace &&
+    isSamePosition &&
     read.publishedAt === publishedAt &&
     new TextDecoder().decode(read.payload) === published.payload
   );

@@ -5,7 +5,7 @@ import type { StoredMessage } from '../../../router/messages/message-types.ts';
 import type { ClientSession } from '../../../router/mqtt/client-session.ts';
 import type { Attachment } from '../../../router/mqtt/client-sessions.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
-import { placeOf } from '../checks/send-ledger.ts';
+import { positionOf } from '../checks/send-ledger.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, isTransient, ResponseLost, type World } from '../world.ts';
@@ -73,7 +73,7 @@ export class DeviceConnection {
   /** Resolves with whether the device got a CONNACK. */
   async open(settings: Omit<Attachment, 'onEnded'>): Promise<boolean> {
     const match = ({ message }: Publication) => ({
-      qos: qosAt(placeOf((message as StoredMessage).id)[1]),
+      qos: qosAt(positionOf((message as StoredMessage).id)[1]),
       retain: false,
       subscriptionIds: [],
     });

@@ -1,4 +1,4 @@
-import { placeOf } from '../checks/send-ledger.ts';
+import { positionOf } from '../checks/send-ledger.ts';
 import { reachesNaively } from '../naive-filter.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import type { NaivePublished } from '../naive-topics.ts';
@@ -79,7 +79,7 @@ export class Device implements Participant, Receiver {
       this.#unreleased.add(packetId);
     }
     const { ledger } = this.#world;
-    const [partition, offset] = placeOf(id);
+    const [partition, offset] = positionOf(id);
     const isDelayed = this.#cluster.models.get(partition)!.publishedAt(offset)!.dueAt > 0;
     ledger.checks += 1;
     if (this.#received.has(id) && qos !== 1) {

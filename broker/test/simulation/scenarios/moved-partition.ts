@@ -142,7 +142,7 @@ export class MovedPartition {
       waitMs: 2_000,
       say: () => {},
       id: 'recovery',
-      place: homePath,
+      coordinatorUrl: homePath,
       calls: session.recovery,
       after: (ms, callback) => time.plan(ms, callback),
       inspectAt: async () => undefined,

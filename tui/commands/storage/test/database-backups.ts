@@ -77,7 +77,7 @@ export interface BackedUp {
   readonly data: string;
   readonly file: string;
   /** The options that name the store and the data directory. */
-  readonly place: readonly string[];
+  readonly storeArgs: readonly string[];
 }
 
 export function withBackup(
@@ -89,7 +89,7 @@ export function withBackup(
     const store = server.url(database);
     const data = join(directory, 'data');
     const file = join(directory, 'backup.db');
-    const place = ['--store', store, '--data', data];
+    const storeArgs = ['--store', store, '--data', data];
 
     await withTemporaryDirectory(async (source) => {
       const history = await writeHistory(source);
@@ -97,12 +97,12 @@ export function withBackup(
     });
     await withRuntime(
       async (rig) => {
-        await succeed('backup', file, ...place);
+        await succeed('backup', file, ...storeArgs);
         await rig.router.createQueue(ann, 'later', {});
       },
       { storage: open(store), maintenance },
     );
-    await body({ server, database, store, directory, data, file, place });
+    await body({ server, database, store, directory, data, file, storeArgs });
   });
 }
 
@@ -131,7 +131,7 @@ export async function interruptRestore({ file, store, data }: BackedUp): Promise
 
 /** Checks the main rules of a backup and a restore on a database server. */
 export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
-  const { store, data, file, place } = backedUp;
+  const { store, data, file, storeArgs } = backedUp;
   assert.is(statSync(file).mode & 0o777, 0o600);
   const expected = await contentsOf(store);
 
@@ -140,7 +140,7 @@ export async function checkRoundTrip(backedUp: BackedUp): Promise<void> {
   const refusal = await open(store).open().then(String, String);
   assert.match(refusal, /restore of .* is unfinished.* run chasqui storage restore again/);
 
-  const { before } = await succeed('restore', file, ...place);
+  const { before } = await succeed('restore', file, ...storeArgs);
   assert.is(before, join(data, saved!));
   assert.equal(readdirSync(data), [saved]);
   assert.is(statSync(before).mode & 0o777, 0o600);

@@ -12,7 +12,7 @@ export interface ClusterProcess {
   readonly pid: number;
 }
 
-export interface NodePlace {
+export interface ClusterNodeInfo {
   readonly name: string;
   readonly address: string;
   /** The node's address for MQTT clients. Older versions have none. */
@@ -47,7 +47,7 @@ export interface ServingCluster {
    * external ZooKeeper.
    */
   readonly zookeeper?: { readonly address: string; readonly pid: number; readonly data: string };
-  readonly nodes: readonly NodePlace[];
+  readonly nodes: readonly ClusterNodeInfo[];
 }
 
 /**

@@ -1,5 +1,5 @@
 import { details } from '../../print/view.ts';
-import type { NodePlace, ServingCluster } from './cluster-note.ts';
+import type { ClusterNodeInfo, ServingCluster } from './cluster-note.ts';
 
 /** The output of `up` for a running cluster. */
 export interface ClusterRow extends ServingCluster {
@@ -12,7 +12,7 @@ export interface ClusterRow extends ServingCluster {
   readonly attached?: boolean;
 }
 
-const addressesText = ({ address, addresses = [address], mqtt }: NodePlace): string =>
+const addressesText = ({ address, addresses = [address], mqtt }: ClusterNodeInfo): string =>
   addresses.filter((one) => one !== mqtt).join(', ');
 
 /** Describes the cluster's addresses and how to connect. */

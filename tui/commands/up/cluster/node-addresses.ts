@@ -35,7 +35,7 @@ export function planAddresses(count: number, options: AddressOptions): NodeAddre
     .flatMap(({ listen }) => listen)
     .filter((url) => portOf(url) !== 0)
     .map((url) => `${new URL(url).hostname}:${portOf(url)}`);
-  const shared = fixed.find((place, index) => fixed.indexOf(place) !== index);
+  const shared = fixed.find((candidate, index) => fixed.indexOf(candidate) !== index);
   if (shared !== undefined) {
     throw usageError(
       `Two listeners would use ${shared}, because each node takes the next port. Choose ports that are at least ${count} apart.`,

@@ -8,7 +8,7 @@ import {
   nodeOptions,
   nodeSettings,
   type ServeSettings,
-  storePlace,
+  storeLocationOf,
 } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
 import type { Env } from '../../shell/shell.ts';
@@ -118,7 +118,7 @@ export function planCluster(
   return {
     names,
     data,
-    store: store && storePlace(typed, known).store,
+    store: store && storeLocationOf(typed, known).store,
     drafts,
     coordinator,
     secretFile,

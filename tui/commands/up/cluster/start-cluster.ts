@@ -14,7 +14,7 @@ import { withoutPassword } from '../../storage/without-password.ts';
 import { rememberAddress, usualAddress, withRestAddress } from '../plan-node.ts';
 import { startChild } from '../start-child.ts';
 import { ClusterMembers, type Member } from './cluster-members.ts';
-import type { ClusterClaim, NodePlace, ServingCluster } from './cluster-note.ts';
+import type { ClusterClaim, ClusterNodeInfo, ServingCluster } from './cluster-note.ts';
 import { provideZooKeeper } from './find-zookeeper.ts';
 import { anyLocalAddress, failoverWarning } from './node-addresses.ts';
 import type { ClusterPlan, ClusterSecret } from './plan-cluster.ts';
@@ -106,9 +106,14 @@ function startingAgain(
     report: lost,
     async startAgain(signal) {
       const port = Number(first.address.split(':')[1]);
-      const place = { program: provideZooKeeper(context), data: first.data, port, signal };
+      const zooKeeperOptions = {
+        program: provideZooKeeper(context),
+        data: first.data,
+        port,
+        signal,
+      };
       const again = await startZooKeeper({
-        ...place,
+        ...zooKeeperOptions,
         spawned: (pid) => claim.add('zookeeper', pid),
       });
       await claim.servesAgain('zookeeper', again.pid);
@@ -200,7 +205,7 @@ function describe(
     ({
       settings: { node: name, data, store, advertise },
       node: { address, addresses, pid },
-    }): NodePlace => ({
+    }): ClusterNodeInfo => ({
       name,
       address,
       mqtt: addresses.find((one) => one.startsWith('mqtt:')),

@@ -17,7 +17,7 @@ export interface LocalZooKeeper extends FollowingChild {
   endReason(): string;
 }
 
-interface ZooKeeperPlace {
+interface ZooKeeperOptions {
   readonly program: ZooKeeperProgram;
   /** ZooKeeper's data directory. It is kept between starts. */
   readonly data: string;
@@ -40,11 +40,11 @@ const startsMax = 3;
  * Starts ZooKeeper and waits until it responds. @throws CommandError `node_failed`, or the reason
  * of the signal
  */
-export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKeeper> {
+export async function startZooKeeper(options: ZooKeeperOptions): Promise<LocalZooKeeper> {
   for (let start = 1; ; start++) {
-    const server = await spawnZooKeeper(place);
+    const server = await spawnZooKeeper(options);
     try {
-      if (await waitUntilResponsive(server, place.signal)) {
+      if (await waitUntilResponsive(server, options.signal)) {
         return server;
       }
     } catch (error) {
@@ -65,7 +65,7 @@ async function spawnZooKeeper({
   data,
   port: wanted,
   spawned,
-}: ZooKeeperPlace): Promise<LocalZooKeeper> {
+}: ZooKeeperOptions): Promise<LocalZooKeeper> {
   const log = new NodeLog(data, 'zookeeper.log');
   const port = wanted ?? (await freePort());
   const config = join(data, 'zoo.cfg');

@@ -1,4 +1,4 @@
-// biome-ignore-all lint/suspicious/noArrayIndexKey: rows and panes are identified by their place
+// biome-ignore-all lint/suspicious/noArrayIndexKey: rows and panes are identified by their position
 import { Box, useCursor } from 'ink';
 import { type Picture, textCursorOf } from '../../frame.ts';
 import { type Area, contains } from '../box.ts';

@@ -25,7 +25,7 @@ export const Pane = memoByContent(function Pane({
   const rows = Array.from(
     { length: isDialog ? height : Math.min(height, lines.length) },
     (_, row) => (
-      // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its place
+      // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its position
       <Row key={row} line={lines[row] ?? []} width={width} isOpaque={isDialog} />
     ),
   );
@@ -44,8 +44,8 @@ export const Pane = memoByContent(function Pane({
       borderStyle={borderOf(terminalStyle, isFocused)}
     >
       {rows}
-      <Label line={borderLabel(title, width)} place={{ top: -1, left: 0 }} />
-      <Label line={borderLabel(foot, width)} place={{ bottom: -1, right: 0 }} />
+      <Label line={borderLabel(title, width)} position={{ top: -1, left: 0 }} />
+      <Label line={borderLabel(foot, width)} position={{ bottom: -1, right: 0 }} />
     </Box>
   );
 });
@@ -75,11 +75,11 @@ function borderOf(
 }
 
 /** A text on a border. */
-function Label({ line, place }: { readonly line: Line; readonly place: BoxProps }) {
+function Label({ line, position }: { readonly line: Line; readonly position: BoxProps }) {
   const width = lineWidth(line);
   return (
     width > 0 && (
-      <Box position="absolute" width={width} {...place}>
+      <Box position="absolute" width={width} {...position}>
         <Row line={line} width={width} isOpaque />
       </Box>
     )

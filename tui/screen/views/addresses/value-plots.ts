@@ -86,7 +86,7 @@ function seriesOf({ name, texts }: FieldTexts) {
 }
 
 /**
- * The place of a message in dots from the left, and whether a line leads to it from the message
+ * The position of a message in dots from the left, and whether a line leads to it from the message
  * before.
  */
 interface Point {

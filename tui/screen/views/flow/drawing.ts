@@ -30,7 +30,7 @@ import { everyTopic, type Lane } from './lanes.ts';
 import { type ColumnRange, columnsOf } from './map-layout.ts';
 import type { Neighbours } from './neighbours.ts';
 
-/** A place on a lane at which the cursor can stand. */
+/** A position on a lane at which the cursor can stand. */
 export type Stop = 'senders' | 'topic' | 'group' | 'dead';
 export type DrawnLane = Lane & Neighbours;
 
@@ -128,7 +128,7 @@ export class Drawing {
     );
   }
 
-  /** Makes a label a place for the cursor, which takes the column before it. */
+  /** Makes a label a stop for the cursor, which takes the column before it. */
   #stop(lane: Lane, stop: Stop, label: Span): Line {
     const isSelected = this.#isAt(lane, stop);
     const line = [span(isSelected ? '▸' : ' ', 'key'), label].map((each) => ({

@@ -60,7 +60,7 @@ test('the map looks like its recorded frames, and marks a failing edge with its 
     assert.not.match(toAscii(ui.text.split('\n').slice(2, -2).join('\n')), '?');
   }));
 
-test('the pane fits every size from 56×5 on, at each place of the cursor, also with wide letters in an error', () =>
+test('the pane fits every size from 56×5 on, at each position of the cursor, also with wide letters in an error', () =>
   withScreen({ given: createAll, view: 'contexts' }, async (ui, client) => {
     await createFailing(client, 'x'.repeat(60), `${'山田'.repeat(60)}\u001b[2J\nend`);
     await client.topics.create({ name: 'y'.repeat(60) });

@@ -128,7 +128,7 @@ export const byNeed = (a: Lane, b: Lane): number =>
   a.id.localeCompare(b.id);
 
 /** Queues stand above topics, and a subscription stands with its topic. No live value has a say. */
-const placeOf = ({ topicName, name }: Lane): string =>
+const sortKeyOf = ({ topicName, name }: Lane): string =>
   topicName === undefined ? `0 ${name}` : `1 ${topicName} ${name}`;
 
 /**
@@ -154,5 +154,5 @@ export function chooseLanes(
         byNeed(a, b),
     )
     .slice(0, count)
-    .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
+    .sort((a, b) => (sortKeyOf(a) < sortKeyOf(b) ? -1 : 1));
 }

@@ -1,5 +1,5 @@
-// The places of the map's rows and columns. The size and the names decide them, and no live value
-// does.
+// The positions of the map's rows and columns. The size and the names decide them, and no live
+// value does.
 import { clamp, type Size } from '../../terminal/box.ts';
 import { webhookText } from './edges-and-labels.ts';
 import type { Lane } from './lanes.ts';

@@ -1,6 +1,7 @@
-// The places of home's panes. Home has up to three bands: the headline, the map, and the lists with
-// the feed. While all is well, the headline is a single line above the chart. One incident takes
-// the place of both. Several incidents also take that of the map, which would only repeat them.
+// The positions of home's panes. Home has up to three bands: the headline, the map, and the lists
+// with the feed. While all is well, the headline is a single line above the chart. One incident
+// takes the place of both. Several incidents also take that of the map, which would only repeat
+// them.
 //
 // A large terminal reserves the two upper bands, so its lists stay where they are while a few
 // incidents come and go. A small terminal has no rows to reserve: its headline takes what it needs,

@@ -97,16 +97,16 @@ test('a new cause takes an unused cursor, also after the help was open, and a us
 
 test('in a large terminal, the lists and the feed stay in their places when trouble comes', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
-    const places = () =>
+    const positions = () =>
       ui.frame.picture.panes
         .filter(({ title }) => /^(Queues|Topics|Live)/.test(lineText(title)))
         .map(({ area }) => area);
     await ui.until(/Nothing needs attention/);
-    const calm = places();
+    const calm = positions();
     await client.queue('orders').send({ payload: 1 });
     await ui.press('<ctrl-r>');
     await ui.until(/no consumers +orders/);
-    assert.equal(places(), calm);
+    assert.equal(positions(), calm);
   }));
 
 test('the cursor reaches every cause, and a key acts on its queue', () =>

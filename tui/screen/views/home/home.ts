@@ -166,8 +166,8 @@ class Home implements Page {
       [this.#map, areas.map],
       [queue && chartPane(screen, { kind: 'queue', name: queue.name }), areas.spare],
     ];
-    this.#placed = panes.flatMap(([pane, place]): Placed[] =>
-      pane && place ? [[pane, place]] : [],
+    this.#placed = panes.flatMap(([pane, paneArea]): Placed[] =>
+      pane && paneArea ? [[pane, paneArea]] : [],
     );
     return this.#placed;
   }

@@ -45,8 +45,8 @@ async function fetchTree(screen: Screen, { at, ...query }: RowsQuery, call: Poll
   const hasSubs = (totals?.subscriptions ?? 0) <= subscriptionsMax;
   const isRanked = hasSubs && !query.sort && (totals?.topics ?? 0) <= rankedTopicsMax;
 
-  const place = typeof at === 'string' ? at : { around: at.around.split('/', 1)[0]! };
-  const part = isRanked ? ({ at: 'first', limit: rankedTopicsMax } as const) : { at: place };
+  const position = typeof at === 'string' ? at : { around: at.around.split('/', 1)[0]! };
+  const part = isRanked ? ({ at: 'first', limit: rankedTopicsMax } as const) : { at: position };
   const all = { search: '', sort: undefined, at: 'first', limit: subscriptionsMax } as const;
   const [topics, subs] = await Promise.all([
     fetchWindow(screen, 'topic', { ...query, ...part }, call),

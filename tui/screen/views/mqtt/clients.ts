@@ -138,14 +138,15 @@ const glanceColumns = [
 const isGone = ({ node }: MqttClient): boolean => node === '';
 
 /**
- * Adds a row for a client that the broker does not list, if its place is in this window. The cursor
- * would otherwise land on another device.
+ * Adds a row for a client that the broker does not list, if its position is in this window. The
+ * cursor would otherwise land on another device.
  */
 function withClient(window: ListWindow<MqttClient>, name: string): ListWindow<MqttClient> {
   const { items, start, total } = window;
-  const place = items.findLastIndex((one) => one.name < name) + 1;
-  const isOutside = (place === 0 && start > 0) || (place === items.length && start + place < total);
-  if (isOutside || items[place]?.name === name) {
+  const position = items.findLastIndex((one) => one.name < name) + 1;
+  const isOutside =
+    (position === 0 && start > 0) || (position === items.length && start + position < total);
+  if (isOutside || items[position]?.name === name) {
     return window;
   }
 
@@ -165,7 +166,7 @@ function withClient(window: ListWindow<MqttClient>, name: string): ListWindow<Mq
     problems: [],
     why: ['It is not connected, and has no stored session.'],
   };
-  return { ...window, items: items.toSpliced(place, 0, gone), total: total + 1 };
+  return { ...window, items: items.toSpliced(position, 0, gone), total: total + 1 };
 }
 
 function clientList(

@@ -50,10 +50,10 @@ export function detailsBox(
   const status = screen.connection.cluster();
   const cluster = status.error === undefined ? status.value : undefined;
   if (height < 7) {
-    const place = span(` ── ${placementText(cluster, partitionsOf(row))}`, 'muted');
+    const placement = span(` ── ${placementText(cluster, partitionsOf(row))}`, 'muted');
     const rest = height > verdict.length ? [[span(' '), ...joinFacts(factLines, width - 2)]] : [];
     return {
-      title: isCluster(screen) ? [...title, place] : title,
+      title: isCluster(screen) ? [...title, placement] : title,
       lines: [...verdict, ...rest],
       foot: sparkLine(chart, width - 2),
     };
@@ -74,10 +74,10 @@ export function detailsBox(
     ...verdict,
     ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width, errorToken),
   ];
-  const places = isCluster(screen)
+  const placementRows = isCluster(screen)
     ? placementLines(cluster, partitionsOf(row), { width, height })
     : [];
-  const lower = [...gap, ...numbers, ...places, ...wrapFacts(factLines, width), ...gap];
+  const lower = [...gap, ...numbers, ...placementRows, ...wrapFacts(factLines, width), ...gap];
   const others = table();
   const left =
     height -

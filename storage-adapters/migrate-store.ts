@@ -5,7 +5,7 @@ import {
   migrations,
   tablesOfStore,
 } from '../migrations/migrations.ts';
-import { isRestoreMark, refuseUnfinishedRestore } from './backups/unfinished-restore.ts';
+import { isRestoreMarker, refuseUnfinishedRestore } from './backups/unfinished-restore.ts';
 import { StorageError } from './storage-adapter.ts';
 
 /** The table in which Knex lists the migrations that it has applied. */
@@ -45,7 +45,7 @@ export function requireReplaceable(
   applied: readonly string[],
   location: string,
 ): void {
-  const names = applied.filter((name) => !isRestoreMark(name));
+  const names = applied.filter((name) => !isRestoreMarker(name));
   const hasOnlyOwnTables = tables.every((name) => ownTables.includes(name));
   if (names.length > 0 || !hasOnlyOwnTables) {
     requireOwnDatabase(tables, names, location);

@@ -97,12 +97,12 @@ export class AccessTokens {
   }
 
   issue({ user, sessionId, expiresAt, passwordMark }: AccessClaims): string {
-    const mark = passwordMark === undefined ? {} : { pwm: passwordMark };
+    const passwordClaim = passwordMark === undefined ? {} : { pwm: passwordMark };
     return this.#signer()({
       sub: user,
       sid: sessionId,
       exp: Math.floor(expiresAt / 1000),
-      ...mark,
+      ...passwordClaim,
     });
   }
 

@@ -54,7 +54,7 @@ import { KnownUser } from './known-user.ts';
 import {
   isUnrecorded,
   LiveSessions,
-  passwordMarkOf,
+  passwordFingerprintOf,
   unrecordedSessionId,
 } from './live-sessions.ts';
 import { type ConnectionHost, LoggedInConnection } from './logged-in-connection.ts';
@@ -250,7 +250,7 @@ export class NodeAuth implements Auth {
       user: user.name,
       sessionId,
       expiresAt: forever,
-      passwordMark: passwordMarkOf(user),
+      passwordMark: passwordFingerprintOf(user),
     });
   }
 

@@ -5,7 +5,7 @@ import type { FeedOf } from '../router/feed/feed-types.ts';
 import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
-import { isUnrecorded, passwordMarkOf } from './live-sessions.ts';
+import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';
 import { mustNotBeExpired } from './token-expiry.ts';
 
 export interface FeedTicket {
@@ -46,7 +46,7 @@ export class FeedTickets {
     }
     const { catalog, clock, random } = this.#env;
     const passwordMark = isUnrecorded(sessionId)
-      ? passwordMarkOf(catalog.fold.user(user)!)
+      ? passwordFingerprintOf(catalog.fold.user(user)!)
       : undefined;
     const claims: AccessClaims = { user, sessionId, expiresAt: tokenEnd, passwordMark };
     const expiresAt = Math.min(clock.now() + limits.feedTicketMs, tokenEnd);

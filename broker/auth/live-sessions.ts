@@ -72,7 +72,7 @@ export class LiveSessions {
       return false;
     }
     if (isUnrecorded(sessionId)) {
-      return passwordMark === passwordMarkOf(user);
+      return passwordMark === passwordFingerprintOf(user);
     }
     return this.#env.catalog.fold.sessions.get(sessionId)?.user === user.name;
   }
@@ -196,15 +196,15 @@ export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecord
  * Caches each user's password fingerprint, because every change of permissions rechecks all open
  * connections.
  */
-const passwordMarks = new WeakMap<UserRecord, string>();
+const passwordFingerprints = new WeakMap<UserRecord, string>();
 
 /** A short hash that changes with the password and reveals nothing about it. */
-export function passwordMarkOf(user: UserRecord): string {
-  if (!passwordMarks.has(user)) {
-    passwordMarks.set(
+export function passwordFingerprintOf(user: UserRecord): string {
+  if (!passwordFingerprints.has(user)) {
+    passwordFingerprints.set(
       user,
       createHash('sha256').update(user.passwordHash).digest('base64url').slice(0, 22),
     );
   }
-  return passwordMarks.get(user)!;
+  return passwordFingerprints.get(user)!;
 }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { keyReplacementFeatureLevel } from '../../proto/log/feature-level.ts';
 import { AccessTokens } from './access-tokens.ts';
-import { passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
+import { passwordFingerprintOf, unrecordedSessionId } from './live-sessions.ts';
 import { type AuthRig, refusal, refusalOf, withAuth } from './test/with-auth.ts';
 
 const password = 'correct horse';
@@ -89,7 +89,7 @@ test('connections and waiting calls end if the old key signed their token, even 
       log: { warn: () => {} },
     });
     const claims = { user: 'admin', expiresAt: clock.time + 60_000 };
-    const passwordMark = passwordMarkOf(catalog.fold.user('admin')!);
+    const passwordMark = passwordFingerprintOf(catalog.fold.user('admin')!);
     const tokens = [
       backup.issue({ ...claims, sessionId: short.id }),
       backup.issue({ ...claims, sessionId: unrecordedSessionId('x'), passwordMark }),

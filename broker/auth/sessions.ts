@@ -13,7 +13,7 @@ import type { Identity } from './known-user.ts';
 import {
   isUnrecorded,
   type LiveSessions,
-  passwordMarkOf,
+  passwordFingerprintOf,
   unrecordedSessionId,
 } from './live-sessions.ts';
 import { mustNotBeExpired } from './token-expiry.ts';
@@ -320,7 +320,12 @@ export class Sessions {
   #issueUnrecorded(user: UserRecord): IssuedTokens {
     const expiresAt = this.#expiry(unrecordedTokenMs);
     const sessionId = unrecordedSessionId(randomText(this.#deps.env, 16));
-    const claims = { user: user.name, sessionId, expiresAt, passwordMark: passwordMarkOf(user) };
+    const claims = {
+      user: user.name,
+      sessionId,
+      expiresAt,
+      passwordMark: passwordFingerprintOf(user),
+    };
     return { accessToken: this.#deps.tokens.issue(claims), refreshToken: undefined, expiresAt };
   }
 

@@ -7,7 +7,7 @@ import { type Operator, withOperator } from '../test/recovery/with-operator.ts';
 import { atExit, inSync, logIn, openSession, withBenchZooKeeper } from './bench-broker.ts';
 import {
   CheckedTraffic,
-  payloadMark,
+  payloadPrefix,
   queueCount,
   type TimedSend,
   topicPartitions,
@@ -47,7 +47,7 @@ async function foundAndMeasure(operator: Operator, scale: Scale): Promise<BenchR
     ),
     `The user admin has the password ${password}`,
     `Options that name the cluster: ${operator.access.join(' ')}`,
-    `Each payload begins with "${payloadMark}".`,
+    `Each payload begins with "${payloadPrefix}".`,
   ]);
   return result;
 }

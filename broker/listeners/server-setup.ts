@@ -83,7 +83,7 @@ export function readServerTls(files: TlsFiles, clientCa?: string): SecureContext
 const clientTrust = Buffer.from('300c300a06082b06010505070302', 'hex');
 
 /**
- * Marks each intermediate CA whose issuer is not in the file as trusted. Without the mark, OpenSSL
+ * Marks each intermediate CA whose issuer is not in the file as trusted. Without that, OpenSSL
  * trusts only roots.
  */
 function trustingIntermediates(pem: string): string {

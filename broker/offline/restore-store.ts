@@ -15,7 +15,7 @@ import {
   type LockedDatabase,
   withLockedDatabase,
 } from '../../storage-adapters/backups/restore-server.ts';
-import { savedNameIn, swapMarkOf } from '../../storage-adapters/backups/unfinished-restore.ts';
+import { savedNameIn, swapMarkerOf } from '../../storage-adapters/backups/unfinished-restore.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
 import { storageError } from '../../storage-adapters/dialects/server-errors.ts';
 import { syncDirectory, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
@@ -135,7 +135,7 @@ async function restoreFile(
     await forgetOldStore(options.data);
     renameSync(draft, path);
     syncDirectory(directory);
-    rmSync(swapMarkOf(path));
+    rmSync(swapMarkerOf(path));
 
     return { bytes: statSync(path).size, before: hadFiles ? before : undefined };
   } finally {
@@ -145,17 +145,17 @@ async function restoreFile(
 
 /** Marks the swap of an SQLite file as begun, and returns the new path of the old file. */
 function beginSwap(path: string, now: Date): string {
-  const mark = swapMarkOf(path);
+  const marker = swapMarkerOf(path);
   // An interrupted swap has renamed the database, but perhaps not its log.
-  if (existsSync(mark) && !existsSync(path)) {
+  if (existsSync(marker) && !existsSync(path)) {
     return join(
       dirname(path),
-      readFileSync(mark, 'utf8') || basename(unusedName(path, 'before', now)),
+      readFileSync(marker, 'utf8') || basename(unusedName(path, 'before', now)),
     );
   }
 
   const before = unusedName(path, 'before', now);
-  writeFileSync(mark, basename(before), { mode: 0o600, flush: true });
+  writeFileSync(marker, basename(before), { mode: 0o600, flush: true });
   syncDirectory(dirname(path));
   return before;
 }
@@ -198,8 +198,8 @@ async function prepareDatabase(
   await database.requireReady(backup);
 
   // After an interruption, the first attempt has saved all that is worth saving.
-  if (database.earlierMark !== undefined) {
-    const name = savedNameIn(database.earlierMark);
+  if (database.earlierMarker !== undefined) {
+    const name = savedNameIn(database.earlierMarker);
     if (name === undefined || existsSync(join(data, name))) {
       return name && join(data, name);
     }

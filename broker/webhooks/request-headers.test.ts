@@ -30,7 +30,7 @@ test('a retry keeps its webhook id, and another message, subscription or cluster
   assert.is(new Set([{}, { id: '3-8' }, { group: 2 }, { cluster: 'bbbbbbbb' }].map(idOf)).size, 4);
 });
 
-test('the mark of a message makes its webhook id unique, and a message without one keeps the form of 0.2.0', () => {
+test('the term nonce of a message makes its webhook id unique, and a message without one keeps the form of 0.2.0', () => {
   assert.equal(
     [0, 0xabc].map((mark) => headersOf({ mark })['webhook-id']),
     ['msg_aaaaaaaa_1_3-7', 'msg_aaaaaaaa_1_3-7_abc'],

@@ -2,7 +2,7 @@
 //
 // It first inspects all servers and checks everything. Then it installs the files that differ, and
 // each file marks its service as changed. Last, it starts services: those that serve nobody start
-// together, and those that serve restart one at a time. The marks are on the servers, so the next
+// together, and those that serve restart one at a time. The markers are on the servers, so the next
 // run finishes an interrupted one.
 import { safeLines } from '../../tui/text/safe-text.ts';
 import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';

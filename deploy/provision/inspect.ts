@@ -45,7 +45,7 @@ export interface Server extends ListedServer {
   /** Whether the installed release is older than `provision.sh --servers`. */
   readonly isReleaseTooOld: boolean;
 
-  /** The text of chasqui.env, with `passwordMark` for MariaDB's password. */
+  /** The text of chasqui.env, with `passwordPlaceholder` for MariaDB's password. */
   readonly settings: string | undefined;
   /** Whether the script has a record of writing these settings. */
   readonly areSettingsRecorded: boolean;
@@ -76,7 +76,7 @@ export interface UnreachableServer extends ListedServer {
 }
 
 /** Stands for the password of a server's own MariaDB. Only the server knows the password. */
-export const passwordMark = '{mariadb.password}';
+export const passwordPlaceholder = '{mariadb.password}';
 
 export const sshTest = ({ login }: ListedServer): string => `ssh ${login} sudo -n true`;
 

@@ -17,7 +17,7 @@ const stepFiles = [
   'stores.sh',
 ];
 /** The line that precedes a script's output. A login script may print other text before it. */
-const outputMark = 'chasqui-output\n';
+const outputMarker = 'chasqui-output\n';
 const sshFailed = 255;
 
 /** Quotes a word for the shell. */
@@ -79,10 +79,10 @@ export class Remote {
   async run(script: string): Promise<string> {
     const steps = stepFiles.map((file) => readText(deployPath(`provision/server/${file}`)));
     // The braces make the shell read the whole script first, and keep its commands from reading it.
-    const input = `${steps.join('\n')}\n{\nprintf %s '${outputMark}'\n${script}\n} < /dev/null\n`;
+    const input = `${steps.join('\n')}\n{\nprintf %s '${outputMarker}'\n${script}\n} < /dev/null\n`;
 
     const output = await this.feed('sh -s', Readable.from([input]));
-    return output.slice(output.indexOf(outputMark) + outputMark.length);
+    return output.slice(output.indexOf(outputMarker) + outputMarker.length);
   }
 
   /** Runs a command with a file of the laptop as its input. Rejects with `RemoteFailure`. */

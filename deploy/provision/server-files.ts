@@ -1,7 +1,7 @@
 // The files that each server should have, as they follow from the laptop's files.
 import { type Cluster, isSingle, zooKeeperIdOf, zooKeepersOf } from './cluster.ts';
 import { Refusal } from './errors.ts';
-import { passwordMark, type Server } from './inspect.ts';
+import { passwordPlaceholder, type Server } from './inspect.ts';
 import { deployPath, readText, sha256 } from './laptop-files.ts';
 import { sqliteUrl } from './server-list.ts';
 import {
@@ -30,7 +30,7 @@ export const firewallPath = '/etc/chasqui/firewall.nft';
 const storeCaPath = '/usr/local/share/chasqui/store-ca.pem';
 const units = '/etc/systemd/system';
 
-const mariadbLogin = `mysql://chasqui_node:${passwordMark}@localhost/`;
+const mariadbLogin = `mysql://chasqui_node:${passwordPlaceholder}@localhost/`;
 
 /** The files that a server lacks, or has with other contents. */
 export const changedFiles = (server: Server, files: readonly ServerFile[]): ServerFile[] =>

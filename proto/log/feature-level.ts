@@ -55,10 +55,10 @@ export const retryFeatureLevel = 5;
 export const addressTreeFeatureLevel = 5;
 
 /**
- * The feature level from which each message has a mark, and the log keeps the copies of moved dead
- * letters.
+ * The feature level from which each message has a term nonce, and the log keeps the copies of moved
+ * dead letters.
  */
-export const marksFeatureLevel = 6;
+export const termNonceFeatureLevel = 6;
 /** The feature level from which every leader lists its latest messages. */
 export const latestFeatureLevel = 6;
 /**

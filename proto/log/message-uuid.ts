@@ -1,27 +1,27 @@
 // A message's UUID has version 8, and holds its partition and offset. Those repeat after a restore
-// and in other brokers, so it also holds the message's mark: a random number that is stored with
-// it. Messages from before feature level 6 have no mark, and keep their own form.
+// and in other brokers, so it also holds the message's term nonce (`mark`): a random number that is
+// stored with it. Messages from before feature level 6 have no nonce, and keep their own form.
 
-const markedForm = /^([\da-f]{8})-([\da-f]{4})-8([\da-f]{3})-9([\da-f]{3})-([\da-f]{12})$/i;
-const unmarkedForm = /^([\da-f]{8})-0000-8000-8([\da-f]{3})-([\da-f]{12})$/i;
+const formWithNonce = /^([\da-f]{8})-([\da-f]{4})-8([\da-f]{3})-9([\da-f]{3})-([\da-f]{12})$/i;
+const formWithoutNonce = /^([\da-f]{8})-0000-8000-8([\da-f]{3})-([\da-f]{12})$/i;
 
 const toHex = (number: number, digits: number) => number.toString(16).padStart(digits, '0');
 const fromHex = (...parts: string[]) => Number.parseInt(parts.join(''), 16);
 
-/** Converts a message id such as `7-1234`, and the message's mark, to a UUID. */
-export function toMessageUuid(id: string, mark = 0): string {
+/** Converts a message id such as `7-1234`, and the message's term nonce, to a UUID. */
+export function toMessageUuid(id: string, termNonce = 0): string {
   const [partition, offset] = id.split('-').map(Number);
   const end = toHex(offset!, 15).replace(/^.{3}/, '$&-');
-  if (mark === 0) {
+  if (termNonce === 0) {
     return `${toHex(partition!, 8)}-0000-8000-8${end}`;
   }
-  return `${toHex(mark, 12).replace(/^.{8}/, '$&-')}-8${toHex(partition!, 3)}-9${end}`;
+  return `${toHex(termNonce, 12).replace(/^.{8}/, '$&-')}-8${toHex(partition!, 3)}-9${end}`;
 }
 
 /** Converts such a UUID back to the message id. Any other text stays as it is. */
 export function fromMessageUuid(text: string): string {
   const [partition, ...offset] =
-    markedForm.exec(text)?.slice(3) ?? unmarkedForm.exec(text)?.slice(1) ?? [];
+    formWithNonce.exec(text)?.slice(3) ?? formWithoutNonce.exec(text)?.slice(1) ?? [];
   return partition === undefined ? text : `${fromHex(partition)}-${fromHex(...offset)}`;
 }
 

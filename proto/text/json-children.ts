@@ -22,7 +22,7 @@ interface Scan {
   /**
    * The positions of its own brackets, commas and colons. The names and values lie between them.
    */
-  readonly marks: number[];
+  readonly delimiters: number[];
 }
 
 /**
@@ -35,16 +35,17 @@ export function* childrenOf(
 ): Steps<[name: string, value: Uint8Array][]> {
   const isList = json[0] === openList;
   const partsOfChild = isList ? 1 : 2;
-  const marks = [0];
-  const marksMax = 1 + max * partsOfChild;
-  const scan: Scan = { at: 1, depth: 0, isInString: false, marks };
-  while (scan.at < json.length && marks.length < marksMax) {
+  const delimiters = [0];
+  const delimitersMax = 1 + max * partsOfChild;
+  const scan: Scan = { at: 1, depth: 0, isInString: false, delimiters };
+  while (scan.at < json.length && delimiters.length < delimitersMax) {
     yield;
-    scanOneStep(json, scan, marksMax);
+    scanOneStep(json, scan, delimitersMax);
   }
-  const partAt = (index: number) => trimmedJson(json.subarray(marks[index]! + 1, marks[index + 1]));
+  const partAt = (index: number) =>
+    trimmedJson(json.subarray(delimiters[index]! + 1, delimiters[index + 1]));
   const children: [string, Uint8Array][] = [];
-  for (let index = 0; index + partsOfChild < marks.length; index += partsOfChild) {
+  for (let index = 0; index + partsOfChild < delimiters.length; index += partsOfChild) {
     const value = partAt(index + partsOfChild - 1);
     if (value.length > 0) {
       children.push([isList ? '*' : stringText(partAt(index), stepBytes), value]);
@@ -53,9 +54,9 @@ export function* childrenOf(
   return children;
 }
 
-function scanOneStep(json: Uint8Array, scan: Scan, marksMax: number): void {
+function scanOneStep(json: Uint8Array, scan: Scan, delimitersMax: number): void {
   const until = Math.min(json.length, scan.at + stepBytes);
-  while (scan.at < until && scan.marks.length < marksMax) {
+  while (scan.at < until && scan.delimiters.length < delimitersMax) {
     const byte = json[scan.at]!;
     if (byte === quote) {
       scan.isInString = !scan.isInString;
@@ -72,7 +73,7 @@ function scanOneStep(json: Uint8Array, scan: Scan, marksMax: number): void {
 function passByte(byte: number, scan: Scan): void {
   const isClosing = byte === closeList || byte === closeObject;
   if (scan.depth === 0 && (isClosing || byte === comma || byte === colon)) {
-    scan.marks.push(scan.at);
+    scan.delimiters.push(scan.at);
   } else if (isClosing) {
     scan.depth -= 1;
   } else if (byte === openList || byte === openObject) {

@@ -82,14 +82,14 @@ export function parseWithBigints(json: string): unknown {
     return value;
   }
   // Node 20 does not tell a reviver how a number was written: long integers go through the parser
-  // as strings with a mark.
-  const mark = `bigint ${Math.random()} `;
+  // as strings with a prefix.
+  const prefix = `bigint ${Math.random()} `;
   const isLong = (token: string): boolean =>
     /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
-  const marked = [...tokensOf(encodeUtf8(json))].map((token) =>
-    isLong(token) ? `"${mark}${token}"` : token,
+  const prefixed = [...tokensOf(encodeUtf8(json))].map((token) =>
+    isLong(token) ? `"${prefix}${token}"` : token,
   );
-  return JSON.parse(marked.join(''), (_name, each) =>
-    typeof each === 'string' && each.startsWith(mark) ? BigInt(each.slice(mark.length)) : each,
+  return JSON.parse(prefixed.join(''), (_name, each) =>
+    typeof each === 'string' && each.startsWith(prefix) ? BigInt(each.slice(prefix.length)) : each,
   );
 }

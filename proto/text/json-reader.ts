@@ -98,7 +98,7 @@ export class JsonReader {
     } else if (expected === 'value') {
       return this.#beginValue(byte);
     } else {
-      this.#passMark(byte);
+      this.#passPunctuation(byte);
     }
     return false;
   }
@@ -150,7 +150,7 @@ export class JsonReader {
   }
 
   /** Passes a comma, a colon, or the quotation mark that begins a name. */
-  #passMark(byte: number): void {
+  #passPunctuation(byte: number): void {
     const expected = this.#expected;
     this.#mayClose = false;
     if (expected === 'colon' && byte === colon) {
@@ -257,7 +257,7 @@ const byteSet = (characters: string): ReadonlySet<number | undefined> =>
 const hexDigits = byteSet('0123456789abcdefABCDEF');
 const shortEscapes = byteSet('"\\/bfnrt');
 const signs = byteSet('+-');
-const exponentMarks = byteSet('eE');
+const exponentLetters = byteSet('eE');
 
 /** The length of the escape whose backslash is at `start`, or 0 if it is invalid. */
 function lengthOfEscape(json: Uint8Array, start: number): number {
@@ -279,7 +279,7 @@ function endOfNumber(json: Uint8Array, start: number): number {
   if (at >= 0 && json[at] === point) {
     at = endOfDigits(json, at + 1);
   }
-  if (at >= 0 && exponentMarks.has(json[at])) {
+  if (at >= 0 && exponentLetters.has(json[at])) {
     at = endOfDigits(json, signs.has(json[at + 1]) ? at + 2 : at + 1);
   }
   return at;

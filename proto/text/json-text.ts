@@ -133,12 +133,12 @@ function endOfToken(json: Uint8Array, start: number): number {
   if (first === quote) {
     return endOfString(json, start + 1) + 1;
   }
-  const isMark =
+  const isPunctuation =
     first === comma ||
     first === colon ||
     (first & 0xdf) === openList ||
     (first & 0xdf) === closeList;
-  return isMark ? start + 1 : endOfWord(json, start);
+  return isPunctuation ? start + 1 : endOfWord(json, start);
 }
 
 /** JSON text without the white space around it. */

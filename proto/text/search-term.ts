@@ -29,9 +29,16 @@ export function termsOf(search: string): Term[] {
   const terms: Term[] = [];
   for (let at = search.search(/\S/); at >= 0; ) {
     termPattern.lastIndex = at;
-    const [text, mark, field, quoted, plain] = termPattern.exec(search)!;
+    const [text, negation, field, quoted, plain] = termPattern.exec(search)!;
     const value = quoted === undefined ? plain : unquote(quoted, field);
-    terms.push({ at, text, isInverse: mark === '!', field, value, isQuoted: quoted !== undefined });
+    terms.push({
+      at,
+      text,
+      isInverse: negation === '!',
+      field,
+      value,
+      isQuoted: quoted !== undefined,
+    });
     const gap = value === undefined ? -1 : search.slice(at + text.length).search(/\S/);
     at = gap < 0 ? -1 : at + text.length + gap;
   }
@@ -316,11 +323,11 @@ const fieldLike =
  * `total>9`. Undefined if the text does not look like a field and a value.
  */
 export function meantJsonTerm(typed: string): string | undefined {
-  const [, mark, name = '', comparison, value] = fieldLike.exec(typed) ?? [];
+  const [, negation, name = '', comparison, value] = fieldLike.exec(typed) ?? [];
   if (value === undefined || value.startsWith('//')) {
     return undefined;
   }
-  return `${mark}json.${name.replace(/^(?:json|\$)\./i, '')}:${comparison}${value}`;
+  return `${negation}json.${name.replace(/^(?:json|\$)\./i, '')}:${comparison}${value}`;
 }
 
 /** Writes the term that selects the messages which a negated term excludes. */

@@ -61,8 +61,8 @@ export class DraftTables implements Disposable {
     await connection.scan(`select * from "${table}"`, (row) => this.#attempt(() => add(row)));
   }
 
-  /** Adds the mark of an unfinished restore, so that no node starts on the file. */
-  mark(name: string): void {
+  /** Adds the marker of an unfinished restore, so that no node starts on the file. */
+  addRestoreMarker(name: string): void {
     const { insert, rows } = sql.insertMigrations([{ name }]);
     this.#attempt(() => this.#database.prepare(insert).run(rows[0]));
   }

@@ -22,7 +22,7 @@ import { MysqlReplacement } from './mysql-replacement.ts';
 import { PostgresReplacement } from './postgres-replacement.ts';
 import { storeInSession } from './session-store.ts';
 import type { TableReplacement } from './table-replacement.ts';
-import { isRestoreMark, restoreMark } from './unfinished-restore.ts';
+import { isRestoreMarker, restoreMarker } from './unfinished-restore.ts';
 import { type BackupOptions, type BackupSource, writeBackup } from './write-backup.ts';
 
 /** The space that a server needs for rows in key order, compared with a backup's size. */
@@ -43,7 +43,7 @@ export function withLockedDatabase<T>(
     try {
       const { tables, applied } = await readSchema(server, connection);
       requireReplaceable(tables, applied, server.location);
-      database = new LockedDatabase(server, connection, tables, applied.find(isRestoreMark));
+      database = new LockedDatabase(server, connection, tables, applied.find(isRestoreMarker));
       return await body(database);
     } catch (error) {
       throw database?.hasBegun ? error : withWayAroundDamage(error, recreateSql);
@@ -73,11 +73,11 @@ function withWayAroundDamage(error: unknown, recreateSql: string): unknown {
 
 /**
  * A database whose store a restore replaces. Rows change only through the session that holds the
- * lock, so a restore that loses the lock ends. `unfinished-restore.ts` explains the mark.
+ * lock, so a restore that loses the lock ends. `unfinished-restore.ts` explains the marker.
  */
 export class LockedDatabase {
-  /** The mark that an interrupted restore has left. */
-  readonly earlierMark: string | undefined;
+  /** The marker that an interrupted restore has left. */
+  readonly earlierMarker: string | undefined;
   /** Whether the restore has begun to change the database. */
   hasBegun = false;
   readonly #server: DatabaseServer;
@@ -90,12 +90,12 @@ export class LockedDatabase {
     server: DatabaseServer,
     connection: ServerConnection,
     tables: readonly string[],
-    earlierMark: string | undefined,
+    earlierMarker: string | undefined,
   ) {
     this.#server = server;
     this.#connection = connection;
     this.#tables = tables;
-    this.earlierMark = earlierMark;
+    this.earlierMarker = earlierMarker;
 
     const Replacement = server instanceof PostgresServer ? PostgresReplacement : MysqlReplacement;
     this.#replacement = new Replacement(server, connection);
@@ -130,8 +130,8 @@ export class LockedDatabase {
         });
       }
 
-      if (this.earlierMark !== undefined) {
-        tables.mark(this.earlierMark);
+      if (this.earlierMarker !== undefined) {
+        tables.addRestoreMarker(this.earlierMarker);
       }
       tables.commit();
     };
@@ -177,7 +177,7 @@ export class LockedDatabase {
     if (!this.#tables.includes(migrationsTable)) {
       await this.#replacement.createMigrationsTable();
     }
-    await this.#listMigrations(restoreMark(saved));
+    await this.#listMigrations(restoreMarker(saved));
   }
 
   /** Replaces the tables of the store with those of a backup file. */
@@ -204,14 +204,14 @@ export class LockedDatabase {
     return storeInSession(this.#server, this.#connection);
   }
 
-  /** Removes the mark, so that a node can start. */
+  /** Removes the marker, so that a node can start. */
   async finish(): Promise<void> {
     await this.#listMigrations();
   }
 
-  /** Lists all migrations as applied, and then the mark if there is one. */
-  #listMigrations(...mark: string[]): Promise<void> {
-    const names = [...migrations.map(({ name }) => name), ...mark];
+  /** Lists all migrations as applied, and then the marker if there is one. */
+  #listMigrations(...marker: string[]): Promise<void> {
+    const names = [...migrations.map(({ name }) => name), ...marker];
     const rows = names.map((name) => ({ name }));
     return this.#write(sql.deleteMigrations(), sql.insertMigrations(rows));
   }

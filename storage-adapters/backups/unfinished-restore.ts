@@ -1,17 +1,17 @@
 // How a restore that was interrupted keeps nodes from starting.
 //
 // A restore into a database server takes many transactions. Until the last one, the list of applied
-// migrations has an entry that is no migration: the mark. Every release refuses a store with an
-// unknown migration and quotes its name, so the mark is a sentence that names the way out.
+// migrations has an entry that is no migration: the marker. Every release refuses a store with an
+// unknown migration and quotes its name, so the marker is a sentence that names the fix.
 //
 // A restore of an SQLite file only renames files. The file `PATH.restoring` covers the moment in
 // which the store has no file.
 //
-// Both marks name the saved contents, so that the next attempt reports the same file.
+// Both markers name the saved contents, so that the next attempt reports the same file.
 import { existsSync } from 'node:fs';
 import { StorageError } from '../storage-adapter.ts';
 
-const markText = 'a restore is unfinished: run chasqui storage restore again';
+const markerText = 'a restore is unfinished: run chasqui storage restore again';
 const savedText = '; the old contents are in ';
 
 class UnfinishedRestore extends StorageError {
@@ -23,18 +23,20 @@ class UnfinishedRestore extends StorageError {
   }
 }
 
-/** The mark of a restore. `saved` is the name of the file with the old contents, if there are any. */
-export const restoreMark = (saved: string | undefined): string =>
-  saved === undefined ? markText : `${markText}${savedText}${saved}`;
+/**
+ * The marker of a restore. `saved` is the name of the file with the old contents, if there are any.
+ */
+export const restoreMarker = (saved: string | undefined): string =>
+  saved === undefined ? markerText : `${markerText}${savedText}${saved}`;
 
-export const isRestoreMark = (migration: string): boolean => migration.startsWith(markText);
+export const isRestoreMarker = (migration: string): boolean => migration.startsWith(markerText);
 
-/** The name of the file that a mark names. */
-export const savedNameIn = (mark: string): string | undefined => mark.split(savedText)[1];
+/** The name of the file that a marker names. */
+export const savedNameIn = (marker: string): string | undefined => marker.split(savedText)[1];
 
 /** Throws `invalid` if the applied migrations of the store at `location` include a marker. */
 export function refuseUnfinishedRestore(applied: readonly string[], location: string): void {
-  if (applied.some(isRestoreMark)) {
+  if (applied.some(isRestoreMarker)) {
     throw new UnfinishedRestore(location);
   }
 }
@@ -47,11 +49,11 @@ export function ignoreUnfinishedRestore(error: unknown): void {
 }
 
 /** The file that exists while a restore swaps the SQLite file at `path`. */
-export const swapMarkOf = (path: string): string => `${path}.restoring`;
+export const swapMarkerOf = (path: string): string => `${path}.restoring`;
 
 /** Throws `invalid` if a restore has renamed the old SQLite file, but not yet the new one. */
 export function refuseUnfinishedSwap(path: string): void {
-  if (existsSync(swapMarkOf(path)) && !existsSync(path)) {
+  if (existsSync(swapMarkerOf(path)) && !existsSync(path)) {
     throw new UnfinishedRestore(path);
   }
 }

@@ -1,8 +1,8 @@
 import {
   numberWrite,
   OpenedByAnother,
-  readWriteMark,
-  type WriteMark,
+  readWritePosition,
+  type WritePosition,
 } from '../queries/node-row.ts';
 import type { Query } from '../queries/query.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
@@ -36,7 +36,7 @@ export class NumberedWrite<Result> {
   /** Whether the last attempt has found that an earlier one took effect. */
   isVisible = false;
   readonly #server: DatabaseServer;
-  readonly #before: WriteMark;
+  readonly #before: WritePosition;
   readonly #make: (guard: Query<void>) => Query<Result>;
   /** The result and the highest number of the attempts that may have committed. */
   #sent: Numbered<Result> | undefined;
@@ -45,7 +45,7 @@ export class NumberedWrite<Result> {
   /** `before` is the last confirmed write. `make` builds the statements, beginning with `guard`. */
   constructor(
     server: DatabaseServer,
-    before: WriteMark,
+    before: WritePosition,
     make: (guard: Query<void>) => Query<Result>,
   ) {
     this.#server = server;
@@ -84,16 +84,16 @@ export class NumberedWrite<Result> {
 
   /** Reads the number that an earlier attempt has stored. Undefined if none took effect. */
   async #readVisibleNumber(connection: ServerConnection): Promise<number | undefined> {
-    const mark = await runTransaction(connection, this.#server.beginRead, readWriteMark());
+    const position = await runTransaction(connection, this.#server.beginRead, readWritePosition());
     const { bootSequence, lastWrite } = this.#before;
-    if (mark.bootSequence !== bootSequence || mark.lastWrite <= lastWrite) {
+    if (position.bootSequence !== bootSequence || position.lastWrite <= lastWrite) {
       return undefined;
     }
 
-    if (mark.lastWrite > (this.#sent?.number ?? lastWrite)) {
+    if (position.lastWrite > (this.#sent?.number ?? lastWrite)) {
       throw new OpenedByAnother();
     }
-    return mark.lastWrite;
+    return position.lastWrite;
   }
 
   *#query(number: number): Query<Result> {

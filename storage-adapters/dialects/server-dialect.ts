@@ -11,7 +11,7 @@ import {
   readLoss,
   recordLoss,
 } from '../queries/loss-rows.ts';
-import { beginBoot, readIdentity, readWriteMark } from '../queries/node-row.ts';
+import { beginBoot, readIdentity, readWritePosition } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { type Query, withChanges } from '../queries/query.ts';
 import {
@@ -259,15 +259,15 @@ export class ServerDialect implements Dialect {
       yield* endPreviousBoot();
       const node = yield* beginBoot(randomUUID(), name);
       const store = new LogStore(node, yield* readPartitions());
-      return { store, mark: yield* readWriteMark(), loss: yield* readLoss() };
+      return { store, position: yield* readWritePosition(), loss: yield* readLoss() };
     }
-    const { store, mark, loss } = await runTransaction(
+    const { store, position, loss } = await runTransaction(
       connection,
       this.#server.beginWrite,
       start(),
     );
     this.#store = store;
-    this.#boot = { ...mark, name };
+    this.#boot = { ...position, name };
     this.#knownLoss = loss;
 
     await connection.stopWaitingForGroup?.();

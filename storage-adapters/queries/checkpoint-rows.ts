@@ -16,7 +16,7 @@ import {
   type PruneSlice,
   StorageError,
 } from '../storage-adapter.ts';
-import { readMarks } from './partition-rows.ts';
+import { readPartitionOffsets } from './partition-rows.ts';
 import { inLists, type Query, select, selectFirst } from './query.ts';
 import { sideBySide } from './selects.ts';
 
@@ -95,8 +95,8 @@ export function* loadCheckpoint(
   partition: number,
   { which }: { which: 'newest' | 'previous' },
 ): Query<Checkpoint | undefined> {
-  const marks = yield* readMarks(partition);
-  const offset = which === 'newest' ? marks?.newestCheckpoint : marks?.previousCheckpoint;
+  const offsets = yield* readPartitionOffsets(partition);
+  const offset = which === 'newest' ? offsets?.newestCheckpoint : offsets?.previousCheckpoint;
   if (offset === undefined) {
     return undefined;
   }

@@ -12,7 +12,7 @@
 import { sql } from '../generated/sql.ts';
 import { bootsMax } from '../known-boots.ts';
 import type { SeenLoss } from '../storage-adapter.ts';
-import { readNode, readWriteMark, type WriteMark } from './node-row.ts';
+import { readNode, readWritePosition, type WritePosition } from './node-row.ts';
 import { type Query, selectFirst } from './query.ts';
 
 /**
@@ -31,7 +31,7 @@ export const createLossTableSql = (name: string): string =>
   `create table ${name} (${lossTables[name]}) /*! engine = InnoDB charset = utf8mb4 */`;
 
 /** A process's start in a store, and the last write that the store has confirmed to it. */
-export interface Boot extends WriteMark {
+export interface Boot extends WritePosition {
   /** The random id of the process. */
   readonly name: string;
 }
@@ -43,8 +43,8 @@ function* readCurrentBoot(): Query<Boot | undefined> {
     return undefined;
   }
 
-  const mark = yield* readWriteMark();
-  return { ...mark, name: node.boots.at(-1) ?? '' };
+  const lastWrite = yield* readWritePosition();
+  return { ...lastWrite, name: node.boots.at(-1) ?? '' };
 }
 
 /**

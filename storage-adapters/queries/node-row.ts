@@ -69,13 +69,15 @@ export function* numberWrite(bootSequence: number, number: number): Query<void> 
   yield { ...update, isGuard: true };
 }
 
-export interface WriteMark {
+export interface WritePosition {
   readonly bootSequence: number;
   readonly lastWrite: number;
 }
 
-export function* readWriteMark(): Query<WriteMark> {
-  return (yield* selectFirst<WriteMark>(sql.readWriteMark())) ?? { bootSequence: 0, lastWrite: 0 };
+export function* readWritePosition(): Query<WritePosition> {
+  return (
+    (yield* selectFirst<WritePosition>(sql.readWriteMark())) ?? { bootSequence: 0, lastWrite: 0 }
+  );
 }
 
 /** The error of a write that finds the store changed by another process. */

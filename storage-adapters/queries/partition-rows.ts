@@ -47,18 +47,18 @@ export function* readLogEnd(partition: number): Query<number> {
 /**
  * The offset up to which a partition's log is pruned, and the offsets of its last two checkpoints.
  */
-type PartitionMarks = Pick<PartitionRecord, 'floor' | 'newestCheckpoint' | 'previousCheckpoint'>;
+type PartitionOffsets = Pick<PartitionRecord, 'floor' | 'newestCheckpoint' | 'previousCheckpoint'>;
 
 /**
  * Reads a partition's pruning and checkpoint offsets. Undefined if it is missing, or being
  * installed or removed.
  */
-export function* readMarks(partition: number): Query<PartitionMarks | undefined> {
+export function* readPartitionOffsets(partition: number): Query<PartitionOffsets | undefined> {
   const row = yield* selectFirst<PartitionRow>(sql.readPartition({ partition }));
-  return row?.installing === 0 ? marksOf(row) : undefined;
+  return row?.installing === 0 ? offsetsOf(row) : undefined;
 }
 
-function marksOf(row: PartitionRow): PartitionMarks {
+function offsetsOf(row: PartitionRow): PartitionOffsets {
   return {
     floor: row.floor,
     newestCheckpoint: row.newestCheckpoint ?? undefined,
@@ -94,7 +94,7 @@ function* readRecord(row: PartitionRow): Query<PartitionRecord> {
     return { ...empty, currentEpoch, unfinished };
   }
   const end = Math.max(floor, yield* readLogEnd(partition));
-  const record = { ...empty, ...marksOf(row), currentEpoch, epochs, end };
+  const record = { ...empty, ...offsetsOf(row), currentEpoch, epochs, end };
   if (row.installing !== 0 || !isPossible(record)) {
     throw damaged(partition);
   }
@@ -151,7 +151,7 @@ function rowOf(record: PartitionRecord): PartitionRow {
 
 function recordChecksum(row: Omit<PartitionRow, 'crc'>, epochs: PartitionState['epochs']): number {
   const { floor, currentEpoch, installing, newestCheckpoint, previousCheckpoint, partition } = row;
-  const marks = [
+  const offsets = [
     floor,
     currentEpoch,
     installing,
@@ -160,7 +160,7 @@ function recordChecksum(row: Omit<PartitionRow, 'crc'>, epochs: PartitionState['
     partition,
   ];
   const epochStarts = epochs.flatMap(({ leaderEpoch, startOffset }) => [leaderEpoch, startOffset]);
-  return rowChecksum([...marks, ...epochStarts], new Uint8Array(0));
+  return rowChecksum([...offsets, ...epochStarts], new Uint8Array(0));
 }
 
 function* saveEpochs(

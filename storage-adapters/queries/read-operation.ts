@@ -3,7 +3,7 @@ import { OpenHeads, OpenSegment, type StoredHeads, type StoredSegment } from '..
 import { type RowSum, retainedChecksum } from '../retained-checksum.ts';
 import type { LogRow, ReadLimit } from '../storage-adapter.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
-import { readMarks, readState } from './partition-rows.ts';
+import { readPartitionOffsets, readState } from './partition-rows.ts';
 import { type Query, selectFirst } from './query.ts';
 import { HeadsAhead, visitSegments, type WantedEntries } from './segment-batches.ts';
 import { sideBySide } from './selects.ts';
@@ -192,7 +192,7 @@ interface RowsRead {
 /** Reads entries with one select for each segment. */
 function* readOneByOne({ partition, limit, scan }: RowsRead): Query<LogRow[]> {
   const rows: LogRow[] = [];
-  if ((yield* readMarks(partition)) === undefined) {
+  if ((yield* readPartitionOffsets(partition)) === undefined) {
     return rows;
   }
 
@@ -209,8 +209,11 @@ function* readOneByOne({ partition, limit, scan }: RowsRead): Query<LogRow[]> {
  * into one buffer, because a view would keep its segment and the driver's packet alive.
  */
 function* readInBatches(read: RowsRead): Query<LogRow[]> {
-  const [marks, chosen] = yield* sideBySide([readMarks(read.partition), chooseEntries(read)]);
-  if (marks === undefined) {
+  const [partitionOffsets, chosen] = yield* sideBySide([
+    readPartitionOffsets(read.partition),
+    chooseEntries(read),
+  ]);
+  if (partitionOffsets === undefined) {
     return [];
   }
 
@@ -284,10 +287,10 @@ function* readRetained(
   { from, limit }: { from: number; limit: ReadLimit },
   read = readOneByOne,
 ): Query<LogRow[]> {
-  const marks = yield* readMarks(partition);
-  return marks === undefined
+  const partitionOffsets = yield* readPartitionOffsets(partition);
+  return partitionOffsets === undefined
     ? []
-    : yield* readRange(partition, { from, until: marks.floor, limit }, read);
+    : yield* readRange(partition, { from, until: partitionOffsets.floor, limit }, read);
 }
 
 function* readStreams(
@@ -296,7 +299,7 @@ function* readStreams(
   find = headsOneByOne(partition),
 ) {
   const result: { offset: number; stream: number }[] = [];
-  if ((yield* readMarks(partition)) === undefined) {
+  if ((yield* readPartitionOffsets(partition)) === undefined) {
     return result;
   }
   yield* scanRange(find, range, (heads, i) => {

@@ -14,7 +14,7 @@ import { readSecret } from './serve/cluster-options.ts';
 /** A text in each encoding, with and without a byte order mark, and with each line end. */
 function formsOf(text: string): Buffer[] {
   const texts = ['\n', '\r\n', '\r'].flatMap((end) =>
-    ['', '\ufeff'].map((mark) => mark + text.replaceAll('\n', end)),
+    ['', '\ufeff'].map((bom) => bom + text.replaceAll('\n', end)),
   );
   return texts.flatMap((one) => [
     Buffer.from(one),

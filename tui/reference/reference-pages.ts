@@ -17,7 +17,7 @@ export const referenceDirectory = 'docs';
 const begin = '<!-- made by npm run reference -->';
 const end = '<!-- end of what is made -->';
 
-/** A page that is written by hand, with `section` between its two marks. */
+/** A page that is written by hand, with `section` between its two markers. */
 function withSection(file: string, section: string): string {
   const text = readFileSync(`${referenceDirectory}/${file}`, 'utf8');
   return `${text.slice(0, text.indexOf(begin))}${begin}\n\n${section}\n${text.slice(text.indexOf(end))}`;

@@ -29,7 +29,7 @@ test('a screen reader gets the names and values of a chart, and no Braille', () 
     from: 0,
     stepSeconds: 1,
     series: [{ name: 'backlog', samples: [1, 9, 7] }],
-    marks: [],
+    markers: [],
   };
   const view: ScreenView = {
     name: 'queues',

@@ -76,8 +76,8 @@ class Walk {
     return this.#ui.frame.picture.panes.find(({ isFocused }) => isFocused)!;
   }
 
-  /** The names in the marked row. */
-  get #marked(): string[] {
+  /** The names in the selected row. */
+  get #selected(): string[] {
     const { title, lines } = this.#focused;
     const row = [title, ...lines].map(lineText).find((text) => text.startsWith('▸'));
     return namesIn(row ?? '');
@@ -135,7 +135,7 @@ class Walk {
         .focused()
         ?.actions?.()
         .some((each) => each.key === 'receive');
-    const marked = isBorrowed && this.#ui.screen.view?.name === 'home' ? [] : this.#marked;
+    const marked = isBorrowed && this.#ui.screen.view?.name === 'home' ? [] : this.#selected;
     this.#check(this.#helpKeys.includes(key), `${key} is shown, but is refused`);
 
     const touched = await this.#press(key);
@@ -163,7 +163,7 @@ class Walk {
     const { screen } = this.#ui;
     const pane = screen.focused();
     const wasOnCauses = this.#isOnCauses;
-    const marked = this.#marked;
+    const marked = this.#selected;
     const lateKey = this.#pick(['z', 'r', 'p']);
     const wasOffered = this.#helpKeys.includes(lateKey);
 
@@ -222,7 +222,7 @@ for (const [width, height] of [
   [80, 24],
   [120, 40],
 ] as const) {
-  test(`at ${width}x${height}, an offered key works, and acts on the marked row`, () =>
+  test(`at ${width}x${height}, an offered key works, and acts on the selected row`, () =>
     withNode(async ({ url, tokenOf }) => {
       const token = await tokenOf('ana');
       await using client = await connect({ nodes: url, token });

@@ -45,7 +45,7 @@ function untilCounted(client: Chasqui, count: number): Promise<unknown> {
   return waitUntil('the history has all messages', check, slowly);
 }
 
-test('the chart goes on when a node is killed, with its mark, and the node has the history when it leads again', () =>
+test('the chart goes on when a node is killed, with its marker, and the node has the history when it leads again', () =>
   withCluster(async (cluster) => {
     const { client } = cluster;
     const names = [...'abcdefghijkl'];

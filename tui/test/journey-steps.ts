@@ -35,7 +35,7 @@ async function send(user: UserAtTerminal, verb: 'send' | 'publish', text: string
 
 /** Receives one message on home, and acks it. A short wait is no trouble. */
 async function receiveCalmly(user: UserAtTerminal, name: string, text: string): Promise<void> {
-  await user.marks(name);
+  await user.selects(name);
   await user.presses('receive');
   await user.sees(new RegExp(`Nothing needs attention.*▸ (└ )?${name} .*Received .*${text}`));
   await user.presses('ack');
@@ -48,7 +48,7 @@ export async function receiveFromRow(
   name: string,
   text: string,
 ): Promise<void> {
-  await user.marks(name);
+  await user.selects(name);
   await user.looksUp('receive');
   await user.sees(new RegExp(`Received .*${text}`));
   await user.presses('ack');
@@ -93,7 +93,7 @@ export async function useTopics(
   leo: UserAtTerminal,
   receive = receiveCalmly,
 ): Promise<void> {
-  await leo.marks('news');
+  await leo.selects('news');
   await leo.presses('subscribe');
   await leo.sees(/Subscribe to .*news\/#.*Private ○ no ● yes/);
   await leo.fillsIn('reader');
@@ -113,7 +113,7 @@ export async function useTopics(
 
 async function failToDelete(user: UserAtTerminal, view: string, name: string, owner: string) {
   await user.presses(view);
-  await user.marks(name);
+  await user.selects(name);
   await user.looksUp('delete');
   // The header marks a node that is down in the same way, and a pane below it names the owner.
   await user.sees(new RegExp(`✖ [^╭]*${owner}`));
@@ -121,7 +121,7 @@ async function failToDelete(user: UserAtTerminal, view: string, name: string, ow
 
 async function remove(user: UserAtTerminal, view: string, name: string): Promise<void> {
   await user.presses(view);
-  await user.marks(name);
+  await user.selects(name);
   await user.looksUp('delete');
   await user.answers('Delete');
   await user.sees(new RegExp(`✔ \\w+ ${name} deleted`));

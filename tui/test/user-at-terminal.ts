@@ -45,16 +45,16 @@ export class UserAtTerminal {
   }
 
   /** Moves the cursor of the list with the focus to the row with this name. */
-  async marks(name: string): Promise<void> {
+  async selects(name: string): Promise<void> {
     await this.sees(new RegExp(`▸.* ${name} | ${name} .*▸`));
     const down = await this.#keyInHelp('down');
     await this.looksUp('first row');
     await this.sees(/▸.* 1 of \d/);
 
-    while (!(await this.#markedRow()).includes(` ${name} `)) {
-      const before = await this.#markedLine();
+    while (!(await this.#selectedRow()).includes(` ${name} `)) {
+      const before = await this.#selectedLine();
       await this.#press(down);
-      await waitUntil('the cursor has moved', async () => (await this.#markedLine()) > before);
+      await waitUntil('the cursor has moved', async () => (await this.#selectedLine()) > before);
     }
   }
 
@@ -72,24 +72,24 @@ export class UserAtTerminal {
   /** Moves to the answer that starts with this text, and confirms it. */
   async answers(answer: string): Promise<void> {
     await this.sees(new RegExp(`▸ .*${answer}|${answer}.*▸ `));
-    for (let row = await this.#markedRow(); !row.startsWith(`▸ ${answer}`); ) {
+    for (let row = await this.#selectedRow(); !row.startsWith(`▸ ${answer}`); ) {
       const before = row;
       await this.presses('next choice');
       row = await waitUntil('the cursor has moved', async () => {
-        const now = await this.#markedRow();
+        const now = await this.#selectedRow();
         return now !== before && now;
       });
     }
     await this.presses('confirm');
   }
 
-  /** The marked row, up to the border of its pane. */
-  async #markedRow(): Promise<string> {
+  /** The selected row, up to the border of its pane. */
+  async #selectedRow(): Promise<string> {
     return /▸[^│\n]*/.exec(await this.#terminal.screen())?.[0] ?? '';
   }
 
   /** The number of the screen's line with the cursor. */
-  async #markedLine(): Promise<number> {
+  async #selectedLine(): Promise<number> {
     return (await this.#terminal.screen()).split('\n').findIndex((line) => line.includes('▸'));
   }
 

@@ -6,7 +6,7 @@ import { createQueues } from '../create-queues.ts';
 import { keepSending } from '../traffic.ts';
 
 /** Each payload begins with this text, so that a search of the files finds it. */
-export const payloadMark = 'growth-payload';
+export const payloadPrefix = 'growth-payload';
 export const queueCount = 64;
 export const topicPartitions = 8;
 /** The missing messages count as lost when none has arrived for this long. It exceeds a lease. */
@@ -92,8 +92,8 @@ export class CheckedTraffic {
   async #send(): Promise<void> {
     const number = this.#sent++;
     const payload = randomBytes(this.#payloadBytes);
-    payload.write(payloadMark);
-    payload.writeUInt32BE(number, payloadMark.length);
+    payload.write(payloadPrefix);
+    payload.writeUInt32BE(number, payloadPrefix.length);
     this.#missing.set(number, crc32(payload));
 
     // Each partition of the topic gets as many messages as one queue.
@@ -110,7 +110,7 @@ export class CheckedTraffic {
 
   readonly #check = (message: ReceivedMessage): void => {
     const payload = Buffer.from(message.bytes());
-    const number = payload.readUInt32BE(payloadMark.length);
+    const number = payload.readUInt32BE(payloadPrefix.length);
     if (this.#missing.get(number) === crc32(payload)) {
       this.#missing.delete(number);
       this.#arrivedAt = Date.now();

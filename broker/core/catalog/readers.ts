@@ -126,17 +126,17 @@ export function mustReadPart(
  * Caches the private topics by owner until a permission changes. The key is the catalog's
  * `permissionsVersion`.
  */
-const privateTopicsByMark = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
+const privateTopicsCache = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
 
 export function privateTopicsByOwner({ permissionsVersion, topics }: CatalogFold) {
-  if (!privateTopicsByMark.has(permissionsVersion)) {
+  if (!privateTopicsCache.has(permissionsVersion)) {
     const all = [...topics.values()].filter(({ options }) => options.private);
-    privateTopicsByMark.set(
+    privateTopicsCache.set(
       permissionsVersion,
       Map.groupBy(all, ({ owner }) => owner),
     );
   }
-  return privateTopicsByMark.get(permissionsVersion)!;
+  return privateTopicsCache.get(permissionsVersion)!;
 }
 
 /**

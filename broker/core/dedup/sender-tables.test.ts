@@ -27,17 +27,17 @@ test("moved letters do not evict a sender's idempotency key", () => {
   assert.equal(knownAfterMoves(7), [true, true]);
 });
 
-test('moved letters without a mark share the table of senders, as on the replicas of release 0.2.0', () => {
+test('moved letters without a term nonce share the table of senders, as on the replicas of release 0.2.0', () => {
   assert.equal(knownAfterMoves(0), [false, true]);
 });
 
-test('the marks of the newest 256 terms are kept', () => {
+test('the nonces of the newest 256 terms are kept', () => {
   const tables = new SenderTables();
   for (let offset = 0; offset < 3_000; offset++) {
     tables.record(offset, { mark: 1 + Math.floor(offset / 10) });
   }
   assert.equal(
-    [439, 440, 449, 450, 2_999].map((offset) => tables.marks.at(offset)),
+    [439, 440, 449, 450, 2_999].map((offset) => tables.termNonces.at(offset)),
     [0, 45, 45, 46, 300],
   );
 });

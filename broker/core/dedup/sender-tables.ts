@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/log-messages.ts';
 import { isMoveKey } from '../groups/moved-letters.ts';
 import type { KnownProducers } from './known-producers.ts';
-import { MarkTable } from './mark-table.ts';
+import { TermNonceTable } from './mark-table.ts';
 import { hasCopyKey } from './moved-jobs.ts';
 import { PendingProducers } from './pending-producers.ts';
 import { ProducerTable } from './producer-table.ts';
@@ -21,11 +21,11 @@ abstract class Senders<Table extends KnownProducers> {
   /** The Idempotency-Keys of users. Below feature level 6, also the keys of moved dead letters. */
   abstract readonly oneShots: Table;
   abstract readonly moveKeys: Table;
-  readonly marks = new MarkTable();
+  readonly termNonces = new TermNonceTable();
 
-  /** Remembers the mark and the sequence number of a stored message. */
+  /** Remembers the term nonce and the sequence number of a stored message. */
   record(offset: number, message: IMessage): void {
-    this.marks.record(offset, message.mark ?? 0);
+    this.termNonces.record(offset, message.mark ?? 0);
     if (!message.producer) {
       return;
     }
@@ -86,7 +86,7 @@ export class SenderTables extends Senders<ProducerTable> {
       producers: this.producers.encode(),
       oneShots: this.oneShots.encode(),
       moveKeys: this.moveKeys.encode(),
-      marks: this.marks.encode(),
+      marks: this.termNonces.encode(),
       senderRule: this.rule ?? null,
     };
   }
@@ -95,7 +95,7 @@ export class SenderTables extends Senders<ProducerTable> {
     this.producers.restore(producers);
     this.oneShots.restore(oneShots);
     this.moveKeys.restore(moveKeys);
-    this.marks.restore(marks);
+    this.termNonces.restore(marks);
     if (senderRule) {
       this.applyRule(senderRule);
     }
@@ -122,7 +122,7 @@ export class PendingSenders extends Senders<PendingProducers> {
     for (const table of [this.producers, this.oneShots, this.moveKeys]) {
       table.clear();
     }
-    this.marks.restore(this.#committed.marks.encode());
+    this.termNonces.restore(this.#committed.termNonces.encode());
   }
 }
 

@@ -10,7 +10,7 @@ import {
   healthyQueues,
   incidentsWithCulprit,
   incidentsWithoutCulprit,
-  marks,
+  markers,
   type Planned,
   risesWithCulprit,
   risesWithoutCulprit,
@@ -76,8 +76,8 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
     incidentsWithCulprit,
     0.05,
     (planner, random) => {
-      const mark = marks[between(random, 0, marks.length - 1)]!;
-      const { queue, findings } = diagnose(planner(random, mark));
+      const marker = markers[between(random, 0, markers.length - 1)]!;
+      const { queue, findings } = diagnose(planner(random, marker));
       for (const { search, state, having, isSample } of findings) {
         if (search === undefined || isSample) {
           continue;
@@ -94,10 +94,10 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
         );
       }
       const named = new Set(accusations(findings).map(({ search }) => search));
-      const isCorrect = named.size === 1 && named.has(mark.search);
+      const isCorrect = named.size === 1 && named.has(marker.search);
       return isCorrect
         ? undefined
-        : `${mark.search}: ${findings.map(({ sentence }) => sentence).join(' ')}`;
+        : `${marker.search}: ${findings.map(({ sentence }) => sentence).join(' ')}`;
     },
     2 * runs,
   );
@@ -106,12 +106,12 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
 test('in a rise of 15 minutes to an hour, 75 % of the culprits are named, and nobody else', () => {
   const accused: string[] = [];
   const problemOf = (planner: (typeof risesWithCulprit)[string], random: Random) => {
-    const mark = marks[between(random, 0, marks.length - 1)]!;
-    const named = accusations(diagnose(planner(random, mark)).findings);
+    const marker = markers[between(random, 0, markers.length - 1)]!;
+    const named = accusations(diagnose(planner(random, marker)).findings);
     accused.push(
-      ...named.filter(({ search }) => search !== mark.search).map((one) => one.sentence),
+      ...named.filter(({ search }) => search !== marker.search).map((one) => one.sentence),
     );
-    return named.length > 0 ? undefined : mark.search;
+    return named.length > 0 ? undefined : marker.search;
   };
   expectFewProblems(risesWithCulprit, 0.25, problemOf, Math.ceil(runs / 2));
   assert.ok(accused.length <= runs / 50, `${accused.join('\n')}\n${repeat}`);

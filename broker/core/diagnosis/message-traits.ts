@@ -15,7 +15,7 @@ import {
   type SearchField,
   searchTerm,
 } from '../../../proto/text/search-term.ts';
-import { withoutMark } from '../routing/filter.ts';
+import { withoutPrivatePrefix } from '../routing/filter.ts';
 
 /**
  * The facts by which a message is compared with others. Each is a search term that the message
@@ -56,7 +56,7 @@ export function* traitsOf(message: IMessage): Steps<Traits> {
     reader.addValue('key', message.key);
   }
   if (message.address) {
-    reader.addValue('address', withoutMark(message.address));
+    reader.addValue('address', withoutPrivatePrefix(message.address));
   }
   if (message.publishedBy) {
     reader.addValue('sender', message.publishedBy);

@@ -38,7 +38,7 @@ const EMPTY: Columns = [
 ];
 
 /**
- * The bit that marks a postponed message in the column of attempts, so that the mark takes no
+ * The bit that marks a postponed message in the column of attempts, so that the flag takes no
  * memory.
  */
 const postponedBit = 0x8000;

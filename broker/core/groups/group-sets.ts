@@ -81,7 +81,7 @@ export class GroupSets {
     this.addAll('returned', ready);
   }
 
-  /** Stages postponed messages. They keep their marks and due times. `offsets` must ascend. */
+  /** Stages postponed messages. They keep their flags and due times. `offsets` must ascend. */
   stage(offsets: readonly number[]): void {
     this.addAll('returned', this.#takeAll('scheduled', offsets));
   }

@@ -2,7 +2,7 @@ import { findBlock } from '../../../proto/binary-search.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IRetainedBlock } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { anyLevels, type Levels, oneLevel, withoutMark } from '../routing/filter.ts';
+import { anyLevels, type Levels, oneLevel, withoutPrivatePrefix } from '../routing/filter.ts';
 
 /** The retained message of one address. */
 export interface Retained {
@@ -306,7 +306,7 @@ export class RetainedIndex {
   }
 
   get(topic: number, loggedAddress: string): Retained | undefined {
-    const address = withoutMark(loggedAddress);
+    const address = withoutPrivatePrefix(loggedAddress);
     const blocks = this.#topics.get(topic)?.blocks;
     return blocks?.[blockIndexOf(blocks, address)]?.get(address);
   }
@@ -347,7 +347,7 @@ export class RetainedIndex {
   /** Makes a message the retained one of its address. An empty payload clears the address. */
   retain(offset: number, { stream, address: logged, payload, expiresAt }: IMessage): void {
     const topic = stream!;
-    const address = withoutMark(logged!);
+    const address = withoutPrivatePrefix(logged!);
     const retained = payload?.length ? { address, offset, expiresAt: expiresAt ?? 0 } : undefined;
     if (retained === undefined && this.get(topic, address) === undefined) {
       return;

@@ -118,7 +118,7 @@ test('a token of release 0.2.0 does not settle a message from a later epoch', ()
 
 test('a token of release 0.2.0 does not settle a message of feature level 6', () => {
   const old = new OneQueueLeader().lease(1);
-  const leader = goneBack({ drawMark: () => 7 });
+  const leader = goneBack({ drawTermNonce: () => 7 });
   leader.send({});
   leader.restart();
   assert.equal(settle(leader, leasesOf(old).map(withoutStamp)), ['stale_lease']);

@@ -64,7 +64,7 @@ interface StoredFacts {
    * Whether the message is from feature level 6 or later, so that no older release can have leased
    * it.
    */
-  readonly isMarked: boolean;
+  readonly hasTermNonce: boolean;
 }
 
 /**
@@ -225,7 +225,7 @@ export class EarlierTokens extends PartitionPart {
 
     // A token of an older release has no stamp. It is refused if the message is newer than the
     // token.
-    const isNewer = stored.isMarked || this.leader.log.epochs.at(offset) > leaderEpoch;
+    const isNewer = stored.hasTermNonce || this.leader.log.epochs.at(offset) > leaderEpoch;
     const isForThisMessage = isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer;
     if (!isForThisMessage) {
       return;
@@ -298,7 +298,7 @@ function remember(check: Check, rows: readonly ReadRow[]): void {
     check.stored.set(offset, {
       size: messageSize(message),
       publishedAt: timestamp,
-      isMarked: Boolean(message.mark),
+      hasTermNonce: Boolean(message.mark),
     });
   }
 

@@ -75,8 +75,8 @@ export interface PartitionSizes {
    * Returns the limits in bytes for the tables of senders, if the cluster's feature level has them.
    */
   readonly senderRule?: () => ISenderRule | undefined;
-  /** Returns a new random mark for messages, or 0 if the cluster's feature level has no marks. */
-  readonly drawMark?: () => number;
+  /** Returns a new random term nonce for messages, or 0 if the cluster's feature level has none. */
+  readonly drawTermNonce?: () => number;
   /** Returns the size of the largest payload that the cluster's feature level allows. */
   readonly payloadBytesMax?: () => number;
   /**
@@ -109,7 +109,7 @@ export class LeaderState implements DispatchContext {
   sliceBudget: number;
   readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
   readonly senderRule: PartitionSizes['senderRule'];
-  readonly drawMark: () => number;
+  readonly drawTermNonce: () => number;
   readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
   readonly featureLevel: () => number;
   readonly watchers: Watchers;
@@ -160,7 +160,7 @@ export class LeaderState implements DispatchContext {
       sliceMax,
       dedupRule = () => undefined,
       senderRule,
-      drawMark = () => 0,
+      drawTermNonce = () => 0,
       payloadBytesMax,
     } = sizes;
     this.featureLevel = sizes.featureLevel ?? (() => supportedFeatureLevel);
@@ -170,7 +170,7 @@ export class LeaderState implements DispatchContext {
     this.limited = new LimitedGroups(log);
     this.dedupRule = dedupRule;
     this.senderRule = senderRule;
-    this.drawMark = drawMark;
+    this.drawTermNonce = drawTermNonce;
     this.payloadBytesMax = payloadBytesMax;
     this.#deadMax = deadMax;
     this.sliceMax = sliceMax;

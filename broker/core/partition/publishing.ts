@@ -109,8 +109,8 @@ export class Publishing extends PartitionPart {
    * uncommitted first try.
    */
   readonly #senders: PendingSenders;
-  /** The mark of this leader's messages. 0 until the cluster's feature level allows one. */
-  #mark = 0;
+  /** The term nonce of this leader's messages. 0 until the cluster's feature level allows one. */
+  #termNonce = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
   /** For each queue and key: the newest uncommitted message with a due time. */
@@ -228,7 +228,7 @@ export class Publishing extends PartitionPart {
 
   override clockSet(byMs: number): void {
     super.clockSet(byMs);
-    this.#mark = 0; // The process may have come back from a snapshot of its virtual machine.
+    this.#termNonce = 0; // The process may have come back from a snapshot of its virtual machine.
     if (this.#storageRefusal !== undefined) {
       this.#storageRefusal.until += byMs;
     }
@@ -377,7 +377,7 @@ export class Publishing extends PartitionPart {
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
     const refusedIds = new Set<string>();
-    this.#mark ||= this.leader.drawMark();
+    this.#termNonce ||= this.leader.drawTermNonce();
 
     return messages.map((item): PublishOutcome => {
       const verdict = judge?.(item.sequence) ?? this.#judgeCopy(item.message);
@@ -503,7 +503,7 @@ export class Publishing extends PartitionPart {
   }
 
   #accepted(offset: number, duplicate: boolean): Accepted {
-    const mark = this.#senders.marks.at(offset);
+    const mark = this.#senders.termNonces.at(offset);
     return mark === 0 ? { offset, duplicate } : { offset, duplicate, mark };
   }
 
@@ -557,7 +557,7 @@ export class Publishing extends PartitionPart {
     if (ttlMs) {
       this.#setExpiry(stored, ttlMs);
     }
-    stored.mark = this.#mark || null;
+    stored.mark = this.#termNonce || null;
     if (producer !== undefined) {
       stored.producer = producer.id;
       stored.sequence = sequence;

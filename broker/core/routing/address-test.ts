@@ -1,4 +1,4 @@
-import { parseFilter, withoutMark } from './filter.ts';
+import { parseFilter, withoutPrivatePrefix } from './filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
 /**
@@ -12,5 +12,5 @@ export function addressTest(filter: string): ((address: string) => boolean) | un
   }
   const trie = new FilterTrie<true>();
   trie.add(levels, true);
-  return (address) => trie.matches(withoutMark(address).split('/')).length > 0;
+  return (address) => trie.matches(withoutPrivatePrefix(address).split('/')).length > 0;
 }

@@ -1,4 +1,4 @@
-import { anyLevels, evenPrivate, type Levels, oneLevel, withoutMark } from './filter.ts';
+import { anyLevels, evenPrivate, type Levels, oneLevel, withoutPrivatePrefix } from './filter.ts';
 
 /** The heap that a filter takes in a trie, roughly: its text, and a node for each level. */
 export const filterBytes = (filter: string): number =>
@@ -143,7 +143,7 @@ export class FilterTrie<Value> {
   matches(address: Levels): Value[] {
     let reached: TrieNode<Value>[] = [];
     const [first = ''] = address;
-    const topic = withoutMark(first);
+    const topic = withoutPrivatePrefix(first);
     const isPrivate = topic !== first;
     this.#step += 1;
     if (!isPrivate) {

@@ -14,11 +14,11 @@ export const anyLevels = '#';
 
 /**
  * Prefix of the logged address of a private topic's message. No topic name can begin with it, and a
- * filter that begins with a wildcard does not match it. The mark is in the log so that a replay
+ * filter that begins with a wildcard does not match it. The prefix is in the log so that a replay
  * gives the same result whatever the catalog says by then. That is why a topic's privacy cannot
  * change.
  */
-const privateMark = '$';
+const privatePrefix = '$';
 
 /**
  * An extra first level that lets the leading wildcard of the rest of a filter match private topics
@@ -27,13 +27,13 @@ const privateMark = '$';
  */
 export const evenPrivate = '$*';
 
-export function markPrivate(address: string): string {
-  return privateMark + address;
+export function withPrivatePrefix(address: string): string {
+  return privatePrefix + address;
 }
 
 /** Strips the internal prefix of private topics, giving the address as its publisher wrote it. */
-export function withoutMark(address: string): string {
-  return address.startsWith(privateMark) ? address.slice(privateMark.length) : address;
+export function withoutPrivatePrefix(address: string): string {
+  return address.startsWith(privatePrefix) ? address.slice(privatePrefix.length) : address;
 }
 
 /** The slash-separated segments of a topic filter or address. Never empty. */

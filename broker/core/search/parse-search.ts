@@ -16,7 +16,7 @@ import { sizeOf } from '../../../proto/text/typed-size.ts';
 import { timeOf } from '../../../proto/text/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressTest } from '../routing/address-test.ts';
-import { withoutMark } from '../routing/filter.ts';
+import { withoutPrivatePrefix } from '../routing/filter.ts';
 import { errorTest } from './error-test.ts';
 import { jsonTest } from './json-test.ts';
 import {
@@ -233,7 +233,7 @@ const byKey = byText(({ message }) => message.key);
 /** The fields that may follow `exact.`, beside JSON fields and headers. */
 const exactBuilders: ReadonlyMap<string, TestBuilder> = new Map([
   ['key', byKey],
-  ['address', byText(({ message }) => withoutMark(message.address ?? ''))],
+  ['address', byText(({ message }) => withoutPrivatePrefix(message.address ?? ''))],
 ]);
 
 const builders: ReadonlyMap<string, TestBuilder> = new Map([

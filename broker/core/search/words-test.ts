@@ -3,7 +3,7 @@ import { deadHeaderPrefix } from '../../../proto/options.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { mayBeWrapped, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';
-import { withoutMark } from '../routing/filter.ts';
+import { withoutPrivatePrefix } from '../routing/filter.ts';
 import {
   failureOf,
   movedFact,
@@ -49,7 +49,7 @@ function textBesidePayload(searched: SearchedMessage): string {
   const named = (headers ?? []).flatMap(({ name, value }) =>
     name === `${deadHeaderPrefix}id` ? [name] : [name, value],
   );
-  return [key, withoutMark(address ?? ''), failureOf(searched), ...named].join('\n');
+  return [key, withoutPrivatePrefix(address ?? ''), failureOf(searched), ...named].join('\n');
 }
 
 const isInsideCharacter = (byte: number | undefined): boolean =>

@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { GroupFold } from '../groups/group-fold.ts';
-import { topicOfFilter, withoutMark } from '../routing/filter.ts';
+import { topicOfFilter, withoutPrivatePrefix } from '../routing/filter.ts';
 import type { TopicStream } from './topic-stream.ts';
 
 /** Lets a read of the log skip the entries before the topics' first message at or after `time`. */
@@ -23,7 +23,7 @@ export function olderMessages(
     return undefined;
   }
 
-  const name = topicOfFilter(withoutMark(definition.filter).split('/'));
+  const name = topicOfFilter(withoutPrivatePrefix(definition.filter).split('/'));
   const all = [...fold.topics.values()];
   const named = all.filter((topic) => topic.definition.name === name);
   return { time, below, topics: named.length > 0 ? named : all, fold };

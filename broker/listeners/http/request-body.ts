@@ -107,8 +107,8 @@ export function readBody(body: Buffer, read: ReadJson): unknown {
     throw new BrokerError('payload_too_large', { detail });
   }
   // Windows editors start a file with a byte order mark, which JSON parsers may ignore.
-  const hasMark = body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf;
-  return read(hasMark ? body.subarray(3) : body);
+  const hasBom = body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf;
+  return read(hasBom ? body.subarray(3) : body);
 }
 
 function parse(json: Buffer): unknown {

@@ -67,7 +67,7 @@ const scenario = (
 ) => test(title, () => withRuntime((rig) => body({ ...rig, ...tools(rig) })));
 
 scenario(
-  'a history has the counts of each second, and marks of failures, pauses and purges',
+  'a history has the counts of each second, and markers of failures, pauses and purges',
   async (rig) => {
     const { router, clock } = rig;
     await router.createQueue(ann, 'q', {});

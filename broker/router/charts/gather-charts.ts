@@ -7,8 +7,13 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { timesByStep } from '../../runtime/charts/chart-times.ts';
-import { type ChartPart, chartPart, chartsOf, marksMax } from '../../runtime/charts/read-charts.ts';
-import { causesMax, keptSeconds, sameMarkMs } from '../../runtime/charts/series.ts';
+import {
+  type ChartPart,
+  chartPart,
+  chartsOf,
+  markersMax,
+} from '../../runtime/charts/read-charts.ts';
+import { causesMax, keptSeconds, sameMarkerMs } from '../../runtime/charts/series.ts';
 import { chartQuery } from '../../runtime/queries/carried-queries.ts';
 import type { CatalogService, Kind, RecordOf } from '../directory.ts';
 import type { EventsView } from '../events/gather-events.ts';
@@ -17,9 +22,9 @@ import type { OverviewCalls } from '../lists/list-types.ts';
 import { hiddenFrom } from '../lists/statistics.ts';
 
 export type ReadEvents = (actor: Actor, cursor: string | undefined) => Promise<EventsView>;
-type Mark = Omit<History['marks'][number], 'at'> & { readonly at: number };
+type Marker = Omit<History['marks'][number], 'at'> & { readonly at: number };
 
-const nodeMarks: Record<string, string> = {
+const nodeMarkers: Record<string, string> = {
   node_down: 'down',
   node_unregistered: 'down',
   node_left: 'stopped',
@@ -36,20 +41,20 @@ export function chartCall(
   catalog: CatalogService,
   readEvents: ReadEvents,
 ): OverviewCalls['history'] {
-  const ofNodes = new Map<string, Mark>();
+  const ofNodes = new Map<string, Marker>();
   let cursor: string | undefined;
-  const marksOfNodes = async (actor: Actor): Promise<Mark[]> => {
+  const markersOfNodes = async (actor: Actor): Promise<Marker[]> => {
     if (!may(actor, 'manageNodes') || catalog.runtime.membership.isAlone) {
       return [];
     }
     const page = await readEvents(actor, cursor);
     cursor = page.cursor;
     for (const { id, at, code, facts } of page.events) {
-      if (nodeMarks[code] && !ofNodes.has(id)) {
-        ofNodes.set(id, { at, what: nodeMarks[code], kind: 'node', name: `${facts.peer}` });
+      if (nodeMarkers[code] && !ofNodes.has(id)) {
+        ofNodes.set(id, { at, what: nodeMarkers[code], kind: 'node', name: `${facts.peer}` });
       }
     }
-    for (const id of [...ofNodes.keys()].slice(0, -marksMax)) {
+    for (const id of [...ofNodes.keys()].slice(0, -markersMax)) {
       ofNodes.delete(id);
     }
     return [...ofNodes.values()];
@@ -69,7 +74,7 @@ export function chartCall(
       const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
       const [{ parts, missingPartitions }, nodes] = await Promise.all([
         askPartitions(catalog, actor, record, { from, until, stepSeconds }),
-        marksOfNodes(actor),
+        markersOfNodes(actor),
       ]);
       const sum = (measure: Measure) =>
         Array.from({ length: steps }, (_, step) => {
@@ -89,7 +94,7 @@ export function chartCall(
         done: sum('done'),
         failed: sum('failed'),
         ...timesByStep(series, from, steps, stepSeconds),
-        marks: mergeMarks(
+        marks: mergeMarkers(
           catalog,
           known,
           nodes.filter(({ at }) => at >= from * 1000),
@@ -137,10 +142,10 @@ async function askPartitions(
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }
 
-function mergeMarks(
+function mergeMarkers(
   { state }: CatalogService,
   parts: readonly ChartPart[],
-  ofNodes: readonly Mark[],
+  ofNodes: readonly Marker[],
 ): History['marks'] {
   const ofThings = parts.flatMap(({ marks }) =>
     marks.flatMap(({ id, at, what }) => {
@@ -150,12 +155,12 @@ function mergeMarks(
   );
   const all = [...ofThings, ...ofNodes].sort((a, b) => a.at - b.at);
   const alike = Map.groupBy(all, ({ what, kind, name }) => `${what} ${kind} ${name}`);
-  const isRepeat = (mark: Mark, index: number, same: Mark[]) =>
-    index > 0 && mark.at - same[index - 1]!.at < sameMarkMs;
+  const isRepeat = (marker: Marker, index: number, same: Marker[]) =>
+    index > 0 && marker.at - same[index - 1]!.at < sameMarkerMs;
   const repeats = new Set([...alike.values()].flatMap((same) => same.filter(isRepeat)));
   return all
-    .flatMap((mark) => (repeats.has(mark) ? [] : [{ ...mark, at: instant(mark.at) }]))
-    .slice(-marksMax);
+    .flatMap((marker) => (repeats.has(marker) ? [] : [{ ...marker, at: instant(marker.at) }]))
+    .slice(-markersMax);
 }
 
 function mergeCauses(parts: readonly ChartPart[], since: number): History['errors'] {

@@ -8,7 +8,7 @@ import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { topicToBe } from '../../core/catalog/creation.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo } from '../../core/catalog/resource-access.ts';
-import { isAddress, markPrivate, oneLevel } from '../../core/routing/filter.ts';
+import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
@@ -112,7 +112,9 @@ function matchSubscriptions({ state }: CatalogService, address: string, isPrivat
     }
   }
   const ifPublic = new Set(trie.matches(address.split('/')));
-  const reached = isPrivate ? new Set(trie.matches(markPrivate(address).split('/'))) : ifPublic;
+  const reached = isPrivate
+    ? new Set(trie.matches(withPrivatePrefix(address).split('/')))
+    : ifPublic;
   return records.map((record) => {
     if (!ifPublic.has(record)) {
       return { record, explanation: filterDiffers(record.filter, address, oneLevel) };

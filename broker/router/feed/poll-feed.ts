@@ -9,13 +9,13 @@ import {
   formatLevels,
   parseFilter,
   topicOfFilter,
-  withoutMark,
+  withoutPrivatePrefix,
 } from '../../core/routing/filter.ts';
 import {
   type FeedBuffer,
   type FeedEntry,
   type FeedSubject,
-  gapMark,
+  gapMarker,
 } from '../../runtime/feed/feed-buffer.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
@@ -111,7 +111,7 @@ function visibleTo(
   }
   return ({ entry }) => {
     const { stream, address: logged } = entry.message!;
-    const address = withoutMark(logged ?? '');
+    const address = withoutPrivatePrefix(logged ?? '');
     const topic = state.topicById(stream ?? 0);
     // The permissions to a private topic have ended with it.
     if (logged && logged !== address && !topic?.options.private) {
@@ -161,7 +161,7 @@ export async function pollFeed(
       // Since the poll began, the actor may have lost a permission, or something private may have
       // taken the name.
       mustWatch(catalog, actor, name);
-      const messages = entries.filter((entry) => entry !== gapMark);
+      const messages = entries.filter((entry) => entry !== gapMarker);
       page.entries = messages.filter(visibleTo(catalog, actor, feed.subject));
       page.gap ||= messages.length < entries.length;
       page.next = next;

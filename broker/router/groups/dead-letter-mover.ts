@@ -5,7 +5,7 @@
 // The entry that deletes a letter keeps the copy. After a restore the target may be older than the
 // source, so the copies in the source's history are sent again. The target recognises those that it
 // has by their keys.
-import { jobOriginsFeatureLevel, marksFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { jobOriginsFeatureLevel, termNonceFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IMovedLetter } from '../../../proto/log/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
@@ -212,7 +212,7 @@ async function copyLetter(
     offset,
     size,
     at,
-    moved: catalog.runtime.featureLevel.current >= marksFeatureLevel ? sent : undefined,
+    moved: catalog.runtime.featureLevel.current >= termNonceFeatureLevel ? sent : undefined,
   };
 }
 

@@ -150,10 +150,10 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   const hasSqsRules = catalog.state.featureLevel >= sqsRulesFeatureLevel;
   const hasDefaultAttempts =
     hasSqsRules && before === undefined && patch?.maxAttempts === undefined;
-  const marked = hasDefaultAttempts
+  const flagged = hasDefaultAttempts
     ? { ...defined, options: { ...defined.options, hasDefaultAttempts } }
     : defined;
-  const checked = withCheckedWebhook(catalog, actor, marked, patch, before?.webhook);
+  const checked = withCheckedWebhook(catalog, actor, flagged, patch, before?.webhook);
   if (!patch?.deadTo) {
     return checked;
   }

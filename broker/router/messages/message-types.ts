@@ -230,7 +230,7 @@ export interface BrowsedMessage extends StoredMessage, DeliveryProgress, KeyOrde
 }
 
 export interface MessageStatus extends StoredMessage {
-  /** The message's own UUID, if it has a mark. */
+  /** The message's own UUID, if it has a term nonce. */
   readonly uuid?: string | undefined;
   /** The dedup id. In a queue of unique jobs, it is empty if the message has none. */
   readonly dedupId?: string | undefined;

@@ -23,7 +23,7 @@ async function send(
 const uuidsIn = async ({ router }: RuntimeRig) =>
   (await router.queues.browse(ana, 'q', { state: 'ready', limit: 10 })).items.map(sqsIdOf);
 
-test('a UUID holds the largest mark, partition and offset', () => {
+test('a UUID holds the largest term nonce, partition and offset', () => {
   assert.is(toMessageUuid('7-1234', 0xa1b2c3d4e5f6), 'a1b2c3d4-e5f6-8007-9000-0000000004d2');
   const id = `1000-${Number.MAX_SAFE_INTEGER}`;
   assert.is(fromMessageUuid(toMessageUuid(id, 2 ** 48 - 1).toUpperCase()), id);

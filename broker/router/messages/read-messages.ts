@@ -12,7 +12,7 @@ import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isMoveKey } from '../../core/groups/moved-letters.ts';
-import { parseFilter, withoutMark } from '../../core/routing/filter.ts';
+import { parseFilter, withoutPrivatePrefix } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type {
   BrowsedRow,
@@ -47,7 +47,7 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
       value: value ?? '',
     })),
     key: message.key ?? '',
-    address: message.address ? withoutMark(message.address) : undefined,
+    address: message.address ? withoutPrivatePrefix(message.address) : undefined,
     dedupId: message.dedupId || undefined,
     payload: message.payload ?? new Uint8Array(0),
     options: optionsOf(message),
@@ -56,7 +56,7 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     client: message.client || undefined,
     expiresAt: message.expiresAt || undefined,
     mark: message.mark || undefined,
-    origin: message.origin || unmarkedOrigin(message),
+    origin: message.origin || originWithoutNonce(message),
   };
 }
 
@@ -66,10 +66,10 @@ const optionsOf = ({ lane, retry }: IMessage) =>
 const deadIdHeader = `${deadHeaderPrefix}id`;
 
 /**
- * The UUID of the unmarked dead letter that a message is a copy of. Only its header names that
- * letter.
+ * The UUID of the dead letter that a message is a copy of, if that letter has no term nonce. Only
+ * its header names that letter.
  */
-function unmarkedOrigin({ mark, oneShot, producer, headers }: IMessage): string | undefined {
+function originWithoutNonce({ mark, oneShot, producer, headers }: IMessage): string | undefined {
   if (mark && !(oneShot && isMoveKey(producer))) {
     return undefined;
   }
@@ -397,7 +397,7 @@ export async function messageStatus(
   });
   const sent = { stream: stream ?? 0, sender: jobOwnerOf(entry.message!), sentAt: entry.timestamp };
   const isSender = actor.scope === undefined && isSentBy(catalog.state, actor, sent);
-  if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? ''))) {
+  if (!isSender && !may(actor, 'browse', source, withoutPrivatePrefix(address ?? ''))) {
     throw new BrokerError('message_not_found');
   }
   const uuid = toMessageUuid(id, mark ?? 0);

@@ -14,7 +14,7 @@ import type {
   PublishOutcome,
 } from '../../core/partition/partition-input.ts';
 import { escapedSlash } from '../../core/partition/publishing.ts';
-import { isAddress, markPrivate, topicRefusal } from '../../core/routing/filter.ts';
+import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type CatalogService, isUnknownName } from '../directory.ts';
@@ -396,7 +396,7 @@ export function toEntry(
   { stream, address: plain, isPrivate }: Omit<MessageDestination, 'port'>,
   user: string,
 ): IMessage {
-  const address = isPrivate ? markPrivate(plain) : plain;
+  const address = isPrivate ? withPrivatePrefix(plain) : plain;
   const { payload, contentType, key, dueAt, dedupId = null, retain = null } = message;
   const headers = message.headers as { name: string; value: string }[];
   const keyHash = key === '' ? 0 : hashText(key);

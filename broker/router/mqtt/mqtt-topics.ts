@@ -19,7 +19,7 @@ import {
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
-import { coreFilters, isAddress, markPrivate } from '../../core/routing/filter.ts';
+import { coreFilters, isAddress, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
 import type { CatalogService } from '../directory.ts';
 import { contentProblem } from '../input-checks.ts';
@@ -286,7 +286,7 @@ export class MqttTopics {
     const { actor, message: given, signal, sender } = pending;
     const message = {
       stream: topic.id,
-      address: topic.options.private ? markPrivate(address) : address,
+      address: topic.options.private ? withPrivatePrefix(address) : address,
       payload: given.payload,
       contentType: given.contentType ?? defaultContentType,
       headers: (given.headers ?? []) as { name: string; value: string }[],

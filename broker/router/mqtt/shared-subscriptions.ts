@@ -42,7 +42,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { coversRoute, privateRoutesOf } from '../../core/catalog/share-routes.ts';
 import { parseLease } from '../../core/dispatch/lease-token.ts';
-import { coreFilters, markPrivate } from '../../core/routing/filter.ts';
+import { coreFilters, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import type { CatalogService } from '../directory.ts';
 import { leaseKeyOf } from '../groups/routed-groups.ts';
@@ -203,16 +203,16 @@ export class SharedSubscriptions {
      * The state of the permissions for which `hidden` was computed. A change of routes replaces it
      * too.
      */
-    let mark: object | undefined;
+    let checkedVersion: object | undefined;
     let hidden: string | undefined;
 
     return () => {
       const { state } = this.#catalog;
-      if (mark === state.permissionsVersion) {
+      if (checkedVersion === state.permissionsVersion) {
         return hidden;
       }
 
-      mark = state.permissionsVersion;
+      checkedVersion = state.permissionsVersion;
       const routes = state.groupById(id)?.routes ?? [];
       const unreadable = routes.filter((route) => !coversRoute(state, actor, route));
       hidden = unreadable.join('\n') || undefined;
@@ -252,7 +252,7 @@ export class SharedSubscriptions {
     if (routes === undefined) {
       return false;
     }
-    const address = markPrivate(addressOfName(topic));
+    const address = withPrivatePrefix(addressOfName(topic));
     return routesMatching(routes, address).length === 0;
   }
 }

@@ -227,7 +227,7 @@ export class LiveReader {
       for (const scan of parts.flatMap((part) => this.#scansOf(actor, part))) {
         while (scan.position !== undefined && !signal.aborted) {
           const { partition } = scan.position;
-          const goBack = scan.mark();
+          const goBack = scan.checkpoint();
           const read = () =>
             this.#readRetained(scan, actor.user, (messages) => passOn(messages, goBack));
           await retrying(this.#catalog.runtime, () => !signal.aborted, read);

@@ -66,7 +66,7 @@ export class RetainedScan {
    * Returns a function that moves the scan back to its present position. It works until the second
    * `next`.
    */
-  mark(): () => void {
+  checkpoint(): () => void {
     const first = this.#left[0]!;
     const start = this.#start;
     return () => {

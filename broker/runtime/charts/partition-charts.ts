@@ -7,7 +7,7 @@ import { failedTries } from '../../core/partition/activity.ts';
 import { liveAmountReplacedBy } from '../../core/partition/limited-groups.ts';
 import {
   addFailure,
-  addMark,
+  addMarker,
   addSeries,
   advance,
   type FailureCause,
@@ -85,7 +85,7 @@ interface Change {
   readonly isSubscription: boolean;
   readonly accepted: number;
   readonly growth: number;
-  readonly mark: string | undefined;
+  readonly marker: string | undefined;
 }
 type Applied = [
   offset: number,
@@ -114,14 +114,14 @@ export class RecordingFold extends GroupFold {
       } = this.groups.get(id) ?? {};
       super.apply(offset, entry);
       const after = this.groups.get(id);
-      const mark = markOf(entry, definition?.paused, after?.definition.paused);
+      const marker = markerOf(entry, definition?.paused, after?.definition.paused);
       const growth = (after?.live ?? 0) - live;
       change = {
         id,
         isSubscription,
         accepted: (after?.accepted ?? accepted) - accepted,
         growth,
-        mark,
+        marker,
       };
     }
     this.#meanwhile?.push([offset, entry, this.reached, change]);
@@ -211,13 +211,13 @@ export class RecordingFold extends GroupFold {
 
   #recordChange(
     entry: IEntry,
-    { id, isSubscription, accepted, growth, mark }: Change,
+    { id, isSubscription, accepted, growth, marker }: Change,
     at: number,
   ): void {
     const { total, byId } = this.charts;
     const done = entry.settled?.outcome === Outcome.ACKED ? (entry.settled.count ?? 0) : 0;
     const failures = failedTries(entry.returned?.messages ?? entry.settled?.dead);
-    if (mark || accepted || growth || done || failures.length > 0) {
+    if (marker || accepted || growth || done || failures.length > 0) {
       const series = this.#series(id);
       series.in += accepted;
       for (const row of [series, total]) {
@@ -225,8 +225,8 @@ export class RecordingFold extends GroupFold {
         row.done += done;
         row.failed += failures.length;
       }
-      if (mark) {
-        addMark(series, mark, at);
+      if (marker) {
+        addMarker(series, marker, at);
       }
       for (const { error, reason } of failures) {
         addFailure(series, error || reason!, at);
@@ -247,7 +247,7 @@ export class RecordingFold extends GroupFold {
   }
 }
 
-/** The id of the queue, subscription or topic whose counts or marks an entry may change. */
+/** The id of the queue, subscription or topic whose counts or markers an entry may change. */
 function subjectOf(entry: IEntry): number {
   const { settled, returned, redriven, purged, filled, seekBegun, sought } = entry;
   const ofGroup = settled ?? returned ?? redriven ?? purged ?? filled ?? seekBegun ?? sought;
@@ -259,7 +259,7 @@ function subjectOf(entry: IEntry): number {
   );
 }
 
-function markOf(entry: IEntry, wasPaused?: boolean, isPaused?: boolean): string | undefined {
+function markerOf(entry: IEntry, wasPaused?: boolean, isPaused?: boolean): string | undefined {
   if (entry.purged || entry.topicTrimmed?.by) {
     return 'purged';
   }

@@ -96,9 +96,9 @@ export function chartPart(
   const skipped = new Set(hidden);
   const marks: ChartPart['marks'][number][] = [];
   for (const one of id === undefined ? charts.byId.keys() : [id]) {
-    for (const mark of charts.byId.get(one)?.marks ?? []) {
-      if (mark.at >= from * 1000 && !skipped.has(one)) {
-        marks.push({ id: one, ...mark });
+    for (const marker of charts.byId.get(one)?.marks ?? []) {
+      if (marker.at >= from * 1000 && !skipped.has(one)) {
+        marks.push({ id: one, ...marker });
       }
     }
   }
@@ -107,13 +107,13 @@ export function chartPart(
     in: known(sums.in),
     done: known(sums.done),
     failed: known(sums.failed),
-    marks: marks.sort((a, b) => a.at - b.at).slice(-marksMax),
+    marks: marks.sort((a, b) => a.at - b.at).slice(-markersMax),
     causes: charts.byId.get(id ?? -1)?.causes ?? [],
   };
 }
 
-/** The most marks in one answer. */
-export const marksMax = 100;
+/** The most markers in one response. */
+export const markersMax = 100;
 
 /** The messages in and out of each second, for lists and totals. An empty list stands for zeros. */
 export function trafficOf(

@@ -121,7 +121,7 @@ export function addSeries(series: Series, other: Series, withIn: boolean): void 
   repack(series, rows.at(-1)!.second, (visit) => rows.forEach(visit));
 }
 
-/** The memory of a series, as measured: its objects, its rows, its marks and its causes. */
+/** The memory of a series, as measured: its objects, its rows, its markers and its causes. */
 export const bytesOf = ({ packed, marks, causes }: Series): number =>
   440 + packed.length + 80 * marks.length + 280 * causes.length;
 
@@ -215,14 +215,14 @@ function repack(
   Object.assign(series, { ...merged, packed, marks: series.marks, causes: series.causes });
 }
 
-const marksMax = 8;
-/** An operation may take several entries or partitions. Equal marks within this time are one. */
-export const sameMarkMs = 5_000;
+const markersMax = 8;
+/** An operation may take several entries or partitions. Equal markers within this time are one. */
+export const sameMarkerMs = 5_000;
 
-export function addMark(series: Series, what: string, at: number): void {
+export function addMarker(series: Series, what: string, at: number): void {
   const last = series.marks.at(-1);
-  if (last?.what !== what || at - last.at > sameMarkMs) {
-    series.marks = [...series.marks.slice(1 - marksMax), { at, what }];
+  if (last?.what !== what || at - last.at > sameMarkerMs) {
+    series.marks = [...series.marks.slice(1 - markersMax), { at, what }];
   }
 }
 
@@ -243,7 +243,7 @@ export function addFailure(series: Series, text: string, at: number): void {
       .filter((one) => one.key !== key)
       .sort((a, b) => weight(b) - weight(a));
     if (others.every((one) => weight(one) === 0)) {
-      addMark(series, 'failing', at);
+      addMarker(series, 'failing', at);
     }
     cause = { key, error, count: 0, firstAt: at, lastAt: at };
     series.causes = others.slice(0, causesMax - 1).concat(cause);

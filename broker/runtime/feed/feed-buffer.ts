@@ -23,7 +23,7 @@ export interface FeedEntry {
 const overheadBytes = 256;
 
 /** The entry that stands in a buffer where messages may be missing. */
-export const gapMark: FeedEntry = { partition: 0, offset: 0, entry: {}, bytes: overheadBytes };
+export const gapMarker: FeedEntry = { partition: 0, offset: 0, entry: {}, bytes: overheadBytes };
 
 export function feedEntry(partition: number, offset: number, entry: IEntry): FeedEntry {
   // The payload is copied, because it may be a slice that keeps its whole request in memory.

@@ -6,7 +6,7 @@ import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Clock } from '../time/clock.ts';
 import { BufferedMessages } from './buffered-messages.ts';
-import { FeedBuffer, type FeedSubject, feedEntry, gapMark } from './feed-buffer.ts';
+import { FeedBuffer, type FeedSubject, feedEntry, gapMarker } from './feed-buffer.ts';
 
 /** How often the hub looks for feeds without readers. */
 const sweepMs = 1_000;
@@ -118,7 +118,7 @@ export class FeedHub {
     const ofGroups = groups.flatMap((group) => this.#byGroup.get(group) ?? []);
     const matching = addresses.flatMap((address) => this.#filters.matches(address.split('/')));
     for (const feed of new Set([...ofGroups, ...matching])) {
-      this.#messages.add(feed, gapMark);
+      this.#messages.add(feed, gapMarker);
     }
   }
 

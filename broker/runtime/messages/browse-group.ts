@@ -103,7 +103,7 @@ function keyOrderOf(
   return blocks > 0 ? { blocks } : undefined;
 }
 
-export const postponedMark = (group: DeliveryGroup, offset: number) =>
+export const postponedFields = (group: DeliveryGroup, offset: number) =>
   postponedAt(group, offset) && ({ postponed: true } as const);
 
 function browsed(
@@ -134,7 +134,7 @@ function browsed(
     error: cause?.error || undefined,
     ...(asked !== state && { state }),
     ...(keyOrder && { keyOrder }),
-    ...(state === 'scheduled' && postponedMark(group, offset)),
+    ...(state === 'scheduled' && postponedFields(group, offset)),
   };
 }
 

@@ -21,7 +21,7 @@ import {
   readEntries,
 } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
-import { keyPositionOf, postponedMark } from './browse-group.ts';
+import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { endSearchOf } from './message-ends.ts';
 import { droppedReasons, eventOf } from './message-event.ts';
 import { polledJobsOf } from './polled-jobs.ts';
@@ -147,7 +147,7 @@ async function statusIn(
       : { leaseUntil: lease.deadline, consumer: lease.consumer, ...last, ...progress };
   const reason = await endReason(source, group, offset, state);
   const due =
-    dueAt === undefined ? {} : { dueAt: shownDueTime(dueAt), ...postponedMark(group, offset) };
+    dueAt === undefined ? {} : { dueAt: shownDueTime(dueAt), ...postponedFields(group, offset) };
   const expiresAt =
     state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
   const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};

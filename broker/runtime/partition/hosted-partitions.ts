@@ -3,10 +3,10 @@ import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
 import { isLowOnSpace, limits } from '../../../proto/limits.ts';
 import {
   exceptionPartsFeatureLevel,
-  marksFeatureLevel,
   packedDedupFeatureLevel,
   payloadBytesMaxAt,
   senderRuleFeatureLevel,
+  termNonceFeatureLevel,
   timeOrderFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
@@ -296,13 +296,13 @@ export class HostedPartitions {
         return this.#newLog<GroupFold>(fold, stored);
       },
       newMachine: (log: PartitionLog<GroupFold>) => {
-        const drawMark = () => this.#drawMark(log.fold);
+        const drawTermNonce = () => this.#drawTermNonce(log.fold);
         const featureLevel = () => this.catalog.log.fold.featureLevel;
         const payloadBytesMax = () => payloadBytesMaxAt(featureLevel());
         const machine = new QueuePartition(log, {
           dedupRule,
           senderRule,
-          drawMark,
+          drawTermNonce,
           payloadBytesMax,
           featureLevel,
           watchers: this.#tools.notices,
@@ -316,11 +316,14 @@ export class HostedPartitions {
   }
 
   /**
-   * Draws a mark of 48 bits. A partition that has marks keeps them, even if this node's catalog is
-   * behind.
+   * Draws a term nonce of 48 bits. A partition that has term nonces keeps them, even if this node's
+   * catalog is behind.
    */
-  #drawMark({ senders }: GroupFold): number {
-    if (this.catalog.log.fold.featureLevel < marksFeatureLevel && senders.marks.newest === 0) {
+  #drawTermNonce({ senders }: GroupFold): number {
+    if (
+      this.catalog.log.fold.featureLevel < termNonceFeatureLevel &&
+      senders.termNonces.newest === 0
+    ) {
       return 0;
     }
     return randomInt(2 ** 42, 2 ** 48); // All of these take seven bytes.

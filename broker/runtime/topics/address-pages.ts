@@ -1,5 +1,5 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import { withoutMark } from '../../core/routing/filter.ts';
+import { withoutPrivatePrefix } from '../../core/routing/filter.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { type QuerySource, readAtOnce, readEntries, topicIn } from '../queries/query-source.ts';
@@ -36,7 +36,7 @@ export const addressQueryHandlers = {
     for await (const { offset, entry } of readEntries(source, offsets)) {
       const { address, retain, payload } = entry.message!;
       sightings.push([
-        withoutMark(address!),
+        withoutPrivatePrefix(address!),
         offset,
         entry.timestamp!,
         retain === true && !payload?.length,

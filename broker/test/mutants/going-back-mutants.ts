@@ -58,9 +58,9 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: the message ids of SQS repeat',
-    find: 'if (mark === 0)',
+    find: 'if (termNonce === 0)',
     file: 'message-uuid',
-    replace: 'if (mark >= 0)',
+    replace: 'if (termNonce >= 0)',
     killer: { seams: 'restore' },
   },
   {

@@ -42,7 +42,7 @@ interface ShellOptions {
 }
 
 /** Separates a command's output from its exit code. No program prints this character. */
-const mark = '\u001e';
+const separator = '\u001e';
 
 /**
  * Runs `body` with one bash session, then stops its background jobs with SIGTERM and waits for
@@ -83,13 +83,13 @@ function shellOver(bash: ChildProcess, logs: string, terminal?: Terminal): Shell
   });
   const type = (command: string, redirection: string) => {
     received = '';
-    bash.stdin!.write(`{ ${command}\n} ${redirection}\nprintf '\\n${mark}%s\\n' $?\n`);
+    bash.stdin!.write(`{ ${command}\n} ${redirection}\nprintf '\\n${separator}%s\\n' $?\n`);
   };
   const ended = (command: string, limit?: Limit) =>
     waitUntil(
       `this command ended: ${command}`,
       () => {
-        const [output, exitCode] = received.split(mark);
+        const [output, exitCode] = received.split(separator);
         return exitCode?.endsWith('\n')
           ? { output: visibleText(output!), exitCode: Number(exitCode) }
           : undefined;

@@ -5,39 +5,39 @@ import { processIsAlive } from '../rig/process-is-alive.ts';
  * The environment variable that marks everything a test file starts, whatever process group or
  * session it hides in.
  */
-export const testRunMark = 'CHASQUI_TEST_RUN';
+export const testRunVariable = 'CHASQUI_TEST_RUN';
 
 /**
  * The variables of the test runner. A test that builds a child's environment from scratch must pass
  * them on.
  */
 export const runnerVariables = {
-  [testRunMark]: process.env[testRunMark],
+  [testRunVariable]: process.env[testRunVariable],
   NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
   CHASQUI_TEST_PATIENCE_MS: process.env.CHASQUI_TEST_PATIENCE_MS,
 };
 
 /**
  * Returns the ids of processes that a test file left running. On Linux they are found by
- * `testRunMark`, elsewhere by the process group. Zombies do not count: they hold no resources.
+ * `testRunVariable`, elsewhere by the process group. Zombies do not count: they hold no resources.
  */
-export function leftoverProcesses(group: number, mark: string): number[] {
-  return markedProcesses(mark) ?? (groupIsAlive(group) ? [-group] : []);
+export function leftoverProcesses(group: number, marker: string): number[] {
+  return processesWithMarker(marker) ?? (groupIsAlive(group) ? [-group] : []);
 }
 
 /**
- * Returns the ids of the other processes with this mark, or undefined on a system that does not
+ * Returns the ids of the other processes with this marker, or undefined on a system that does not
  * show them.
  */
-export function markedProcesses(mark: string): number[] | undefined {
+export function processesWithMarker(marker: string): number[] | undefined {
   if (!existsSync('/proc/self/environ')) {
     return undefined;
   }
-  const marked = Buffer.from(`${testRunMark}=${mark}\0`);
+  const entry = Buffer.from(`${testRunVariable}=${marker}\0`);
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
     .map(Number)
-    .filter((pid) => pid !== process.pid && carriesMark(pid, marked) && processIsAlive(pid));
+    .filter((pid) => pid !== process.pid && carriesMarker(pid, entry) && processIsAlive(pid));
 }
 
 export function killProcesses(pids: readonly number[]): void {
@@ -50,9 +50,9 @@ export function killProcesses(pids: readonly number[]): void {
   }
 }
 
-function carriesMark(pid: number, marked: Buffer): boolean {
+function carriesMarker(pid: number, entry: Buffer): boolean {
   try {
-    return readFileSync(`/proc/${pid}/environ`).includes(marked);
+    return readFileSync(`/proc/${pid}/environ`).includes(entry);
   } catch {
     return false; // The process has exited, or belongs to another user.
   }

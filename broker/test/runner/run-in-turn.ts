@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { markedProcesses, testRunMark } from './leftover-processes.ts';
+import { processesWithMarker, testRunVariable } from './leftover-processes.ts';
 
 // The SQLite adapter sets its variable only once, when it loads, and a later file may be the first
 // to open a store.
@@ -23,7 +23,7 @@ for (const program of process.argv.splice(2)) {
   await setImmediate();
   await import(pathToFileURL(program).href);
   await once(process, 'beforeExit');
-  if (process.exitCode || markedProcesses(environment[testRunMark]!)?.length) {
+  if (process.exitCode || processesWithMarker(environment[testRunVariable]!)?.length) {
     break;
   }
 }

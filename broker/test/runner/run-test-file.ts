@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { timerFactorVariable } from '../../config/failure-timers.ts';
 import { generousTimerFactor } from '../rig/failure-timers.ts';
 import { patienceMs } from '../rig/wait-until.ts';
-import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
+import { killProcesses, leftoverProcesses, testRunVariable } from './leftover-processes.ts';
 import { importsOf } from './list-imports.ts';
 import { onlyDifferences } from './only-differences.ts';
 import { readUvuSummary, type Skip } from './read-uvu-summary.ts';
@@ -159,7 +159,7 @@ async function runToItsEnd(
   options: RunOptions,
   onFileStart: (output: string) => void,
 ): Promise<Ended> {
-  const mark = randomUUID();
+  const marker = randomUUID();
   const child = spawn(
     process.execPath,
     [
@@ -173,7 +173,7 @@ async function runToItsEnd(
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
-        ...testEnvironment(directory, mark),
+        ...testEnvironment(directory, marker),
         ...options.variables,
         NODE_COMPILE_CACHE: options.compileCache,
       },
@@ -181,7 +181,7 @@ async function runToItsEnd(
   );
   const { limitMs, exitMs = patienceMs, leftoversMs = 30_000 } = options;
   const closed = once(child, 'close');
-  const killAll = () => killProcesses([-child.pid!, ...leftoverProcesses(child.pid!, mark)]);
+  const killAll = () => killProcesses([-child.pid!, ...leftoverProcesses(child.pid!, marker)]);
   let killedBecause: string | undefined;
   let limit: NodeJS.Timeout | undefined;
   const killAfter = (ms: number, reason: string) => {
@@ -223,7 +223,7 @@ async function runToItsEnd(
     const ended = { exitCode, signalName, killedBecause };
     child.stdout!.off('data', watchForSummary);
     clearTimeout(limit);
-    const leftovers = exitCode === 0 ? await waitForLeftovers(child.pid!, mark, leftoversMs) : 0;
+    const leftovers = exitCode === 0 ? await waitForLeftovers(child.pid!, marker, leftoversMs) : 0;
     killAll();
     // An escaped process may hold the pipe.
     await Promise.race([closed, pause(1_000, undefined, { ref: false })]);
@@ -237,10 +237,10 @@ async function runToItsEnd(
 }
 
 /** Returns the number of processes that still run after the grace period. */
-async function waitForLeftovers(group: number, mark: string, graceMs: number): Promise<number> {
+async function waitForLeftovers(group: number, marker: string, graceMs: number): Promise<number> {
   const deadline = performance.now() + graceMs;
   for (;;) {
-    const count = leftoverProcesses(group, mark).length;
+    const count = leftoverProcesses(group, marker).length;
     if (count === 0 || performance.now() >= deadline) {
       return count;
     }
@@ -252,7 +252,7 @@ async function waitForLeftovers(group: number, mark: string, graceMs: number): P
  * Hides the user's contexts, tokens, settings and terminal from tests. Also hides `CI`, because Ink
  * draws nothing when it is set.
  */
-function testEnvironment(directory: string, mark: string): NodeJS.ProcessEnv {
+function testEnvironment(directory: string, marker: string): NodeJS.ProcessEnv {
   const withheld =
     /^(CHASQUI_(?!TEST_)|XDG_|FORCE_COLOR$|NO_COLOR$|NODE_OPTIONS$|NODE_ENV$|TMUX|(WAYLAND_)?DISPLAY$|CI$|CI_|CONTINUOUS_INTEGRATION$)/;
   const inherited = Object.entries(process.env).filter(([name]) => !withheld.test(name));
@@ -269,7 +269,7 @@ function testEnvironment(directory: string, mark: string): NodeJS.ProcessEnv {
     HOME: home,
     TMPDIR: temporary,
     CHASQUI_TEST_PATIENCE_MS: String(patienceMs),
-    [testRunMark]: mark,
+    [testRunVariable]: marker,
   };
 }
 

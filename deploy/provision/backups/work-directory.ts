@@ -20,7 +20,7 @@ const heartbeatMs = 5_000;
 /** How long the laptop waits for a server to delete the directory. */
 const closingMs = 30_000;
 /** The start of the lines that the scripts print. A login script may print other text. */
-const mark = 'chasqui-transfer:';
+const marker = 'chasqui-transfer:';
 
 const ownerScript = `
 set -eu
@@ -37,7 +37,7 @@ trap 'exit 1' HUP INT PIPE TERM
 exec 9< .
 flock 9
 
-echo "${mark}$directory"
+echo "${marker}$directory"
 while [ -n "$(timeout 60 head -c 1)" ]; do :; done
 `;
 
@@ -49,7 +49,7 @@ flock 9
 # timeout passes a signal on to the command's children too, and kills them if they ignore it.
 timeout --kill-after 10 24h ${command} > /dev/null &
 while kill -0 $! 2> /dev/null && [ -e running ]; do
-  (echo "${mark}$(du -sb . 2> /dev/null | cut -f 1)") || true
+  (echo "${marker}$(du -sb . 2> /dev/null | cut -f 1)") || true
   sleep 0.5
 done
 [ -e running ] || kill $!
@@ -63,7 +63,7 @@ const lostText =
 /** Calls `onValue` for each line that a script has printed. */
 function readValues(output: Readable, onValue: (value: string) => void): void {
   createInterface({ input: output }).on('line', (line) => {
-    const [, value] = line.split(mark);
+    const [, value] = line.split(marker);
     if (value !== undefined) {
       onValue(value);
     }
@@ -138,8 +138,8 @@ export class WorkDirectory {
   }
 
   download(onChunk: (chunk: Buffer) => Promise<void>, signal: AbortSignal): Promise<void> {
-    return this.#call(`printf %s ${mark}; cat ${fileName}`, signal, async ({ stdout }) => {
-      for await (const chunk of afterMark(stdout)) {
+    return this.#call(`printf %s ${marker}; cat ${fileName}`, signal, async ({ stdout }) => {
+      for await (const chunk of afterMarker(stdout)) {
         await onChunk(chunk);
       }
     });
@@ -157,10 +157,13 @@ export class WorkDirectory {
 
   async #valueOf(command: string, signal: AbortSignal): Promise<string> {
     let result = '';
-    await this.#call(`value=$(${command}); printf '%s\\n' "${mark}$value"`, signal, ({ stdout }) =>
-      readValues(stdout, (value) => {
-        result = value;
-      }),
+    await this.#call(
+      `value=$(${command}); printf '%s\\n' "${marker}$value"`,
+      signal,
+      ({ stdout }) =>
+        readValues(stdout, (value) => {
+          result = value;
+        }),
     );
     return result;
   }
@@ -193,8 +196,8 @@ export const closingTogether = (directories: readonly WorkDirectory[]): AsyncDis
   },
 });
 
-/** Passes on the bytes that follow the first mark. */
-async function* afterMark(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+/** Passes on the bytes that follow the first marker. */
+async function* afterMarker(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let start: Buffer | undefined = Buffer.alloc(0);
   for await (const chunk of chunks) {
     if (start === undefined) {
@@ -203,9 +206,9 @@ async function* afterMark(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer>
     }
 
     start = Buffer.concat([start, chunk]);
-    const at = start.indexOf(mark);
+    const at = start.indexOf(marker);
     if (at >= 0) {
-      yield start.subarray(at + mark.length);
+      yield start.subarray(at + marker.length);
       start = undefined;
     }
   }

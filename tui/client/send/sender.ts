@@ -188,7 +188,7 @@ export class Sender {
       return this.#lanes!;
     }
 
-    this.#areLanesUsable = markRequest();
+    this.#areLanesUsable = captureRequestScope();
     this.#idOrder = new IdOrder(this.#options.timeoutMs);
     this.#prefixOrder = new PrefixOrder(this.#options.timeoutMs);
     this.#openCalls = new OpenCalls(this.#options.timeoutMs);
@@ -410,16 +410,16 @@ function keepDecision(resolve: (receipt: Receipt) => void, reject: (error: unkno
  * Cloudflare Workers have such requests: their timers and fetches end with them, and no other
  * request may touch their streams.
  */
-function markRequest(): () => boolean {
+function captureRequestScope(): () => boolean {
   if (globalThis.navigator?.userAgent !== 'Cloudflare-Workers') {
     return () => true;
   }
 
-  let mark = new Response('');
+  let marker = new Response('');
   return () => {
     try {
-      mark.clone();
-      mark = new Response(''); // Clones of one stream would pile up.
+      marker.clone();
+      marker = new Response(''); // Clones of one stream would pile up.
       return true;
     } catch {
       return false;

@@ -1,7 +1,7 @@
 import { encodingOf, signatureBytes, utf16TextOf } from '../../../proto/text/text-file.ts';
 import { usageError } from '../command-error.ts';
 
-const utf8Mark = Buffer.from('\ufeff');
+const utf8Bom = Buffer.from('\ufeff');
 
 /**
  * Whether these first bytes of a stream are too few to tell UTF-8 from UTF-16. False as early as
@@ -10,17 +10,15 @@ const utf8Mark = Buffer.from('\ufeff');
 const isUndecided = (start: Buffer): boolean =>
   start.length < signatureBytes && /^(?:.?$|[\0\xef\xfe\xff]|.\0)/s.test(start.toString('latin1'));
 
-export const withoutMark = (bytes: Buffer): Buffer =>
-  bytes[0] === utf8Mark[0] && bytes.indexOf(utf8Mark) === 0
-    ? bytes.subarray(utf8Mark.length)
-    : bytes;
+export const withoutBom = (bytes: Buffer): Buffer =>
+  bytes[0] === utf8Bom[0] && bytes.indexOf(utf8Bom) === 0 ? bytes.subarray(utf8Bom.length) : bytes;
 
 /**
  * Converts UTF-8 or UTF-16 text to UTF-8 without a byte order mark. Returns other bytes unchanged.
  */
 export function decodeText(bytes: Buffer): Buffer {
   const text = utf16TextOf(bytes);
-  return text === undefined ? withoutMark(bytes) : Buffer.from(text);
+  return text === undefined ? withoutBom(bytes) : Buffer.from(text);
 }
 
 /**
@@ -47,7 +45,7 @@ export async function* decodePieces(
     if (encoding !== 'utf-8') {
       decoder = new TextDecoder(encoding, { fatal: true });
     }
-    yield decoder === undefined ? withoutMark(start) : decode(decoder, start);
+    yield decoder === undefined ? withoutBom(start) : decode(decoder, start);
   }
   if (!isKnown) {
     yield decodeText(start);

@@ -121,13 +121,13 @@ test('a line knows its number; one that is longer than a payload is the last tha
 test('a file is read as Windows saves it: with a byte order mark, and in UTF-16', async () => {
   const text = '{"n":1}\r\nGrüße 😀\r\n';
   const utf16 = Buffer.from(text, 'utf16le');
-  const marked = Buffer.from(`\ufeff${text}`, 'utf16le');
+  const withBom = Buffer.from(`\ufeff${text}`, 'utf16le');
   const saved = [
     Buffer.from(`\ufeff${text}`),
     utf16,
-    marked,
+    withBom,
     Buffer.from(utf16).swap16(),
-    Buffer.from(marked).swap16(),
+    Buffer.from(withBom).swap16(),
   ];
   for (const [index, file] of saved.entries()) {
     for (const size of [1, 3, 1000]) {

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { decodePieces, withoutMark } from './decode-text.ts';
+import { decodePieces, withoutBom } from './decode-text.ts';
 
 export interface PayloadSource {
   /** The payload itself, or `-` for stdin. */
@@ -102,7 +102,7 @@ function splitLines(
   let count = 0;
   for (let end = bytes.indexOf('\n'); end >= 0; end = bytes.indexOf('\n', start)) {
     // Files that were joined with `cat` each bring their byte order mark.
-    const text = withoutMark(
+    const text = withoutBom(
       bytes.subarray(start, bytes[end - 1] === 0x0d && end > start ? end - 1 : end),
     );
     start = end + 1;

@@ -207,7 +207,7 @@ testEach(
       }
 
       await interruptRestore({ ...backedUp, store, file });
-      // Release 0.7.0 does not know the mark, and quotes it as the name of a migration.
+      // Release 0.7.0 does not know the marker, and quotes it as the name of a migration.
       for (const release of [unpackRelease(newestRelease), unpackRelease('87ad01de')]) {
         const { said } = await (await serve(store, [], { program: release.program })).exit();
         assert.match(said, /restore .*is unfinished.* run chasqui storage restore/);

@@ -205,8 +205,8 @@ function arranged(
     return fitted([...parts, { need: needs.curve, lines: [sparkRow(curve, width)] }], height);
   }
 
-  // The name of the queue takes the row of the marks.
-  const chart = chartLines({ ...curve, marks: [] }, { width, height: spareRows });
+  // The name of the queue takes the row of the markers.
+  const chart = chartLines({ ...curve, markers: [] }, { width, height: spareRows });
   return [...text, [span(` ${name}`, 'muted')], ...chart.slice(1)];
 }
 

@@ -26,7 +26,7 @@ const chart: Chart = {
     { name: 'done', samples: [0, 50, 1, null, 0] },
     { name: 'failed', samples: [0, 0, 0, null, 0] },
   ],
-  marks: [],
+  markers: [],
 };
 const draw = (of: Chart, width: number, height: number) =>
   chartLines(of, { width, height }).map((line) => lineText(line).trimEnd());
@@ -35,7 +35,7 @@ const flat = (steps: number, stepSeconds: number, from: number): Chart => ({
   from,
   stepSeconds,
   series: [{ name: 'in', samples: Array(steps).fill(1) }],
-  marks: [],
+  markers: [],
 });
 
 test('in and done share a round top, zero is a thin line, and unknown steps are dots', () => {
@@ -148,25 +148,25 @@ test('the ticks are round local times that move to the left, and the zone has a 
   ]);
 });
 
-test('each arrow has words, and marks that are close share an arrow', () => {
-  const marksAt = (width: number, ...marks: [number, string][]) =>
+test('each arrow has words, and markers that are close share an arrow', () => {
+  const markersAt = (width: number, ...markers: [number, string][]) =>
     draw(
       {
         ...flat(5, 1, chart.from),
-        marks: marks.map(([ms, text]) => ({ at: chart.from + ms, text })),
+        markers: markers.map(([ms, text]) => ({ at: chart.from + ms, text })),
       },
       width,
       12,
     )[0]!;
   assert.is(
-    marksAt(123, [0, 'paused'], [3_800, 'purged'], [3_900, 'resumed'], [4_950, 'n1 down']),
+    markersAt(123, [0, 'paused'], [3_800, 'purged'], [3_900, 'resumed'], [4_950, 'n1 down']),
     `${' '.repeat(15)}▼ paused${' '.repeat(54)}purged, resumed ▼${' '.repeat(12)}n1 down ▼`,
   );
   const many = Array.from({ length: 9 }, (_, index): [number, string] => [
     4_000 + index,
     `queue-${index} paused`,
   ]);
-  assert.match(marksAt(60, ...many), /^ +queue-8 paused \+8 more ▼$/);
+  assert.match(markersAt(60, ...many), /^ +queue-8 paused \+8 more ▼$/);
 });
 
 test('the chart in a list keeps a burst of one second, and is empty without traffic', () => {

@@ -83,7 +83,7 @@ export interface Chart {
   readonly from: number;
   readonly stepSeconds: number;
   readonly series: readonly { readonly name: Measure | TimeMeasure; readonly samples: Samples }[];
-  readonly marks: readonly { readonly at: number; readonly text: string }[];
+  readonly markers: readonly { readonly at: number; readonly text: string }[];
   /**
    * The number beside the backlog's curve, if the pane has its own count. The last sample is up to
    * a step older.
@@ -225,11 +225,11 @@ function columnsOf({ series }: Chart, width: number): (readonly Series[])[] {
   return [series.filter((each) => !right.includes(each)), right];
 }
 
-const hasMarkRow = ({ series }: Chart, height: number): boolean => height > 2 * series.length;
+const hasMarkerRow = ({ series }: Chart, height: number): boolean => height > 2 * series.length;
 
-/** The rows that the marks and the time axis leave to the curves of a column. */
+/** The rows that the markers and the time axis leave to the curves of a column. */
 const rowsForCurves = (chart: Chart, height: number): number =>
-  height - (hasMarkRow(chart, height) ? 2 : 1);
+  height - (hasMarkerRow(chart, height) ? 2 : 1);
 
 /** The rows of a chart's lowest curve. */
 export const lowestCurveRows = (chart: Chart, { width, height }: Size): number =>
@@ -245,7 +245,7 @@ function curveHeights(column: readonly Series[], rows: number): number[] {
   return column.map((series) => (taller.includes(series) ? least + 1 : least));
 }
 
-/** Draws a curve for each series. Only the first column has the marks. */
+/** Draws a curve for each series. Only the first column has the markers. */
 export function chartLines(chart: Chart, { width, height }: Size): Line[] {
   const [first, second] = columnsOf(chart, width);
   if (second === undefined) {
@@ -254,11 +254,11 @@ export function chartLines(chart: Chart, { width, height }: Size): Line[] {
 
   const half = { width: Math.floor(width / 2), height };
   const left = columnLines(chart, first!, half);
-  const right = columnLines({ ...chart, marks: [] }, second, half);
+  const right = columnLines({ ...chart, markers: [] }, second, half);
   return left.map((line, row) => [...fitLine(line, half.width), ...right[row]!]);
 }
 
-/** Draws the marks, some curves and the time axis. A low chart has its marks on the axis. */
+/** Draws the markers, some curves and the time axis. A low chart has its markers on the axis. */
 function columnLines(chart: Chart, column: readonly Series[], { width, height }: Size): Line[] {
   const columns = Math.max(1, width - labelWidth - scaleWidth);
   const rows = rowsForCurves(chart, height);
@@ -273,8 +273,8 @@ function columnLines(chart: Chart, column: readonly Series[], { width, height }:
   const { from, until } = slotsOf(chart, 2 * columns);
   const columnOf = (at: number) =>
     clamp(Math.floor(((at - from) / (until - from)) * columns), 0, columns - 1);
-  const marks = markLabels(
-    chart.marks.map(({ at, text }) => ({ column: labelWidth + columnOf(at), text })),
+  const markers = markerLabels(
+    chart.markers.map(({ at, text }) => ({ column: labelWidth + columnOf(at), text })),
     width - 1,
   );
   const axis = [
@@ -285,10 +285,10 @@ function columnLines(chart: Chart, column: readonly Series[], { width, height }:
       column: labelWidth + column,
     })),
   ];
-  if (!hasMarkRow(chart, height)) {
-    return [...blanks, ...curves, labelLine([...marks, ...axis], width)];
+  if (!hasMarkerRow(chart, height)) {
+    return [...blanks, ...curves, labelLine([...markers, ...axis], width)];
   }
-  return [labelLine(marks, width), ...blanks, ...curves, labelLine(axis, width)];
+  return [labelLine(markers, width), ...blanks, ...curves, labelLine(axis, width)];
 }
 
 /** Draws one series as a filled curve. `width` is that of the curve alone. */
@@ -310,24 +310,27 @@ function curveLines(chart: Chart, series: Series, { width, height }: Size): Line
   ]);
 }
 
-/** The blanks between two marks, which show to which arrow the words belong. */
-const markGap = 3;
+/** The blanks between two markers, which show to which arrow the words belong. */
+const markerGap = 3;
 
 /**
- * Gives each arrow its words. A mark that lies under the words of a newer one joins that one's
+ * Gives each arrow its words. A marker that lies under the words of a newer one joins that one's
  * arrow.
  */
-function markLabels(marks: readonly { column: number; text: string }[], width: number): Label[] {
-  const older = marks.toSorted((a, b) => a.column - b.column);
+function markerLabels(
+  markers: readonly { column: number; text: string }[],
+  width: number,
+): Label[] {
+  const older = markers.toSorted((a, b) => a.column - b.column);
   const labels: Label[] = [];
   while (older.length > 0) {
     const { column, text } = older.pop()!;
-    const end = labels.length === 0 ? width : labels.at(-1)!.column - markGap;
+    const end = labels.length === 0 ? width : labels.at(-1)!.column - markerGap;
     const texts = [text];
-    let label = markLabel(texts, column, end);
-    while (older.length > 0 && older.at(-1)!.column >= label.column - markGap) {
+    let label = markerLabel(texts, column, end);
+    while (older.length > 0 && older.at(-1)!.column >= label.column - markerGap) {
       texts.unshift(older.pop()!.text);
-      label = markLabel(texts, column, end);
+      label = markerLabel(texts, column, end);
     }
     labels.push(label);
   }
@@ -335,10 +338,10 @@ function markLabels(marks: readonly { column: number; text: string }[], width: n
 }
 
 /**
- * An arrow at `column` with the words of its marks: after it if they end before `end`, else before
- * it.
+ * An arrow at `column` with the words of its markers: after it if they end before `end`, else
+ * before it.
  */
-function markLabel(texts: readonly string[], column: number, end: number): Label {
+function markerLabel(texts: readonly string[], column: number, end: number): Label {
   const freeWidth = Math.min(40, Math.max(end - column, column) - 2);
   const all = texts.join(', ');
   const more = texts.length > 1 ? ` +${texts.length - 1} more` : '';

@@ -123,7 +123,7 @@ test('the responses of the terminal are passed on', () => {
   assert.equal(responses, ['background 255', 'protocol', 'receipt', 'background 0']);
 });
 
-test('a paste whose end mark is lost does not swallow later keys', () => {
+test('a paste whose end marker is lost does not swallow later keys', () => {
   assert.is(decode(['^[200~text', 'q'], 11_000).names, 'pasted:text q');
 });
 

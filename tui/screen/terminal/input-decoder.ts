@@ -31,7 +31,9 @@ const altArrow = /^\u001b\u001b\[[A-D]/;
 const ambiguousWaitMs: Readonly<Record<string, number>> = { [esc]: 20, [`${esc}O`]: 1_000 };
 /** The time after Esc in which a lone `[` counts as the second byte of a sequence. */
 const bracketWaitMs = 1_000;
-/** The silence after which a paste has lost its end mark. It would otherwise swallow every key. */
+/**
+ * The silence after which a paste has lost its end marker. It would otherwise swallow every key.
+ */
 const pasteWaitMs = 10_000;
 
 /**
@@ -193,7 +195,7 @@ export class InputDecoder {
   #takePaste(before: string): Input[] | undefined {
     const end = this.#rest.indexOf(pasteEnd);
     if (end < 0) {
-      // The last characters may be the start of the end mark.
+      // The last characters may be the start of the end marker.
       this.#pasted = before + this.#cut(this.#rest.slice(0, -pasteEnd.length));
       return undefined;
     }

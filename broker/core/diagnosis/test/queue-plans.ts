@@ -20,7 +20,7 @@ const spread = (random: Random, sigma: number): number =>
   Math.exp(sigma * Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random()));
 
 /** A trait that a plan gives to some of its messages. */
-export interface Mark {
+export interface Marker {
   /** The search that selects the marked messages. */
   readonly search: string;
   put(content: Content): Content;
@@ -32,7 +32,7 @@ const withFields = (content: Content, fields: object): Content => ({
   payload: { ...content.payload, ...fields },
 });
 
-export const marks: readonly Mark[] = [
+export const markers: readonly Marker[] = [
   {
     search: 'name:Update',
     put: (content) => ({ ...content, name: 'Update' }),
@@ -143,9 +143,9 @@ class Usual {
   }
 
   /** Marks a share of the messages. */
-  marked(sends: Plan['sends'], mark: Mark, share = 1): Plan['sends'] {
+  marked(sends: Plan['sends'], marker: Marker, share = 1): Plan['sends'] {
     return sends.map((send) =>
-      this.random() < share ? { ...mark.put(send), sentAt: send.sentAt } : send,
+      this.random() < share ? { ...marker.put(send), sentAt: send.sentAt } : send,
     );
   }
 
@@ -182,20 +182,20 @@ class Usual {
   }
 
   /** The factors of a queue in which a tenth of the jobs always takes most of the time. */
-  alwaysSlow(mark: Mark): (job: Job) => number {
-    return (job) => (mark.has(job) ? 8 : 0.2);
+  alwaysSlow(marker: Marker): (job: Job) => number {
+    return (job) => (marker.has(job) ? 8 : 0.2);
   }
 }
 
 /** A plan, and the time at which its incident begins. */
 export type Planned = Plan & { readonly changeAt: number };
 
-function plans(table: Record<string, (usual: Usual, mark: Mark) => Plan>) {
+function plans(table: Record<string, (usual: Usual, marker: Marker) => Plan>) {
   const planner =
     (make: (typeof table)[string]) =>
-    (random: Random, mark = pick(random, marks)) => {
+    (random: Random, marker = pick(random, markers)) => {
       const usual = new Usual(random);
-      return { ...make(usual, mark), changeAt: usual.changeAt } satisfies Planned;
+      return { ...make(usual, marker), changeAt: usual.changeAt } satisfies Planned;
     };
   return Object.fromEntries(Object.entries(table).map(([name, make]) => [name, planner(make)]));
 }
@@ -203,23 +203,26 @@ function plans(table: Record<string, (usual: Usual, mark: Mark) => Plan>) {
 /** Queues that work as their owners intend. */
 export const healthyQueues = plans({
   'a steady load': (usual) => usual.plan(),
-  'a batch that takes an hour': (usual, mark) => {
+  'a batch that takes an hour': (usual, marker) => {
     const length = Math.ceil(2 * usual.perSecond * 3_600);
-    const content = () => ({ ...mark.put(usual.content(usual.changeAt)), sentAt: usual.changeAt });
+    const content = () => ({
+      ...marker.put(usual.content(usual.changeAt)),
+      sentAt: usual.changeAt,
+    });
     return usual.plan({ sends: Array.from({ length: Math.min(length, 6_000) }, content) });
   },
-  'low priorities that wait': (usual, mark) => {
+  'low priorities that wait': (usual, marker) => {
     const urgent = usual.sends().map((send) => ({ ...send, priority: 1 }));
     return usual.plan({
-      sends: [...urgent, ...usual.marked(usual.sends(start, usual.now, 1.1), mark)],
+      sends: [...urgent, ...usual.marked(usual.sends(start, usual.now, 1.1), marker)],
     });
   },
   'a hot key': (usual) => {
-    const sends = usual.marked(usual.sends(), marks[1]!, 2.5 / usual.slots);
+    const sends = usual.marked(usual.sends(), markers[1]!, 2.5 / usual.slots);
     return usual.plan({ sends, isOrdered: true });
   },
-  'one kind of job that is always slow': (usual, mark) =>
-    usual.plan({ sends: usual.marked(usual.sends(), mark, 0.1) }, usual.alwaysSlow(mark)),
+  'one kind of job that is always slow': (usual, marker) =>
+    usual.plan({ sends: usual.marked(usual.sends(), marker, 0.1) }, usual.alwaysSlow(marker)),
   prefetch: (usual) => {
     const workers = usual.workers.map((worker) => ({ ...worker, prefetch: 4 * worker.slots }));
     const peak = usual.sends(usual.changeAt, usual.now, 1.1);
@@ -264,9 +267,9 @@ export const healthyQueues = plans({
 
 /** Queues that are late, although no kind of message is to blame. */
 export const incidentsWithoutCulprit = plans({
-  'all senders send more': (usual, mark) => {
+  'all senders send more': (usual, marker) => {
     const sends = [...usual.sends(), ...usual.sends(usual.changeAt, usual.now, 5)];
-    return usual.plan({ sends: usual.marked(sends, mark, 0.7) });
+    return usual.plan({ sends: usual.marked(sends, marker, 0.7) });
   },
   'all senders send more, in a new format': (usual) => {
     const sends = [...usual.sends(), ...usual.sends(usual.changeAt, usual.now, 4)];
@@ -279,105 +282,105 @@ export const incidentsWithoutCulprit = plans({
     const factorAt = usual.rise(between(usual.random, 5, 20));
     return usual.plan({}, (_job, at) => factorAt(at));
   },
-  'all jobs get slower, and one kind was always slow': (usual, mark) => {
+  'all jobs get slower, and one kind was always slow': (usual, marker) => {
     const factorAt = usual.rise(between(usual.random, 5, 20));
-    const factorOf = usual.alwaysSlow(mark);
+    const factorOf = usual.alwaysSlow(marker);
     return usual.plan(
-      { sends: usual.marked(usual.sends(), mark, 0.1) },
+      { sends: usual.marked(usual.sends(), marker, 0.1) },
       (job, at) => factorAt(at) * factorOf(job),
     );
   },
-  'most workers leave, and one kind was always slow': (usual, mark) => {
+  'most workers leave, and one kind was always slow': (usual, marker) => {
     const leaving = usual.workers.map((worker) => ({ ...worker, until: usual.changeAt }));
     const workers = [...leaving, { name: 'last', slots: 1 }];
     return usual.plan(
-      { workers, sends: usual.marked(usual.sends(), mark, 0.1) },
-      usual.alwaysSlow(mark),
+      { workers, sends: usual.marked(usual.sends(), marker, 0.1) },
+      usual.alwaysSlow(marker),
     );
   },
   'one worker hangs': (usual) =>
     usual.plan({}, (_job, at, worker) => (worker === 'web-0' && at >= usual.changeAt ? 1e6 : 1)),
 });
 
-/** Queues that are late because of the messages with the mark. */
+/** Queues that are late because of the messages with the marker. */
 export const incidentsWithCulprit = plans({
-  'a flood at once': (usual, mark) => {
+  'a flood at once': (usual, marker) => {
     const flood = usual.sends(usual.changeAt, usual.changeAt + 5_000, 300);
     return usual.plan({
-      sends: [...usual.marked(usual.sends(), mark, 0.02), ...usual.marked(flood, mark)],
+      sends: [...usual.marked(usual.sends(), marker, 0.02), ...usual.marked(flood, marker)],
     });
   },
-  'a flood that goes on': (usual, mark) => {
+  'a flood that goes on': (usual, marker) => {
     const factorAt = usual.rise(7);
     const flood = usual.sends(usual.changeAt, usual.now, 6, (at) => (factorAt(at) - 1) / 6);
     const usualShare = pick(usual.random, [0, 0.05, 0.3]);
     return usual.plan({
-      sends: [...usual.marked(usual.sends(), mark, usualShare), ...usual.marked(flood, mark)],
+      sends: [...usual.marked(usual.sends(), marker, usualShare), ...usual.marked(flood, marker)],
     });
   },
-  'one kind of job gets slow': (usual, mark) => {
+  'one kind of job gets slow': (usual, marker) => {
     const factorAt = usual.rise(between(usual.random, 30, 300));
-    const sends = usual.marked(usual.sends(), mark, 0.125);
-    return usual.plan({ sends }, (job, at) => (mark.has(job) ? factorAt(at) : 1));
+    const sends = usual.marked(usual.sends(), marker, 0.125);
+    return usual.plan({ sends }, (job, at) => (marker.has(job) ? factorAt(at) : 1));
   },
-  'one kind of job gets slow, and the others wait behind it in the prefetch': (usual, mark) => {
+  'one kind of job gets slow, and the others wait behind it in the prefetch': (usual, marker) => {
     const workers = usual.workers.map((worker) => ({ ...worker, prefetch: 3 * worker.slots }));
-    const sends = usual.marked(usual.sends(), mark, 0.125);
+    const sends = usual.marked(usual.sends(), marker, 0.125);
     const factor = 30_000 / usual.usualMs + 20;
     const now = usual.changeAt + 10 * factor * usual.usualMs;
-    const later = usual.marked(usual.sends(usual.now, now), mark, 0.125);
+    const later = usual.marked(usual.sends(usual.now, now), marker, 0.125);
     const plan = { now, workers, sends: [...sends, ...later] };
-    return usual.plan(plan, (job, at) => (mark.has(job) && at >= usual.changeAt ? factor : 1));
+    return usual.plan(plan, (job, at) => (marker.has(job) && at >= usual.changeAt ? factor : 1));
   },
-  'a kind of job that is always slow gets common': (usual, mark) => {
+  'a kind of job that is always slow gets common': (usual, marker) => {
     const { changeAt } = usual;
-    const before = usual.marked(usual.sends(start, changeAt), mark, 0.02);
-    const sends = [...before, ...usual.marked(usual.sends(changeAt), mark, 0.4)];
-    return usual.plan({ sends }, (job) => (mark.has(job) ? 15 : 0.7));
+    const before = usual.marked(usual.sends(start, changeAt), marker, 0.02);
+    const sends = [...before, ...usual.marked(usual.sends(changeAt), marker, 0.4)];
+    return usual.plan({ sends }, (job) => (marker.has(job) ? 15 : 0.7));
   },
-  'a new kind of job is slow': (usual, mark) => {
+  'a new kind of job is slow': (usual, marker) => {
     const { changeAt } = usual;
     const sends = [
       ...usual.sends(start, changeAt),
-      ...usual.marked(usual.sends(changeAt), mark, 0.15),
+      ...usual.marked(usual.sends(changeAt), marker, 0.15),
     ];
-    return usual.plan({ sends }, (job) => (mark.has(job) ? 40 : 1));
+    return usual.plan({ sends }, (job) => (marker.has(job) ? 40 : 1));
   },
-  'some jobs hang because of their input': (usual, mark) => {
+  'some jobs hang because of their input': (usual, marker) => {
     const { changeAt, slots, perSecond } = usual;
     const share = slots / (60 * perSecond);
     const sends = [
       ...usual.sends(start, changeAt),
-      ...usual.marked(usual.sends(changeAt), mark, share),
+      ...usual.marked(usual.sends(changeAt), marker, share),
     ];
-    return usual.plan({ sends }, (job) => (mark.has(job) ? 1e6 : 1));
+    return usual.plan({ sends }, (job) => (marker.has(job) ? 1e6 : 1));
   },
 });
 
-/** Queues that get late over 15 minutes to an hour, because of the messages with the mark. */
+/** Queues that get late over 15 minutes to an hour, because of the messages with the marker. */
 export const risesWithCulprit = plans({
-  'the largest customer grows': (usual, mark) => {
+  'the largest customer grows': (usual, marker) => {
     const { now, partAt } = usual.slowRise();
     const growth = usual.sends(usual.changeAt, now, 2, partAt);
     const sends = [
-      ...usual.marked(usual.sends(start, now), mark, 0.3),
-      ...usual.marked(growth, mark),
+      ...usual.marked(usual.sends(start, now), marker, 0.3),
+      ...usual.marked(growth, marker),
     ];
     return usual.plan({ now, sends });
   },
-  'one kind of job gets ever slower': (usual, mark) => {
+  'one kind of job gets ever slower': (usual, marker) => {
     const { now, partAt } = usual.slowRise();
-    const sends = usual.marked(usual.sends(start, now), mark, 0.125);
-    return usual.plan({ now, sends }, (job, at) => (mark.has(job) ? 1 + 20 * partAt(at) : 1));
+    const sends = usual.marked(usual.sends(start, now), marker, 0.125);
+    return usual.plan({ now, sends }, (job, at) => (marker.has(job) ? 1 + 20 * partAt(at) : 1));
   },
 });
 
 /** Queues that get late over 15 minutes to an hour, although no kind of message is to blame. */
 export const risesWithoutCulprit = plans({
-  'all senders grow': (usual, mark) => {
+  'all senders grow': (usual, marker) => {
     const { now, partAt } = usual.slowRise();
     const sends = [...usual.sends(start, now), ...usual.sends(usual.changeAt, now, 2, partAt)];
-    return usual.plan({ now, sends: usual.marked(sends, mark, 0.7) });
+    return usual.plan({ now, sends: usual.marked(sends, marker, 0.7) });
   },
   'all jobs get ever slower': (usual) => {
     const { now, partAt } = usual.slowRise();

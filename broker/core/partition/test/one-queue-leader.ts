@@ -20,7 +20,7 @@ export class OneQueueLeader extends TestLeader {
       sliceMax,
       dedupRule,
       senderRule,
-      drawMark,
+      drawTermNonce,
       postponedMax,
       featureLevel,
       ...rest
@@ -30,7 +30,7 @@ export class OneQueueLeader extends TestLeader {
       ...(sliceMax && { sliceMax }),
       ...(dedupRule && { dedupRule }),
       ...(senderRule && { senderRule }),
-      ...(drawMark && { drawMark }),
+      ...(drawTermNonce && { drawTermNonce }),
       ...(postponedMax && { postponedMax }),
       ...(featureLevel && { featureLevel }),
     });

@@ -1,6 +1,12 @@
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Anomaly } from './anomaly.ts';
-import { oldNodeMark, type Qos, type Roaming, RoamingClient, willTopic } from './roaming-client.ts';
+import {
+  oldNodeSuffix,
+  type Qos,
+  type Roaming,
+  RoamingClient,
+  willTopic,
+} from './roaming-client.ts';
 
 export interface MqttLoad extends Omit<Roaming, 'cuts' | 'owedWills'> {
   readonly levels: readonly Qos[];
@@ -118,7 +124,7 @@ export class MqttWorkload {
     };
     report('lost', this.#wills, without(this.shared.owedWills, this.#wills.received));
     // A stalled node of release 0.2.0 can record a CONNECT twice, and its will is then sent twice.
-    const ownWills = this.#wills.received.filter((will) => !will.endsWith(oldNodeMark));
+    const ownWills = this.#wills.received.filter((will) => !will.endsWith(oldNodeSuffix));
     report('doubled', this.#wills, repeated(ownWills));
     for (const client of this.#clients) {
       if (client.hasLostSession) {

@@ -23,7 +23,7 @@ export interface Roaming {
 
 export const willTopic = 'wills';
 /** The end of a will whose CONNECT went to a node of an earlier release. */
-export const oldNodeMark = ' at an old node';
+export const oldNodeSuffix = ' at an old node';
 const windowMax = 100;
 /** A node counts as frozen after this silence. It may take longer to respond to a CONNECT. */
 const silenceMs = { connected: 5_000, connecting: 20_000 };
@@ -115,7 +115,7 @@ export class RoamingClient {
   async #connect(url: string): Promise<void> {
     const { hostname: host, port } = new URL(url);
     const socket = connect({ host, port: Number(port), noDelay: true });
-    const text = `${this.id}/${++this.#connections}${this.#shared.isOld?.(url) ? oldNodeMark : ''}`;
+    const text = `${this.id}/${++this.#connections}${this.#shared.isOld?.(url) ? oldNodeSuffix : ''}`;
     let lastSeenAt = performance.now();
     const parser = codec.parser().on('packet', (packet) => {
       lastSeenAt = performance.now();

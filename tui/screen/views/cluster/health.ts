@@ -43,8 +43,8 @@ export function possibleLeaders({ nodes }: Cluster, partition: Partition): strin
     .map(({ name }) => name);
 }
 
-/** How long the map marks a new leader. */
-const markedMs = 10_000;
+/** How long the map highlights a new leader. */
+const highlightMs = 10_000;
 
 /** Finds recent changes of leader by comparing each status of the cluster with the one before. */
 export class LeaderChanges {
@@ -79,6 +79,6 @@ export class LeaderChanges {
     now: number,
   ): { readonly from: string; readonly at: number } | undefined {
     const change = this.#changes.get(partition);
-    return change !== undefined && now - change.at < markedMs ? change : undefined;
+    return change !== undefined && now - change.at < highlightMs ? change : undefined;
   }
 }

@@ -247,16 +247,17 @@ export class NodeMap extends List<ClusterNode> {
   }
 
   /**
-   * The heading of a block: the number of every fifth partition, and a mark above the selected one.
+   * The heading of a block: the number of every fifth partition, and a marker above the selected
+   * one.
    */
   #ruler({ nameWidth, perRow, cellWidth }: Grid, first: number, count: number): Line {
     const width = perRow * cellWidth;
-    const mark = (this.#partitions.index - first) * cellWidth;
+    const markerColumn = (this.#partitions.index - first) * cellWidth;
     let numbers = '';
     for (let at = 0; at < Math.min(perRow, count - first); at += 5) {
       const column = at * cellWidth;
       const end = column + String(first + at).length;
-      if (end <= width && (mark < column || mark >= end)) {
+      if (end <= width && (markerColumn < column || markerColumn >= end)) {
         numbers = numbers.padEnd(column) + (first + at);
       }
     }
@@ -265,14 +266,14 @@ export class NodeMap extends List<ClusterNode> {
       `  ${'node'.padEnd(nameWidth)}  ${'partition'.padStart(stateWidth)}  `,
       'muted',
     );
-    if (mark < 0 || mark >= width) {
+    if (markerColumn < 0 || markerColumn >= width) {
       return [heading, span(numbers, 'muted')];
     }
     return [
       heading,
-      span(numbers.slice(0, mark), 'muted'),
+      span(numbers.slice(0, markerColumn), 'muted'),
       span('▾', 'key'),
-      span(numbers.slice(mark + 1), 'muted'),
+      span(numbers.slice(markerColumn + 1), 'muted'),
     ];
   }
 }

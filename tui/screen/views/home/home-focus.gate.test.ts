@@ -304,7 +304,7 @@ test('the arrows choose the queue of an incident that its details and keys are a
     assert.match(await ui.press('O'), 'Options of orders');
   }));
 
-test('a command that is chosen in a dialog acts on the cause that was marked when it opened', () =>
+test('a command that is chosen in a dialog acts on the cause that was selected when it opened', () =>
   withHome(['orders'], async (ui, client) => {
     await ui.press(':queue pause');
     await client.queues.purge('orders');

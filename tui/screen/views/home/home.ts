@@ -196,7 +196,7 @@ class Home implements Page {
       },
     ];
     // The keys of the selected queue or topic also work in its feed, except the keys that delete
-    // it. In the feed of all, they would seem to act on the queue of the marked message.
+    // it. In the feed of all, they would seem to act on the queue of the selected message.
     const { pane: feed } = this.#feed;
     const isOwnFeed = focused === feed && (this.#isNarrowed || feed.selected === undefined);
     const inFeed = isOwnFeed ? this.#chosen.actions!() : [];

@@ -97,7 +97,7 @@ export function readChart(
       chartData[name] ? [{ name, samples: chartData[name] }] : [],
     ),
     errors,
-    marks: marks.map((mark) => ({ at: Date.parse(mark.at), text: text(mark) })),
+    markers: marks.map((marker) => ({ at: Date.parse(marker.at), text: text(marker) })),
   };
 }
 

@@ -23,8 +23,8 @@ const description = {
   details: 'An empty text removes it',
 } as const;
 
-/** The pauses between delivery attempts, for a queue, a subscription or one message. */
-const retryPauses = {
+/** The delays between delivery attempts, for a queue, a subscription or one message. */
+const retryDelays = {
   retryDelayMs: {
     type: 'duration',
     min: 0,
@@ -190,9 +190,9 @@ export const groupOptions = {
     details:
       'An update changes only the labels that it names, and an empty value removes a label. All labels together may have 16 KiB',
   },
-  retryDelayMs: { ...retryPauses.retryDelayMs, heading: 'Retries' },
-  retryMaxDelayMs: { ...retryPauses.retryMaxDelayMs, heading: 'Retries' },
-  retryJitter: { ...retryPauses.retryJitter, heading: 'Retries' },
+  retryDelayMs: { ...retryDelays.retryDelayMs, heading: 'Retries' },
+  retryMaxDelayMs: { ...retryDelays.retryMaxDelayMs, heading: 'Retries' },
+  retryJitter: { ...retryDelays.retryJitter, heading: 'Retries' },
   ordered: {
     ...byKey,
     heading: 'Order',
@@ -454,9 +454,9 @@ export const deliveryOptions = {
     summary: 'Attempts until this message is a dead letter',
     details: 'Replaces the limit of its queue or subscription',
   },
-  ...retryPauses,
+  ...retryDelays,
   retryDelayMs: {
-    ...retryPauses.retryDelayMs,
+    ...retryDelays.retryDelayMs,
     min: 1,
     details:
       'Replaces the retry delay, its maximum and its jitter that are set for the queue or subscription',

@@ -1,4 +1,4 @@
-type RetryPauses = {
+type RetryDelays = {
   readonly [K in 'retryDelayMs' | 'retryMaxDelayMs' | 'retryJitter']?: number | null;
 };
 
@@ -7,7 +7,7 @@ export function retryContradiction({
   retryDelayMs,
   retryMaxDelayMs,
   retryJitter,
-}: RetryPauses): string | undefined {
+}: RetryDelays): string | undefined {
   if (!retryDelayMs) {
     return retryMaxDelayMs || retryJitter
       ? 'retryMaxDelayMs and retryJitter need a retryDelayMs.'

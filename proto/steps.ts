@@ -4,7 +4,7 @@
  */
 export type Steps<Result> = Generator<void, Result, void>;
 
-/** Runs all steps without a pause, and returns the result. */
+/** Runs all steps without yielding, and returns the result. */
 export function finishAtOnce<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();

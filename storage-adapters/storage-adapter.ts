@@ -194,7 +194,7 @@ export interface StorageAdapter {
 
   /**
    * Resolves when no other process has the store open. Changes nothing in the store. `onWaiting`
-   * gets the reason for each pause. Without this method, a standby tries `open` instead.
+   * gets the reason for each wait. Without this method, a standby tries `open` instead.
    */
   waitForLock?(onWaiting: (reason: string) => void, signal: AbortSignal): Promise<void>;
   /**

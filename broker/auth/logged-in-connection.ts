@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { BrokerError } from '../core/broker-error.ts';
 import type { AccessClaims } from './access-tokens.ts';
 import type { Identity } from './known-user.ts';
@@ -77,7 +77,7 @@ export class LoggedInConnection {
       if (this.signal.aborted || hasLeft?.()) {
         return;
       }
-      await pause(calls.waitMs(key), undefined, { signal: this.signal }).catch(() => undefined);
+      await sleep(calls.waitMs(key), undefined, { signal: this.signal }).catch(() => undefined);
     }
     calls.count(key);
   }

@@ -4,7 +4,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { clientsOf } from '../core/catalog/removed-user.ts';
-import { pause } from '../runtime/time/clock.ts';
+import { sleep } from '../runtime/time/clock.ts';
 import { agreeMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import { affectedOf, dependingOn, setUpBy } from './dependent-definitions.ts';
@@ -92,7 +92,7 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
   const now = env.clock.steady();
   const waitMs = (deletedAt.get(user) ?? now) + freeAfterMs - now;
   if (waitMs > 0) {
-    await pause(env.after, waitMs);
+    await sleep(env.after, waitMs);
   }
   mustOwnNothing(env, name);
   const setUp = setUpBy(env.catalog.fold, name);

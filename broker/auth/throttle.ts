@@ -4,7 +4,7 @@ import { BrokerError } from '../core/broker-error.ts';
 const keysMax = 10_000;
 
 export interface Allowance {
-  /** The burst size of a rate limit: the number of uses allowed without a pause. */
+  /** The burst size of a rate limit: the number of uses allowed without a delay. */
   readonly atOnce: number;
   /** The refill interval of a rate limit: a caller regains one use each time it passes. */
   readonly recoveryMs: number;

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { adviceOf } from '../../proto/diagnosis/advice.ts';
 import { limits } from '../../proto/limits.ts';
 import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
@@ -65,7 +65,7 @@ async function cureFlood(client: Chasqui, name: string, prefetch: number) {
     if (payload.project !== 88213) {
       seen.longestWaitMs = Math.max(seen.longestWaitMs, since - payload.sentAt);
     }
-    await pause(jobMs);
+    await sleep(jobMs);
     seen.busyMs += performance.now() - since;
   };
   const worker = queue.work(build, { concurrency: slots, prefetch });
@@ -73,18 +73,18 @@ async function cureFlood(client: Chasqui, name: string, prefetch: number) {
 
   const observe = async (ms: number) => {
     seen = { busyMs: 0, longestWaitMs: 0 };
-    await pause(ms);
+    await sleep(ms);
     return { busy: (100 * seen.busyMs) / (slots * ms), longestWaitMs: seen.longestWaitMs };
   };
 
-  await pause(calmMs);
+  await sleep(calmMs);
   await sendFlood(client, name);
   const flooded = await observe(floodedMs);
 
   const command = await offerFor(client, name);
   const search = command[command.indexOf('--search') + 1]!;
   await queue.postpone(search, { whenIdle: command.includes('--when-idle') });
-  await pause(catchUpMs);
+  await sleep(catchUpMs);
   const cured = await observe(curedMs);
   await worker.stop();
 

@@ -23,7 +23,7 @@ function judge([from, to]: [number, number], changes: Partial<CutStats> = {}, ro
   return judgeCut({ title: 'cut', ...row }, { ...usual, progress: [worker], ...changes });
 }
 
-test('a row shows when the last pause ended, and meets its aim within 5 s of the new leaders', () => {
+test('a row shows when the last stall ended, and meets its aim within 5 s of the new leaders', () => {
   assert.equal(judge([0, 8]).cells, ['cut', '3.0', '8.0', '0', '0', '0', '0.0', '1', 'met']);
   assert.equal(judge([6, 9]).remarks, ['cut: No success from 6.0 to 9.0 s for a worker.']);
 });

@@ -3,7 +3,7 @@ import { revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
 import type { CutRow } from './cut-rows.ts';
 
 /** A client does not work while it has no success for longer than this. */
-export const pauseMs = 1_500;
+export const stallMs = 1_500;
 /** Clients must work again this long after the new leaders' start, and this long after the cut. */
 const aimMs = { afterLeaders: 5_000, afterCut: 15_000 };
 
@@ -26,7 +26,7 @@ export const cutHeadings = ['cut', 'leaders', ...clientKinds, 'token', 'election
 
 export const cutLegend = [
   'leaders: seconds from the cut until its partitions have new leaders. elections: the most that one partition had.',
-  `${clientKinds.join(', ')}: seconds from the cut until the last of them works again. 0: none paused for ${seconds(pauseMs)} s.`,
+  `${clientKinds.join(', ')}: seconds from the cut until the last of them works again. 0: none paused for ${seconds(stallMs)} s.`,
   `Their aims are ${seconds(aimMs.afterLeaders)} s after the new leaders, and ${seconds(aimMs.afterCut)} s after the cut.`,
   `token: seconds for which a node accepted a token that was revoked during the cut. The aim is ${seconds(revokedWithinMs)} s.`,
 ];
@@ -43,7 +43,7 @@ export function judgeCut(
   );
   const misses: string[] = [];
   const waits = clientKinds.map((kind) => {
-    const last = lastPause(
+    const last = lastStall(
       progress.filter((one) => one.kind === kind),
       period,
     );
@@ -75,13 +75,13 @@ export function judgeCut(
   return { cells, remarks, isMet };
 }
 
-/** The pause that ended last, among all pauses of these clients. */
-function lastPause(clients: readonly Progress[], period: Period) {
-  const pauses = clients.flatMap((client) =>
-    client.pausesIn(period).map((pause) => ({ ...pause, client })),
+/** The stall that ended last, among all stalls of these clients. */
+function lastStall(clients: readonly Progress[], period: Period) {
+  const stalls = clients.flatMap((client) =>
+    client.gapsIn(period).map((stall) => ({ ...stall, client })),
   );
-  return pauses
-    .filter(({ from, to }) => to - from > pauseMs)
+  return stalls
+    .filter(({ from, to }) => to - from > stallMs)
     .sort((a, b) => a.to - b.to)
     .at(-1);
 }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
@@ -46,7 +46,7 @@ async function measure(scale: Scale, workload: Workload) {
   scale.logProgress(`making ${what}`);
   await createQueues(node.client, ['payments']);
   await failPayments(node, 'payments', workload);
-  await pause(2_000 * scale.seconds); // The node is still busy with checkpoints.
+  await sleep(2_000 * scale.seconds); // The node is still busy with checkpoints.
   const times: number[] = [];
   const cpuTimes: number[] = [];
   const cpuMs = () => sumTimes(readThreadTimes([node.processes[0]!.pid])) / 1_000;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Chasqui } from '../../tui/client/client.ts';
 import { type Operator, withOperator } from '../test/recovery/with-operator.ts';
 import { atExit, inSync, logIn, openSession, withBenchZooKeeper } from './bench-broker.ts';
@@ -71,7 +71,7 @@ async function measure(
   const stop = new AbortController();
   const sending = steady.sendSteadily(sendsPerSecond, stop.signal);
   const consuming = steady.consume(sending);
-  await pause(seconds * 1_000);
+  await sleep(seconds * 1_000);
   const grown = await growCluster(operator, admin, scale).finally(() => stop.abort());
   const { moves, deletions, disk } = grown;
   const sends = await sending;

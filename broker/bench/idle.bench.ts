@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { withNodeSettings } from '../../tui/commands/serve/process-settings.ts';
 import { readKilobytes, readThreadTimes, sumTimes } from './measure.ts';
 import type { Finding, Question } from './question.ts';
@@ -32,9 +32,9 @@ export const idle: Question = {
     const findings: Finding[] = [
       { what: 'start', value: performance.now() - since, unit: 'ms', atMost: 2_000 },
     ];
-    await pause(seconds * 1_000);
+    await sleep(seconds * 1_000);
     const before = sumTimes(readThreadTimes([node.pid!]));
-    await pause(seconds * 5_000);
+    await sleep(seconds * 5_000);
     const percent = (sumTimes(readThreadTimes([node.pid!])) - before) / (seconds * 50_000);
     findings.push({
       what: 'resident memory',

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
@@ -30,7 +30,7 @@ async function flood({ client: { messages } }: BenchBroker, queues: readonly str
 
   for (let round = 0; round < 4; round++) {
     await forEach(queues, work);
-    await pause(3_000);
+    await sleep(3_000);
   }
   await forEach(queues, (queue) => send(queue, 300, 'wonka'));
 }
@@ -39,7 +39,7 @@ async function flood({ client: { messages } }: BenchBroker, queues: readonly str
 async function shareOfCore({ processes }: BenchBroker, ms: number): Promise<number> {
   const cpuMs = () => sumTimes(readThreadTimes([processes[0]!.pid])) / 1_000;
   const before = cpuMs();
-  await pause(ms);
+  await sleep(ms);
   return (100 * (cpuMs() - before)) / ms;
 }
 
@@ -47,7 +47,7 @@ async function shareOfCore({ processes }: BenchBroker, ms: number): Promise<numb
 async function untilRecorded({ client }: BenchBroker, count: number): Promise<number> {
   const endAt = Date.now() + minutes * minuteMs;
   while (Date.now() < endAt && (await client.incidents({ limit: 1 })).total < count) {
-    await pause(5_000);
+    await sleep(5_000);
   }
   return Date.now();
 }
@@ -61,7 +61,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   await forEach(late, (queue) => node.client.queues.update(queue, { lateAfterMs: 0 }));
   await flood(node, late);
 
-  await pause(minuteMs / 4); // The node is still busy with checkpoints.
+  await sleep(minuteMs / 4); // The node is still busy with checkpoints.
   const idle = await shareOfCore(node, minuteMs / 2);
 
   const lateAt = Date.now();

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
@@ -68,7 +68,7 @@ async function timed(
 async function memoryOfDelayed(scale: Scale): Promise<number> {
   await using node = await startBroker(scale);
   await sendBuilds(node, scale.backlog, limits.postponeMsDefault);
-  await pause(2_000 * scale.seconds);
+  await sleep(2_000 * scale.seconds);
   return await memoryOf(node);
 }
 
@@ -77,7 +77,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   const delayed = await memoryOfDelayed(scale);
   await using node = await startBroker(scale);
   await sendBuilds(node, scale.backlog);
-  await pause(2_000 * scale.seconds); // The node is still busy with checkpoints.
+  await sleep(2_000 * scale.seconds); // The node is still busy with checkpoints.
   const queue = node.client.queue('builds');
   const findings = await timed(node, scale, 'postpone, with its count', async () => {
     await queue.countMatches(search);

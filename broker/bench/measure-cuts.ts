@@ -16,7 +16,7 @@ import {
 import { RevokedToken, revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
 import { missingNetworkNamespaces } from '../test/rig/network-namespaces.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../test/rig/wait-until.ts';
-import { type CutStats, cutHeadings, cutLegend, judgeCut, pauseMs } from './cut-figures.ts';
+import { type CutStats, cutHeadings, cutLegend, judgeCut, stallMs } from './cut-figures.ts';
 import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import type { BenchResult, Scale } from './question.ts';
@@ -190,7 +190,7 @@ async function measureCut(bed: Bed, row: CutRow, scale: Scale): Promise<CutStats
   token.revoke();
   const isOver = () =>
     now() - from > cutMs.shortest &&
-    now() - (token.revokedAt ?? now()) > revokedWithinMs + pauseMs &&
+    now() - (token.revokedAt ?? now()) > revokedWithinMs + stallMs &&
     programs.idleSince(now() - 2 * sendEveryMs).length === 0;
   while (!isOver() && now() - from < cutMs.longest) {
     await sleep(100);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
@@ -50,7 +50,7 @@ async function keyFindings(
   const samples: { name: string; ms: number; cpuMs: number }[] = [];
   for (let round = 0; round < rounds; round++) {
     for (const [name, keys, expected] of steps) {
-      await pause(100);
+      await sleep(100);
       if (name !== '' && expected?.test(screen.shown())) {
         throw new Error(`The result of "${name}" shows before its key.`);
       }
@@ -85,7 +85,7 @@ async function runTraffic({ client: { messages } }: BenchBroker, seconds: number
         payload: { order: sent + n, customer: 'Ada' },
       })),
     );
-    await pause(Math.max(0, since + sent + 100 - performance.now()));
+    await sleep(Math.max(0, since + sent + 100 - performance.now()));
     await messages.settle(queue, {
       ack: (await messages.receive(queue, { max: 100 })).map(({ lease }) => lease),
     });
@@ -108,8 +108,8 @@ async function idleFindings(screen: Screen, seconds: number): Promise<Finding[]>
   ] as const;
   for (const [name, keys, expected] of views) {
     await screen.press(keys, expected);
-    await pause(1_000 * seconds);
-    const value = await cpuShare(screen, () => pause(5_000 * seconds));
+    await sleep(1_000 * seconds);
+    const value = await cpuShare(screen, () => sleep(5_000 * seconds));
     findings.push({ what: `${name} while nothing changes`, value, unit: '% of a core', atMost: 3 });
   }
   return findings;
@@ -164,7 +164,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   await createQueues(node.client, names);
   await failQueues(node, names.slice(0, Math.max(100, Math.ceil(count / 100))));
   // The node is still busy with the checkpoints of the new queues.
-  await pause(4_000 * scale.seconds);
+  await sleep(4_000 * scale.seconds);
   using screen = await openScreen(node, 'queues');
   await screen.press('', firstQueue);
   scale.logProgress('measuring');

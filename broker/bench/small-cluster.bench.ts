@@ -1,7 +1,7 @@
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../proto/sum.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import type { NodeSettings } from '../main.ts';
@@ -126,10 +126,10 @@ async function countElections(client: Chasqui): Promise<number> {
 
 async function percentAtRest(nodes: readonly BenchProcess[]): Promise<number> {
   const cpuMs = () => sumTimes(readThreadTimes(nodes.map(({ pid }) => pid))) / 1_000;
-  await pause(restMs);
+  await sleep(restMs);
 
   const before = cpuMs();
-  await pause(restMs);
+  await sleep(restMs);
   return (100 * (cpuMs() - before)) / (restMs * nodes.length);
 }
 
@@ -147,7 +147,7 @@ async function sendSteadily(client: Chasqui, seconds: number): Promise<Stats> {
   const since = performance.now();
   while (sends.length < seconds * perSecond) {
     const dueAt = since + (sends.length * 1_000) / perSecond;
-    await pause(Math.max(0, dueAt - performance.now()));
+    await sleep(Math.max(0, dueAt - performance.now()));
     const sent = jobs.send({ payload: textPayload }).catch(() => failed++);
     sends.push(sent.then(() => latency.add(dueAt)));
   }

@@ -4,7 +4,7 @@ import { replicaSettings } from '../core/replica/replica-settings.ts';
 import { peerSettings } from '../replication/peer-settings.ts';
 import { failureTimers, timerFactorVariable } from './failure-timers.ts';
 
-test('a factor lengthens the wait for a silent peer, and not the pause between heartbeats', () => {
+test('a factor lengthens the wait for a silent peer, and not the interval between heartbeats', () => {
   const { peer, replica } = failureTimers({ [timerFactorVariable]: '4' });
 
   assert.equal([peer.heartbeatMs, peer.missedHeartbeatsMax], [300, 20]);

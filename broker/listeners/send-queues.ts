@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 
 const tables = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 /**
- * The pause between two readings of the tables. They list every socket, so all callers share one
+ * The interval between two readings of the tables. They list every socket, so all callers share one
  * reading.
  */
 const readEveryMs = 1_000;

@@ -43,7 +43,7 @@ export interface LinkTools extends StreamTools {
   readonly after: After;
 }
 
-/** Minimum pause before connecting to another node again after a failed attempt. */
+/** Minimum delay before connecting to another node again after a failed attempt. */
 const againMs = 100;
 
 /** The types of the calls that a node makes on behalf of a client. */

@@ -35,7 +35,7 @@ export class PeerLink {
   readonly #tools: LinkTools;
   readonly #owner: LinkOwner;
   /**
-   * Cancels the running attempt to open a replication stream, or the pause before the next attempt.
+   * Cancels the running attempt to open a replication stream, or the delay before the next attempt.
    */
   #cancel = () => {};
   #failures = 0;

@@ -23,12 +23,12 @@ export const peerSettings = {
   /** Timeout for connecting to another node, and for the handshake of a replication stream. */
   connectMs: 1_500,
   /**
-   * First pause before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to
+   * First delay before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to
    * half of it off.
    */
   retryMsMin: 50,
   retryMsMax: 1_000,
-  /** Longest pause between connection attempts while this node or the peer is not ready yet. */
+  /** Longest delay between connection attempts while this node or the peer is not ready yet. */
   soonMsMax: 100,
   /**
    * Limit of the bytes that wait to be sent to one peer. Above it the replication stream is

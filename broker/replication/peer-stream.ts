@@ -72,7 +72,7 @@ export class PeerStream {
   readonly #stopHeartbeats: () => void;
   /**
    * Heartbeat intervals since data last arrived from the peer. Counting ticks instead of time keeps
-   * a pause of this process from looking like a dead peer.
+   * a stall of this process from looking like a dead peer.
    */
   #missed = 0;
   #isOver = false;

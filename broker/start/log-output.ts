@@ -3,7 +3,7 @@ import { isatty } from 'node:tty';
 
 /** The most characters that wait for a slow reader. */
 const waitingMax = 1024 * 1024;
-/** The pause before the next write to a full pipe. */
+/** The delay before the next write to a full pipe. */
 const retryMs = 50;
 /** The time that a slow reader gets to take the last lines when the process exits. */
 const exitMs = 1_000;

@@ -8,7 +8,7 @@ const collectedBytesMax = 100 * 1024 * 1024;
  * Call it when the node has started, in a process that has the flag `--expose-gc`.
  */
 export function releaseStartMemory({ cluster }: { readonly cluster?: unknown }): void {
-  // A cluster node must not pause, because it already answers its peers.
+  // A cluster node must not stall, because it already responds to its peers.
   if (cluster !== undefined || getHeapStatistics().used_heap_size > collectedBytesMax) {
     return;
   }

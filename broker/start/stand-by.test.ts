@@ -8,7 +8,7 @@ import { type StorageAdapter, StorageError } from '../../storage-adapters/storag
 import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { standBy } from './stand-by.ts';
 
-/** Waits for the store, and calls `free` at the first pause. Resolves with the reasons shown. */
+/** Waits for the store, and calls `free` at the first sleep. Resolves with the reasons shown. */
 async function reasonsOfWait(storage: StorageAdapter, free: () => unknown): Promise<unknown[]> {
   const shown: unknown[] = [];
   const show = (reason: () => string | undefined) => {

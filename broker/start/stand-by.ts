@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
 import type { WaitingPages } from './waiting-pages.ts';
@@ -11,7 +11,7 @@ export interface StartTools {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The pause between two attempts to open a plugin's store. */
+/** The delay between two attempts to open a plugin's store. */
 const openAgainMs = 1_000;
 
 /** Whether a store could not be opened because another node has it. */
@@ -58,6 +58,6 @@ async function tryUntilFree(
       }
     }
     onWaiting('the store is in use by another node');
-    await pause(openAgainMs, undefined, { signal });
+    await sleep(openAgainMs, undefined, { signal });
   }
 }

@@ -187,7 +187,7 @@ for (const [status, limit] of [[410], [502], [503], [503, { maxLeased: 1 }]] as 
     ));
 }
 
-test('the pause after a refusal does not use up the rate', () =>
+test('the backoff after a refusal does not use up the rate', () =>
   withQueue({ rate: '2/h' }, async ({ target, send, until, steady }) => {
     const startedAt = steady();
     target.respond = () => (target.requests.length === 1 ? 503 : 200);

@@ -48,7 +48,7 @@ const settleMs = 5_000;
  * messages.
  */
 export const finishMs = 4_000;
-/** The pause before a refused call to the broker is repeated. */
+/** The delay before a refused call to the broker is repeated. */
 const retryMs = 500;
 
 /**
@@ -75,7 +75,7 @@ export class Pusher {
   #health = new TargetHealth();
   /** The address to which the latest response has redirected. */
   #location: string | undefined;
-  /** Ends the current wait, for messages or for the end of a pause. */
+  /** Ends the current wait, for messages or for the end of a delay. */
   #wait = new AbortController();
   #onRequestEnd = () => {};
   /**
@@ -143,7 +143,7 @@ export class Pusher {
         if (!(error instanceof BrokerError)) {
           this.#logBug(error);
         }
-        return this.#pause(retryMs);
+        return this.#sleep(retryMs);
       });
     }
     await Promise.all(this.#openRequests);
@@ -154,7 +154,7 @@ export class Pusher {
     const { runtime, pool } = this.#tools;
     const record = this.#record;
     if (this.#whyStopped()) {
-      return this.#pause(retryMs);
+      return this.#sleep(retryMs);
     }
     const actor = storedActor(runtime.catalog.log.fold, record.owner, undefined)!;
     if (this.#heldElsewhere !== 0) {
@@ -164,9 +164,9 @@ export class Pusher {
       this.#requestsAllowed(),
       this.#slotsForRetries() || Number.POSITIVE_INFINITY,
     );
-    const pauseMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
+    const backoffMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
     if (max === 0) {
-      return this.#pause(Math.max(pauseMs, 0) || retryMs);
+      return this.#sleep(Math.max(backoffMs, 0) || retryMs);
     }
     const source = this.#sourceOf(actor, record);
     // An idle webhook holds no slot. Otherwise many idle ones would use up the pool.
@@ -202,7 +202,7 @@ export class Pusher {
     const request = { ...asked, max: asked.max + skipped, leaseMs, consumer: this.#consumer };
     const askedAt = runtime.steadyNow;
     const left: Delivery[] = [];
-    let mustPause: boolean;
+    let mustBackOff: boolean;
     try {
       left.push(...(await this.#nextMessages(source, request)));
       if (skipped > 0) {
@@ -215,8 +215,8 @@ export class Pusher {
         isCurrent && !this.#isStopping && !this.#whyStopped()
           ? Math.min(left.length, this.#requestsAllowed())
           : 0;
-      // A stopping partition returns no messages at once. Without a pause, the loop would spin.
-      mustPause =
+      // A stopping partition returns no messages at once. Without a delay, the loop would spin.
+      mustBackOff =
         left.length === 0
           ? asked.waitMs > 0 && runtime.steadyNow - askedAt < retryMs
           : count < left.length;
@@ -232,8 +232,8 @@ export class Pusher {
       }
     }
     await source.release(left);
-    if (mustPause) {
-      await this.#pause(retryMs);
+    if (mustBackOff) {
+      await this.#sleep(retryMs);
     }
   }
 
@@ -342,7 +342,7 @@ export class Pusher {
     }
     const before = health.outage;
     const settlement = health.judge(delivery, response, runtime, request);
-    // A receive that still waits would take messages during the pause, and use up the rate.
+    // A receive that still waits would take messages during the backoff, and use up the rate.
     if (runtime.steadyNow < health.resumeAt) {
       this.#wait.abort();
     }
@@ -412,7 +412,7 @@ export class Pusher {
   }
 
   /** Waits until the time is up, a request ends, the definition changes or the pusher stops. */
-  #pause(ms: number): Promise<void> {
+  #sleep(ms: number): Promise<void> {
     const listen = (end: () => void) => {
       this.#onRequestEnd = end;
     };

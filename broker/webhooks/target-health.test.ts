@@ -10,7 +10,7 @@ const judge = (health: TargetHealth, id: string, response: TargetResponse, ms = 
     steadyNow: ms,
   });
 
-test('a target that takes no requests costs no attempt, and is tried after pauses that grow to 10 s', () => {
+test('a target that takes no requests costs no attempt, and is tried after delays that grow to 10 s', () => {
   const refused = { error: 'connection refused', wasConnected: false };
   for (const response of [refused, { status: 503 }, { status: 429 }]) {
     const health = new TargetHealth();
@@ -28,7 +28,7 @@ test('a target that takes no requests costs no attempt, and is tried after pause
   }
 });
 
-test('Retry-After sets the pause, as seconds or as a date, up to an hour', () => {
+test('Retry-After sets the delay, as seconds or as a date, up to an hour', () => {
   const headers = [
     '120',
     new Date(start + 90_000).toUTCString(),
@@ -37,16 +37,16 @@ test('Retry-After sets the pause, as seconds or as a date, up to an hour', () =>
     '-5',
     '0',
   ];
-  const pauses = headers.map((retryAfter) => {
+  const delays = headers.map((retryAfter) => {
     const health = new TargetHealth();
     judge(health, 'a', { status: 429, retryAfter });
     judge(health, 'b', { status: 200 });
     return health.resumeAt;
   });
-  assert.equal(pauses, [120_000, 90_000, 3_600_000, 1_000, 1_000, 1_000]);
+  assert.equal(delays, [120_000, 90_000, 3_600_000, 1_000, 1_000, 1_000]);
 });
 
-test('a failed message waits for its retry pause, or for Retry-After if that is longer', () => {
+test('a failed message waits for its retry delay, or for Retry-After if that is longer', () => {
   const delayOf = (response: TargetResponse, more: object) =>
     judge(new TargetHealth(), 'a', response, 0, more).nack?.[0]?.delayMs;
   assert.is(delayOf({ status: 500 }, { attempt: 3 }), 20_000);

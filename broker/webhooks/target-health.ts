@@ -46,16 +46,16 @@ const rememberedMax = 1_000;
  */
 const hangMs = 10_000;
 
-/** The pause between two requests to a target that is down. It doubles each time. */
-const probePauseMs = { first: 1_000, max: 10_000 };
+/** The delay between two requests to a target that is down. It doubles each time. */
+const probeDelayMs = { first: 1_000, max: 10_000 };
 /**
- * The pause after a failed attempt, if neither the message nor its queue has a retry delay. It
+ * The delay after a failed attempt, if neither the message nor its queue has a retry delay. It
  * doubles each time.
  */
-const retryPauseMs = { first: 5_000, max: 600_000 };
+const retryDelayMs = { first: 5_000, max: 600_000 };
 const delayMsMax = 3_600_000;
 
-/** The pause that a `Retry-After` header asks for, in ms. 0 if it is missing or invalid. */
+/** The delay that a `Retry-After` header asks for, in ms. 0 if it is missing or invalid. */
 function retryAfterMs(header: string | undefined, now: number): number {
   if (header === undefined) {
     return 0;
@@ -83,7 +83,7 @@ interface Failure {
    */
   readonly cause: string;
   readonly error: string;
-  /** The pause that `Retry-After` asks for. */
+  /** The delay that `Retry-After` asks for. */
   readonly askedMs: number;
   readonly sentAt: number;
   readonly hasHung: boolean;
@@ -160,7 +160,7 @@ export class TargetHealth {
    * The monotonic time until which untried messages come first, to make up for a retry that hung.
    */
   #untriedUntil = 0;
-  #pauses = 0;
+  #backoffs = 0;
   #streak = newStreak();
   readonly #messages = new Map<string, FailedMessage>();
   /** The monotonic time at which the newest accepted request was sent. */
@@ -202,7 +202,7 @@ export class TargetHealth {
   ): Settlement {
     const { id, lease } = delivery;
     if ('isOutOfFiles' in response) {
-      this.resumeAt = Math.max(this.resumeAt, at.steadyNow + probePauseMs.first);
+      this.resumeAt = Math.max(this.resumeAt, at.steadyNow + probeDelayMs.first);
       return { release: [lease] };
     }
 
@@ -223,7 +223,7 @@ export class TargetHealth {
     }
     if (badMessageStatuses.includes(status)) {
       this.#works();
-      const delayMs = Math.max(askedMs, retryPauseOf(delivery));
+      const delayMs = Math.max(askedMs, retryDelayOf(delivery));
       return { nack: [{ lease, delayMs, error }] };
     }
 
@@ -317,7 +317,7 @@ export class TargetHealth {
     return message;
   }
 
-  /** Pauses the target, and returns the message to its place in the queue. */
+  /** Backs off from the target, and returns the message to its position in the queue. */
   #keepPosition(
     lease: string,
     cause: string,
@@ -327,7 +327,7 @@ export class TargetHealth {
   ): Settlement {
     this.#lastFailure = { hasHung: false, keptPosition: true };
     this.skipped = skipped;
-    this.#pause(cause, askedMs, at);
+    this.#backOff(cause, askedMs, at);
     return { release: [lease] };
   }
 
@@ -350,11 +350,11 @@ export class TargetHealth {
     const { joinsStreak, otherSigns } = addToStreak(streak, id, isSign);
 
     if (isDown || streak.signs >= failedMessagesMax) {
-      const since = this.#pause(cause, askedMs, at);
+      const since = this.#backOff(cause, askedMs, at);
       // A message that fails again is delayed for as long as the outage has lasted, so that all
       // messages get tried.
       const outageMs = message.failures > 1 ? Math.max(0, Math.ceil(at.now - since)) : 0;
-      const delayMs = Math.min(delayMsMax, outageMs + 2 * probePauseMs.first);
+      const delayMs = Math.min(delayMsMax, outageMs + 2 * probeDelayMs.first);
       return { nack: [{ lease, delayMs, error, temporary: true }] };
     }
 
@@ -363,18 +363,18 @@ export class TargetHealth {
     const isFirstFailure = message.failures === 1 && delivery.attempt === 1;
     const othersFailed = isFirstFailure ? streak.failed.size > 1 : otherSigns > 0;
     let isSpared = joinsStreak && othersFailed;
-    let pauseMs = retryPauseOf(delivery);
+    let waitMs = retryDelayOf(delivery);
     if (message.wasRefused) {
       isSpared = this.#sparesRefusal(message, status, at) || otherSigns > 0;
       if (isSpared) {
-        pauseMs = Math.min(pauseMs, retryPauseMs.first);
+        waitMs = Math.min(waitMs, retryDelayMs.first);
       }
     }
 
     if (!isSpared) {
       message.attempt = delivery.attempt + 1;
     }
-    const delayMs = Math.max(askedMs, pauseMs);
+    const delayMs = Math.max(askedMs, waitMs);
     return { nack: [{ lease, delayMs, error, ...(isSpared && { temporary: true }) }] };
   }
 
@@ -386,18 +386,18 @@ export class TargetHealth {
     message.repeats += 1;
 
     // A first repeat may begin another outage. A target that limits its load refuses requests right
-    // after a pause.
-    const followsPause = steadyNow < this.resumeAt + 2 * probePauseMs.first;
-    return message.repeats === 1 || status === 429 || followsPause;
+    // after a backoff.
+    const followsBackoff = steadyNow < this.resumeAt + 2 * probeDelayMs.first;
+    return message.repeats === 1 || status === 429 || followsBackoff;
   }
 
   /**
-   * Ends an outage. The current pause goes on, because the success of an older request does not
+   * Ends an outage. The current backoff goes on, because the success of an older request does not
    * cancel `Retry-After`.
    */
   #works(): void {
     this.outage = undefined;
-    this.#pauses = 0;
+    this.#backoffs = 0;
     this.skipped = 0;
     if (this.#lastFailure === undefined) {
       return;
@@ -409,16 +409,16 @@ export class TargetHealth {
     this.#streak = newStreak();
   }
 
-  /** Marks the target as down and pauses its requests. Returns the date when the outage began. */
-  #pause(error: string, askedMs: number, { now, steadyNow }: Moment): number {
+  /** Marks the target as down and delays its requests. Returns the date when the outage began. */
+  #backOff(error: string, askedMs: number, { now, steadyNow }: Moment): number {
     this.outage = { since: this.outage?.since ?? now, error };
 
-    // Requests that fail together cause one pause.
+    // Requests that fail together cause one backoff.
     const isPaused = steadyNow < this.resumeAt;
     let ownMs = 0;
     if (!isPaused) {
-      ownMs = backoffMs(probePauseMs.first, this.#pauses, probePauseMs.max);
-      this.#pauses += 1;
+      ownMs = backoffMs(probeDelayMs.first, this.#backoffs, probeDelayMs.max);
+      this.#backoffs += 1;
     }
 
     this.resumeAt = Math.max(this.resumeAt, steadyNow + (askedMs || ownMs));
@@ -426,5 +426,5 @@ export class TargetHealth {
   }
 }
 
-const retryPauseOf = (delivery: Pushed): number =>
-  delivery.retryPauseMs ?? backoffMs(retryPauseMs.first, delivery.attempt - 1, retryPauseMs.max);
+const retryDelayOf = (delivery: Pushed): number =>
+  delivery.retryPauseMs ?? backoffMs(retryDelayMs.first, delivery.attempt - 1, retryDelayMs.max);

@@ -62,7 +62,7 @@ test('a message is pushed byte for byte, with a signature for each secret, and 2
     await countsReach(client, 'acked', 1);
   }));
 
-test('a failing message is retried with the pauses of its queue and the same id, and then is a dead letter', () =>
+test('a failing message is retried with the retry delays of its queue and the same id, and then is a dead letter', () =>
   withScene(async (scene) => {
     const { client, target } = scene;
     target.respond = ({ body }) => (String(body) === '0' ? 500 : 200);

@@ -4,7 +4,7 @@
 // current level into the settings of every server, which holds it there. Each server keeps its old
 // release, with the unit, and its old settings. A rollback puts them back, and `finalize` deletes
 // them before it ends the hold. Each command continues where an interrupted run has stopped.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { type Cluster, requireInstalled } from './cluster.ts';
@@ -344,6 +344,6 @@ async function awaitHighestLevel(server: Server): Promise<number> {
         `The hold has ended, but the feature level stays at ${current}. chasqui cluster status names the nodes that it waits for.`,
       );
     }
-    await pause(1_000);
+    await sleep(1_000);
   }
 }

@@ -59,7 +59,7 @@ export function* incidentSteps(
   return [...ofQueues, ...others].sort((a, b) => byHarm(a, b) || byLead(a, b));
 }
 
-/** Lists the incidents of a few causes, without a pause. */
+/** Lists the incidents of a few causes, without yielding. */
 export const incidentsOf = (
   causes: readonly BrokerCause[],
   metadataOf?: FindingAnnotationsOf,

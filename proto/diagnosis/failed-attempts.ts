@@ -14,9 +14,9 @@ import { expiryErrorOf, sqsConsumerPrefix } from './sqs-workers.ts';
 export const recentDeadMs = 3_600_000;
 /** Fewer failures are normal: this share of the recent attempts, and so many of them. */
 export const failingMin = { failures: 5, percent: 10 };
-/** Failures, dead letters and losses have stopped coming after this pause. */
+/** Failures, dead letters and losses have stopped coming after this time without any. */
 export const dyingMs = 60_000;
-/** A single late ack may follow from a pause of its worker. */
+/** A single late ack may follow from a stall of its worker. */
 const lateAcksMin = 2;
 
 /** Whether an error only says that a lease ran out. */

@@ -39,8 +39,8 @@ export interface Symptoms extends LimitSymptoms {
   /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
   webhookWaiting?: { readonly node: string; readonly max: number };
   /**
-   * The oldest lease, under the name that older nodes know. `hiddenMs` is an SQS worker's visibility
-   * timeout, which is also its only way to pause a retry.
+   * The oldest lease, under the name that older nodes know. `hiddenMs` is an SQS worker's
+   * visibility timeout, which is also its only way to delay a retry.
    */
   held?: {
     readonly consumer: string;

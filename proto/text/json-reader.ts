@@ -32,11 +32,11 @@ type Expected = 'value' | 'restOfValue' | 'name' | 'restOfName' | 'colon' | 'com
 /**
  * Visits the values of a JSON text in their order, and checks the text as `JSON.parse` would. It
  * builds no values, so a list of two million items takes no more memory than a short one. It stops
- * for a pause after every `stepBytes`, even inside a string.
+ * at a yield point after every `stepBytes`, even inside a string.
  */
 export class JsonReader {
-  /** Whether the reader has stopped for a pause, and not at a value. */
-  isPause = false;
+  /** Whether the reader has stopped at a yield point, and not at a value. */
+  isYieldPoint = false;
   /** The number of lists and objects around the current value. */
   depth = 0;
   start = 0;
@@ -50,7 +50,7 @@ export class JsonReader {
   nameEnd = 0;
   readonly #json: Uint8Array;
   #at = 0;
-  #pauseAt = stepBytes;
+  #yieldAt = stepBytes;
   #expected: Expected = 'value';
   /** Whether a value or an opening bracket came last, so that a closing bracket may follow. */
   #mayClose = false;
@@ -68,15 +68,16 @@ export class JsonReader {
   }
 
   /**
-   * Moves to the next value or pause. Returns false at the end of the text, or at its first fault.
+   * Moves to the next value or yield point. Returns false at the end of the text, or at its first
+   * syntax error.
    */
   next(): boolean {
     while (this.#at < this.#json.length && this.#expected !== 'nothing') {
-      this.isPause = this.#at >= this.#pauseAt;
-      if (this.isPause) {
-        this.#pauseAt = this.#at + stepBytes;
+      this.isYieldPoint = this.#at >= this.#yieldAt;
+      if (this.isYieldPoint) {
+        this.#yieldAt = this.#at + stepBytes;
       }
-      if (this.isPause || this.#read()) {
+      if (this.isYieldPoint || this.#read()) {
         return true;
       }
     }
@@ -126,11 +127,11 @@ export class JsonReader {
   }
 
   /**
-   * Reads on to the closing quotation mark, or to the next pause. Returns true at the end of a
-   * value.
+   * Reads on to the closing quotation mark, or to the next yield point. Returns true at the end of
+   * a value.
    */
   #readInString(): boolean {
-    const until = Math.min(this.#json.length, this.#pauseAt);
+    const until = Math.min(this.#json.length, this.#yieldAt);
     const at = endOfCharacters(this.#json, this.#at, until);
     this.#at = at;
     if (at >= until) {
@@ -189,7 +190,7 @@ export class JsonReader {
 export function* isJsonInSteps(json: Uint8Array): Steps<boolean> {
   const reader = new JsonReader(json);
   while (reader.next()) {
-    if (reader.isPause) {
+    if (reader.isYieldPoint) {
       yield;
     }
   }

@@ -1,7 +1,7 @@
 import { existsSync, renameSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import Database from 'better-sqlite3';
 import { sqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
@@ -121,7 +121,7 @@ async function syncWhile(path: string, writing: Promise<void>): Promise<void> {
   const keepSyncing = async () => {
     await using file = await open(path, 'r+');
     while (isWriting) {
-      await Promise.all([file.datasync(), pause(syncEveryMs)]);
+      await Promise.all([file.datasync(), sleep(syncEveryMs)]);
     }
   };
   const [written, synced] = await Promise.allSettled([

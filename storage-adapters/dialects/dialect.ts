@@ -60,5 +60,5 @@ export interface StorageOptions {
   readonly onBinaryLog?: (notice: string) => void;
 }
 
-/** The pause between two looks of a standby at the store's lock. */
-export const standbyPauseMs = 250;
+/** The interval at which a standby polls the store's lock. */
+export const standbyPollMs = 250;

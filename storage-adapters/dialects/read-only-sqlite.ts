@@ -57,7 +57,7 @@ export class ReadOnlySqlite implements Dialect {
   }
 
   async read(operation: ReadOperation): Promise<ReadResult> {
-    await setImmediate(); // SQLite blocks this thread. The pause lets it see Ctrl-C.
+    await setImmediate(); // SQLite blocks this thread. The delay lets it see Ctrl-C.
     return this.#session!.read(performRead(operation));
   }
 

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '../storage-adapter.ts';
 import type { StorageOptions } from './dialect.ts';
 import { hasKind, isRetryable, type ServerError, storageError } from './server-errors.ts';
@@ -12,7 +12,7 @@ const commandWaitsMs = 30_000;
 const outageMs = 2_000;
 /** How long a call is retried for errors with unlisted codes: enough for a failover. */
 const unlistedWaitsMs = 60_000;
-const pauseMsMax = 500;
+const backoffMsMax = 500;
 
 /** The time for which one call has been failing. */
 class Wait {
@@ -58,9 +58,9 @@ export class Retries {
     const wait = new Wait();
     try {
       for (
-        let pauseMs = 5;
+        let backoffMs = 5;
         this.#givenUp === undefined;
-        pauseMs = Math.min(2 * pauseMs, pauseMsMax)
+        backoffMs = Math.min(2 * backoffMs, backoffMsMax)
       ) {
         try {
           return await attempt();
@@ -74,7 +74,7 @@ export class Retries {
             this.#recordOutage(attempt, error);
           }
         }
-        await pause(pauseMs);
+        await sleep(backoffMs);
       }
       throw this.#givenUp;
     } finally {

@@ -11,7 +11,7 @@
 // The rows are counted once, and only when the disk gets short. The count reads no message, and
 // takes turns with the writes. Each write then corrects the sum for the rows that are counted
 // already. A deleted row stays in the sum until the server has had the time to reclaim its space.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { sql } from '../generated/sql.ts';
 import { type StoredHeads, segmentBytesOf } from '../log-segment.ts';
 import { type Query, type SegmentChange, select } from '../queries/query.ts';
@@ -45,7 +45,7 @@ export class ReusableSpace {
   #deletedFootprint = 0;
   /** Whether the rows that were deleted before the end of the count have been reclaimed. */
   #isComplete = false;
-  #pauseMs = 0;
+  #delayMs = 0;
   /** The running count or vacuum. It never rejects. */
   running: Promise<void> | undefined;
 
@@ -138,13 +138,13 @@ export class ReusableSpace {
   async #reclaim(): Promise<void> {
     const { signal } = this.#closing;
     const deletedFootprint = this.#deletedFootprint;
-    await pause(this.#pauseMs, undefined, { signal });
+    await sleep(this.#delayMs, undefined, { signal });
 
     const since = performance.now();
     try {
       await this.#tools.server.reclaim?.(signal);
     } finally {
-      this.#pauseMs = Math.max(reclaimMs, performance.now() - since);
+      this.#delayMs = Math.max(reclaimMs, performance.now() - since);
     }
 
     this.#deletedFootprint -= deletedFootprint;

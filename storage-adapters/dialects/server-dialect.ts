@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreUnfinishedRestore } from '../backups/unfinished-restore.ts';
 import { sql } from '../generated/sql.ts';
 import { LogStore, type WriteOperation, type Written } from '../queries/log-store.ts';
@@ -304,7 +304,7 @@ export class ServerDialect implements Dialect {
     });
 
     await this.#disk.measure(await read(() => readSize(this.#server)), this.#reusable);
-    await Promise.race([this.#reusable.running, pause(countWaitsMs, undefined, { ref: false })]);
+    await Promise.race([this.#reusable.running, sleep(countWaitsMs, undefined, { ref: false })]);
   }
 
   /**

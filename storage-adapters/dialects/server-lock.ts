@@ -1,7 +1,7 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
-import { standbyPauseMs } from './dialect.ts';
+import { standbyPollMs } from './dialect.ts';
 import { isRetryable, ServerError, storageError } from './server-errors.ts';
 
 /**
@@ -9,7 +9,7 @@ import { isRetryable, ServerError, storageError } from './server-errors.ts';
  * lock for a moment.
  */
 const startWaitsMs = 3_000;
-const startPauseMs = 50;
+const startRetryDelayMs = 50;
 /**
  * How long a standby leaves the lock alone after an outage. Only the holder knows which writes the
  * database had confirmed, so it must check the database first.
@@ -36,7 +36,7 @@ export class ServerLock {
           `${this.#server.location} is in use by another node; stop that node first`,
         );
       }
-      await pause(startPauseMs);
+      await sleep(startRetryDelayMs);
     }
   }
 
@@ -70,7 +70,7 @@ export class ServerLock {
       } finally {
         await connection?.close();
       }
-      await pause(standbyPauseMs, undefined, { signal });
+      await sleep(standbyPollMs, undefined, { signal });
     }
   }
 
@@ -96,7 +96,7 @@ export class ServerLock {
       } else {
         return;
       }
-      await pause(standbyPauseMs, undefined, { signal });
+      await sleep(standbyPollMs, undefined, { signal });
     }
   }
 

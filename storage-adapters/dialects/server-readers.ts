@@ -8,8 +8,8 @@ import { runUncommitted } from './run-transaction.ts';
 const sessionsMax = 3;
 /** The most reads in one transaction. Their results are in memory at the same time. */
 const readsMax = 64;
-/** The pause after a failed attempt to open a session. */
-const connectPauseMs = 1_000;
+/** The delay after a failed attempt to open a session. */
+const reconnectDelayMs = 1_000;
 
 interface ReaderTools {
   /** SQL that begins a read transaction. */
@@ -110,7 +110,7 @@ export class ServerReaders {
     const sessions = this.#sessions;
     const session = await this.#tools.connect().catch(() => undefined);
     if (session === undefined) {
-      this.#nextConnectAt = performance.now() + connectPauseMs;
+      this.#nextConnectAt = performance.now() + reconnectDelayMs;
     } else if (sessions === this.#sessions) {
       sessions.add(session);
     } else {

@@ -1,14 +1,14 @@
 import { closeSync, fdatasync, mkdirSync, openSync, realpathSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { isLowOnSpace } from '../../proto/limits.ts';
 import { refuseUnfinishedSwap } from '../backups/unfinished-restore.ts';
 import type { WriteOperation } from '../queries/log-store.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
-import { type Dialect, standbyPauseMs } from './dialect.ts';
+import { type Dialect, standbyPollMs } from './dialect.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { measureDisk } from './disk-space.ts';
 import { unpackResult } from './packed-answer.ts';
@@ -39,10 +39,10 @@ const walHeadroomBytes = { least: 8 * 1024 * 1024, wanted: 24 * 1024 * 1024 };
 /** The longest file of the write-ahead log that a store keeps while it is low on space. */
 const shortWalBytes = 4 * 1024 * 1024;
 /**
- * The pause between two steps of shrinking. It leaves at least half of the time to appends, and
+ * The delay between two steps of shrinking. It leaves at least half of the time to appends, and
  * nearly all in a flood.
  */
-const releasePauseMs = (appendedBytes: number) => Math.min(50, releaseMs + appendedBytes / 4_096);
+const shrinkDelayMs = (appendedBytes: number) => Math.min(50, releaseMs + appendedBytes / 4_096);
 const pruning = {
   /** A deletion counts as running for this long after its last transaction. */
   gapMs: 200,
@@ -115,7 +115,7 @@ export class SqliteDialect implements Dialect {
   async waitForLock(onWaiting: (reason: string) => void, signal: AbortSignal): Promise<void> {
     while (isInUse(this.#path)) {
       onWaiting(`${this.#path} is in use by another process`);
-      await pause(standbyPauseMs, undefined, { signal });
+      await sleep(standbyPollMs, undefined, { signal });
     }
   }
 
@@ -269,7 +269,7 @@ export class SqliteDialect implements Dialect {
 
   /**
    * Shrinks the SQLite file by `pages`, in short steps. The more messages arrive, the longer it
-   * pauses between them.
+   * waits between them.
    */
   async #releasePages(pages: number, emptiesLog: boolean): Promise<void> {
     try {
@@ -277,7 +277,7 @@ export class SqliteDialect implements Dialect {
       for (let left = pages; left > 0 && !this.#isClosing; ) {
         await this.#waitForPruning();
         if (this.#appendedBytes > 0) {
-          await pause(releasePauseMs(this.#appendedBytes));
+          await sleep(shrinkDelayMs(this.#appendedBytes));
         }
         this.#appendedBytes = 0;
         const given = await this.#openWriter().call('releasePages', [left]);
@@ -310,7 +310,7 @@ export class SqliteDialect implements Dialect {
     const giveUpAt = performance.now() + pruning.waitMsMax;
     const isPruning = () => performance.now() - this.#prunedAt < pruning.gapMs;
     while (isPruning() && performance.now() < giveUpAt && !this.#isClosing) {
-      await pause(pruning.gapMs / 10);
+      await sleep(pruning.gapMs / 10);
     }
   }
 

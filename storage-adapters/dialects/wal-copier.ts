@@ -13,7 +13,7 @@
 // A backup reads one snapshot for as long as it runs, and nothing newer than that snapshot can be
 // copied. The writer keeps out of it then, or it would get the whole pile when the backup ends. The
 // log grows meanwhile, and `back-up-sqlite.ts` ends a backup before that fills the disk.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { WalLength } from './sqlite-session.ts';
 import type { Reader, Writer } from './sqlite-thread.ts';
 
@@ -28,8 +28,8 @@ const restBytesMax = 512 * 1024;
  * commits that are too fast.
  */
 const passesMax = 4;
-/** The pause before the next try while the log cannot be copied. */
-const heldPauseMs = 100;
+/** The delay before the next try while the log cannot be copied. */
+const heldRetryDelayMs = 100;
 
 export interface CopyingThreads {
   writer(): Writer;
@@ -86,7 +86,7 @@ export class WalCopier {
     for (let pass = 1; pass <= passesMax; pass++) {
       const { heldBytes, uncopied } = await this.copyOnce();
       if (heldBytes >= uncopiedBytesDue) {
-        return pause(heldPauseMs);
+        return sleep(heldRetryDelayMs);
       }
       if (!toItsEnd) {
         return;

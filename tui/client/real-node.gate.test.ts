@@ -194,7 +194,7 @@ test('a waiting receiver gets a message when it comes; one that went away holds 
     assert.is((await jobs.receiveBatch())[0]!.attempt, 1, 'giving back counts no attempt');
   }));
 
-test('work retries with pauses, makes dead letters of what is hopeless, and stops in order', () =>
+test('work retries with backoff, makes dead letters of what is hopeless, and stops in order', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs', maxAttempts: 2 });
     const jobs = client.queue('jobs');

@@ -156,7 +156,7 @@ test('a node that waits to join is neither stopped nor down, and its own reason 
   assert.match(findings![0]!.text, /^n1 runs, but has not joined the cluster\..* No cluster\.$/);
 });
 
-test('a node that keeps pausing is the only finding, during a pause and directly after it', () => {
+test('a node that keeps stalling is the only finding, during a stall and directly after it', () => {
   const problems = [{ kind: 'node_pauses', outages: 4, lostMs: 8_000, withinMs: 20_000 }];
   const during = {
     ...withoutN1,

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Chasqui, connect } from '../client/client.ts';
 import { type ViewName, views } from '../commands/ui/views.ts';
 import { pollUntil } from '../commands/up/poll-until.ts';
@@ -43,7 +43,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   const frames: string[] = [];
   const film = async (seconds: number, caption: string): Promise<void> => {
     for (let ms = 0; ms < 1_000 * seconds; ms += frameMs) {
-      await pause(frameMs - ((Date.now() + 150) % frameMs));
+      await sleep(frameMs - ((Date.now() + 150) % frameMs));
       await terminal.until(/^(?!.*Loading …)/s);
       frames.push(
         `${await terminal.styled()}\u001b[0;1;7;36m${` ${caption}`.padEnd(size.columns)}\n`,
@@ -71,7 +71,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
 
   await terminal.type('T');
   await terminal.until(/demo\.thumbnails/, patienceMs);
-  await pause(6_000);
+  await sleep(6_000);
   await film(1.5, 'A healthy broker is quiet');
   await terminal.until(/! Late\b.*have customer.*P postpones its jobs/s, patienceMs);
   await film(2.5, 'Jobs are late, and Chasqui names the customer who floods the queue');
@@ -93,7 +93,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
     (await chasqui.cluster()).nodes.some(({ live }) => !live),
   );
   await film(2.5, 'The other two take over');
-  await pause(8_000);
+  await sleep(8_000);
   await show('home');
   await terminal.until(/▸ ✖ n2 /, patienceMs);
   await film(1.5, 'Home names the node, and messages go on flowing');

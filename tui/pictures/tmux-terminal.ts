@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
 const run = promisify(execFile);
@@ -114,7 +114,7 @@ async function until(
     if (what.test(shown)) {
       return shown;
     }
-    await pause(60);
+    await sleep(60);
   }
   throw new Error(`${what} did not come within ${deadlineMs} ms; the screen is\n${shown}`);
 }

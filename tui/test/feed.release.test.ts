@@ -5,7 +5,7 @@ import { quit, wide, withUp } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
-test('a feed of a filter counts thousands of messages, holds them in a pause, and shows them afterwards', () =>
+test('a feed of a filter counts thousands of messages, holds them while it is paused, and shows them afterwards', () =>
   withUp(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.topics.create({ name: 'shop' });

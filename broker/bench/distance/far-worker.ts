@@ -1,5 +1,5 @@
 // The rows of `distance` in which the relay is between a worker and its node.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { queue } from '../bench-broker.ts';
 import { median } from '../measure.ts';
@@ -64,13 +64,13 @@ async function startFarWorker(checkout: Checkout, scale: Scale, stack: AsyncDisp
     await fill(near, trips * (concurrency + prefetch));
 
     let handled = 0;
-    const handle = () => pause(handlerMs).then(() => handled++);
+    const handle = () => sleep(handlerMs).then(() => handled++);
     const stop = await far.work!({ concurrency, prefetch, handle });
     await waitUntil('the worker has its first job', () => handled > 0);
-    await pause(leadInMs);
+    await sleep(leadInMs);
 
     const handledBefore = handled;
-    await pause(runMs);
+    await sleep(runMs);
     const perSecond = ((handled - handledBefore) * 1_000) / runMs;
 
     await stop();

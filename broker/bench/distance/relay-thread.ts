@@ -4,7 +4,7 @@
 // arrival. Timers have steps of 1 ms, so the thread sleeps the last part of a delay itself. It
 // sleeps in short naps, and serves the sockets between them.
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { RelayData } from './relay.ts';
 
@@ -26,7 +26,7 @@ function deliverLater(deliver: () => void): void {
 async function sleepUntil(dueAt: number): Promise<void> {
   const leftMs = () => dueAt - performance.now();
   if (leftMs() > 1 + timerErrorMs) {
-    await pause(leftMs() - timerErrorMs);
+    await sleep(leftMs() - timerErrorMs);
   }
   while (leftMs() > napMs) {
     Atomics.wait(neverNotified, 0, 0, napMs);

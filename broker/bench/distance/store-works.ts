@@ -1,5 +1,5 @@
 // The work that each program does with its store at several distances.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
 import { Latency, median } from '../measure.ts';
 import type { Scale } from '../question.ts';
@@ -85,7 +85,7 @@ const backlog: StoreWork = {
 };
 
 function sendAtFixedRate(calls: Calls, { seconds }: Scale, latency: Latency): Promise<boolean> {
-  return withWorker(calls, (send) => sendAtRate(send, 2_000, pause(seconds * 500), latency));
+  return withWorker(calls, (send) => sendAtRate(send, 2_000, sleep(seconds * 500), latency));
 }
 
 const fixedRate: StoreWork = {

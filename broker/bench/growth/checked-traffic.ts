@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import type { Chasqui, ReceivedMessage } from '../../../tui/client/client.ts';
 import { createQueues } from '../create-queues.ts';
@@ -62,7 +62,7 @@ export class CheckedTraffic {
     while (!signal.aborted) {
       const dueAt = began + (sends.length * 1_000) / perSecond;
       if (dueAt > Date.now()) {
-        await pause(Math.max(1, dueAt - Date.now()));
+        await sleep(Math.max(1, dueAt - Date.now()));
       }
       sends.push(this.#send().then(() => ({ dueAt, waitedMs: Date.now() - dueAt })));
     }
@@ -81,7 +81,7 @@ export class CheckedTraffic {
     await sending;
     this.#arrivedAt = Date.now();
     while (this.#missing.size > 0 && Date.now() - this.#arrivedAt < lostAfterMs) {
-      await pause(100);
+      await sleep(100);
     }
 
     stop.abort();

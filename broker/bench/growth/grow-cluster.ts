@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -55,7 +55,7 @@ export async function growCluster(
   const firstDeletedAt = await waitForDeletions(admin, retired);
 
   logProgress('waiting until the files stop shrinking');
-  await pause(sparePagesMs);
+  await sleep(sparePagesMs);
   const shrunkAt = await waitForShrinking(() => sumOf(diskUse()));
   // A deletion begins before its event.
   const deletions = { from: firstDeletedAt - quietMs, to: shrunkAt };

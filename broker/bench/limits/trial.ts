@@ -1,7 +1,7 @@
 // The tools for measuring what one heavy request costs a node.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { IConnectPacket } from 'mqtt-packet';
 import { PacketClient } from '../../test/mqtt/packet-client.ts';
 import { type BenchBroker, type BenchProcess, mqttUrlOf } from '../bench-broker.ts';
@@ -35,7 +35,7 @@ function peakBytesOf({ pid }: BenchProcess): number {
 async function untilQuiet(node: BenchProcess): Promise<void> {
   for (;;) {
     const before = cpuMsOf(node);
-    await pause(quiet.ms);
+    await sleep(quiet.ms);
     if (cpuMsOf(node) - before < quiet.ms * quiet.share) {
       return;
     }

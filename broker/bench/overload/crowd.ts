@@ -1,6 +1,6 @@
 // A hundred workers start at once on a small node, each with a subscription to one topic. Then the
 // node crashes, and they all come back.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { loadSdk } from '../rivals/chasqui.ts';
 import type { Contender } from '../steady/contenders.ts';
@@ -90,7 +90,7 @@ class Reach {
       const publishing = this.#publisher.topic(topic).publish('', { payload });
       publishing.catch(() => {});
 
-      await pause(publishEveryMs);
+      await sleep(publishEveryMs);
       if (this.#reachedAllAt !== undefined) {
         return (this.#reachedAllAt - begun) / 1_000;
       }

@@ -1,5 +1,5 @@
 // Thirty senders offer a broker twice the jobs that it can do, and then only a few.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
 import type { Send } from '../rivals/rival.ts';
 import { type Contender, connectTo } from '../steady/contenders.ts';
@@ -80,7 +80,7 @@ class Jobs {
     const begun = performance.now();
     let last = begun;
     while (last - begun < seconds * 1_000) {
-      await pause(stepMs);
+      await sleep(stepMs);
       const now = performance.now();
       step(now - last);
       last = now;
@@ -123,7 +123,7 @@ export async function timeRecovery(senders: readonly Send[]): Promise<number | u
       const record = () => confirmedAfter.set(send, confirmedAfter.get(send) ?? seconds());
       send(textPayload).then(record, () => {});
     }
-    await pause(1_000);
+    await sleep(1_000);
     if (confirmedAfter.size === senders.length) {
       return Math.max(...confirmedAfter.values());
     }

@@ -1,5 +1,5 @@
 // Thirty new clients connect to a broker that has just started, and send far more than it takes.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
 import type { Send } from '../rivals/rival.ts';
 import { type Contender, connectTo } from '../steady/contenders.ts';
@@ -70,7 +70,7 @@ class Counts {
       for (let index = 0; index < step.sends * senders.length; index++) {
         void this.#send(senders[index % senders.length]!);
       }
-      await pause(Math.max(0, begun + dueMs - performance.now()));
+      await sleep(Math.max(0, begun + dueMs - performance.now()));
     }
   }
 

@@ -39,11 +39,11 @@ export function throttleAll(processes: readonly { pid: number }[], share: number
 }
 
 function stopAndContinue({ throttledPid, share, state }: Plan): void {
-  const pause = (ms: number) => Atomics.wait(state, 0, phase.running, ms);
+  const sleep = (ms: number) => Atomics.wait(state, 0, phase.running, ms);
   try {
-    while (pause(periodMs * share) === 'timed-out') {
+    while (sleep(periodMs * share) === 'timed-out') {
       process.kill(throttledPid, 'SIGSTOP');
-      pause(periodMs * (1 - share));
+      sleep(periodMs * (1 - share));
       process.kill(throttledPid, 'SIGCONT');
     }
   } catch {

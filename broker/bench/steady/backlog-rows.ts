@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempDisposableSync, readdirSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { sumOf } from '../../../proto/sum.ts';
@@ -48,14 +48,14 @@ export class BacklogRows {
     if (!this.#results.wants('backlog', this.#broker)) {
       return;
     }
-    await this.#beside('at rest', () => pause(3_000 * seconds));
+    await this.#beside('at rest', () => sleep(3_000 * seconds));
     const emptyBytes = bytesIn(directory);
     await this.#besideOther('while it is sent', 'sending it', { kind: 'fill', messages: backlog });
     this.#set('memory, MB', whole(megabytesOf(this.#broker)));
     this.#set('disk space, MB', whole((bytesIn(directory) - emptyBytes) / 1e6));
     if (address.client === 'chasqui') {
       await this.#besideBackup();
-      await pause(1_000 * seconds); // The file system is busy with deleting the backup.
+      await sleep(1_000 * seconds); // The file system is busy with deleting the backup.
       await this.#besideScreen(address.nodes[0]!, address.token);
     }
     await this.#drainAndRefill('');
@@ -75,7 +75,7 @@ export class BacklogRows {
     await using calls = await connectTo(this.#broker.address, queue);
     await withWorker(calls, async (send) => {
       // Warms the client up.
-      await sendAtRate(send, neighbourPerSecond, pause(250 * this.#scale.seconds), new Latency());
+      await sendAtRate(send, neighbourPerSecond, sleep(250 * this.#scale.seconds), new Latency());
       await measure(this.#broker, title, async () => {
         const latency = new Latency();
         const hasKeptUp = await sendAtRate(send, neighbourPerSecond, work(), latency);
@@ -139,7 +139,7 @@ export class BacklogRows {
       ]);
       this.#set('the backup, s', short(secondsSince(since)));
       // The node now catches up with the work that the backup has held back.
-      await pause(1_000);
+      await sleep(1_000);
     });
   }
 
@@ -147,7 +147,7 @@ export class BacklogRows {
     return this.#beside('while the screen opens', async () => {
       using screen = await openScreen({ url, token, folder: this.#broker.directory }, 'home');
       await screen.press('', homeText);
-      await pause(500 * this.#scale.seconds);
+      await sleep(500 * this.#scale.seconds);
     });
   }
 
@@ -176,7 +176,7 @@ export class BacklogRows {
     const since = performance.now();
     await calls.purge!();
     while (percentBack() < 90 && secondsSince(since) < 15 * this.#scale.seconds) {
-      await pause(250);
+      await sleep(250);
     }
     this.#set(
       'disk space back after a purge',

@@ -1,5 +1,5 @@
 // The traffic of `steady`.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { slowly, waitUntil } from '../../test/rig/wait-until.ts';
 import type { Latency } from '../measure.ts';
 import type { Calls, Send, WorkerPlan } from '../rivals/rival.ts';
@@ -40,7 +40,7 @@ export async function sendAtRate(
       });
       open.add(sending);
     }
-    await pause(Math.max(1, dueAt - performance.now()));
+    await sleep(Math.max(1, dueAt - performance.now()));
   }
   const result = hasKeptUp();
   await Promise.all([ended, ...open]);

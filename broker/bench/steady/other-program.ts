@@ -1,7 +1,7 @@
 // The program of a thread that fills or drains a queue, so that its work does not delay the sends
 // that are measured.
 import { once } from 'node:events';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { inFlight, keepSending } from '../traffic.ts';
 import { type Address, connectTo } from './contenders.ts';
@@ -31,7 +31,7 @@ async function drain(): Promise<number> {
     ...usualWorker,
     handle: () => ++handled === messages && all.resolve(),
   });
-  await Promise.race([all.promise, pause(seconds * 1_000, undefined, { ref: false })]);
+  await Promise.race([all.promise, sleep(seconds * 1_000, undefined, { ref: false })]);
   await stop();
   return handled;
 }

@@ -1,5 +1,5 @@
 // The rows of `steady` in which the queues stay empty. The brokers take turns.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { queue } from '../bench-broker.ts';
 import { type Done, Latency, measure, median, readKilobytes } from '../measure.ts';
@@ -65,7 +65,7 @@ async function warmUp({ name, address, calls }: Side, scale: Scale): Promise<voi
   const messages = scale.warmUp * (address.client === 'chasqui' ? 1.4 : 0.2);
   const seconds = messages / usualRate;
   await withWorker(calls, (send) =>
-    sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()),
+    sendAtRate(send, usualRate, sleep(seconds * 1_000), new Latency()),
   );
 }
 
@@ -82,7 +82,7 @@ async function measureMemory({ scale, results }: Run, side: Side): Promise<void>
   using _sampler = setInterval(() => samples.push(megabytesOf(side)), 100);
   const work = () =>
     withWorker(side.calls, (send) =>
-      sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()),
+      sendAtRate(send, usualRate, sleep(seconds * 1_000), new Latency()),
     );
   const garbage = await (side.garbage?.during(side.processes[0]!.pid, work) ?? work());
   results.set(title, side, whole(median(samples)));
@@ -128,7 +128,7 @@ async function measureLatency(run: Run, perSecond: number, syncMs: number): Prom
     side.disk.delay(syncMs);
     await measure(side, title, async () => {
       const hasKeptUp = await withWorker(side.calls, (send) =>
-        sendAtRate(send, perSecond, pause(scale.seconds * 1_000), latency),
+        sendAtRate(send, perSecond, sleep(scale.seconds * 1_000), latency),
       );
       results.set(title, side, hasKeptUp ? latencyText(latency) : fallsBehind);
       if (!hasKeptUp) {
@@ -146,7 +146,7 @@ async function measureTrickle({ sides, scale, results }: Run): Promise<void> {
   const perSecond = 10;
   const trickle = (side: Side, seconds: number) =>
     withWorker(side.calls, (send) =>
-      sendAtRate(send, perSecond, pause(seconds * 1_000), new Latency()),
+      sendAtRate(send, perSecond, sleep(seconds * 1_000), new Latency()),
     );
   const percentOf = ({ nodeMicros: { main, writer, others } }: Row) =>
     ((main + writer + others) * perSecond) / 10_000;

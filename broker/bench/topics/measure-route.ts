@@ -1,5 +1,5 @@
 // One row of `topics` on one broker. Each stage has a time limit.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { Latency, measure } from '../measure.ts';
 import type { Row } from '../question.ts';
@@ -93,7 +93,7 @@ export async function measureRoute(
 
     const syncsBefore = await broker.countSyncs?.();
     const row = await measure(broker, title, async () => {
-      if (!(await sendAtRate(sendOne, perSecond, pause(seconds * 1_000), new Latency()))) {
+      if (!(await sendAtRate(sendOne, perSecond, sleep(seconds * 1_000), new Latency()))) {
         throw new Error(fallsBehind);
       }
       await deliveries.complete();

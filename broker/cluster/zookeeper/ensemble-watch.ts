@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import type { CoordinatorServer } from '../coordinator.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 
-/** The pause between two checks of the servers. */
+/** The interval between two checks of the servers. */
 const checkEveryMs = 5_000;
 const responseTimeoutMs = 3_000;
 

@@ -12,20 +12,20 @@ test('servers are tried round robin, starting at a random one', () => {
   );
 });
 
-test('the pause is longer after all servers have failed, and short again after a success', () => {
+test('the delay is longer after all servers have failed, and short again after a success', () => {
   const roundRobin = new RoundRobinServers(servers, () => 0.5);
-  const pauses = Array.from({ length: 6 }, () => {
+  const delays = Array.from({ length: 6 }, () => {
     roundRobin.next();
-    return roundRobin.pauseMs();
+    return roundRobin.delayMs();
   });
-  const [next, , round] = pauses;
+  const [next, , round] = delays;
   assert.ok(round! > next!);
-  assert.equal(pauses, [next, next, round, next, next, round]);
+  assert.equal(delays, [next, next, round, next, next, round]);
   roundRobin.next();
   roundRobin.next();
   roundRobin.succeeded();
   roundRobin.next();
-  assert.is(roundRobin.pauseMs(), next);
+  assert.is(roundRobin.delayMs(), next);
 });
 
 test.run();

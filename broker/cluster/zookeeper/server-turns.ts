@@ -2,10 +2,10 @@ import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 
 /**
- * Longest pause before trying the next ZooKeeper server, and after trying all. Jitter keeps nodes
+ * Longest delay before trying the next ZooKeeper server, and after trying all. Jitter keeps nodes
  * from reconnecting together.
  */
-const pauseMs = { next: 50, round: 500 };
+const delayMs = { next: 50, round: 500 };
 
 /** Chooses ZooKeeper servers round robin, starting at a random one. */
 export class RoundRobinServers {
@@ -32,12 +32,12 @@ export class RoundRobinServers {
     this.#tried = 0;
   }
 
-  /** Returns the pause before the next connection attempt. */
-  pauseMs(): number {
+  /** Returns the delay before the next connection attempt. */
+  delayMs(): number {
     const isRoundOver = this.#tried >= this.#servers.length;
     if (isRoundOver) {
       this.#tried = 0;
     }
-    return (isRoundOver ? pauseMs.round : pauseMs.next) * (0.2 + 0.8 * this.#random());
+    return (isRoundOver ? delayMs.round : delayMs.next) * (0.2 + 0.8 * this.#random());
   }
 }

@@ -55,7 +55,7 @@ export interface ZooKeeperOptions extends ZooKeeperLocation {
   readonly onFailure: (error: Error) => void;
 }
 
-/** Default ZooKeeper session timeout, far above the longest pause of the event loop. */
+/** Default ZooKeeper session timeout, far above the longest stall of the event loop. */
 export const sessionTimeoutMs = 10_000;
 /**
  * Interval at which all watched znodes are read again. This only guards against bugs in ZooKeeper

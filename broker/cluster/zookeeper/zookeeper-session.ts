@@ -172,7 +172,7 @@ export class ZooKeeperSession {
       this.#key = newerKey(this.#key, connection.session);
     }
     this.#setReachable(false);
-    this.#nextTimer = setTimeout(() => this.#connect(), this.#roundRobin.pauseMs());
+    this.#nextTimer = setTimeout(() => this.#connect(), this.#roundRobin.delayMs());
   }
 
   /**

@@ -23,7 +23,7 @@ test('a node that has lost most peers does not replace the controller, except in
   assert.ok(watch.shouldReplace('b', [['b']], 9_000));
 });
 
-test('attempts in a row back off, until there has been a long pause', () => {
+test('attempts in a row back off, until there has been a long quiet period', () => {
   const watch = new ControllerWatch();
   watch.disconnected('b', 0);
   const tries: number[] = [];

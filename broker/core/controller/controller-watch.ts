@@ -57,8 +57,8 @@ export class ControllerWatch {
     if (now - this.#triedAt > 2 * patienceMsMax) {
       this.#triesInARow = 0;
     }
-    const pauseMs = backoffMs(patienceMs, this.#triesInARow, patienceMsMax);
-    if (now - Math.max(troubleSince, this.#triedAt) < pauseMs) {
+    const delayMs = backoffMs(patienceMs, this.#triesInARow, patienceMsMax);
+    if (now - Math.max(troubleSince, this.#triedAt) < delayMs) {
       return false;
     }
     this.#triedAt = now;

@@ -13,7 +13,7 @@ import {
   type NodeReport,
 } from './controller-view.ts';
 import { decide } from './decide.ts';
-import { PauseTimers } from './pause-timers.ts';
+import { PausedReplicaTimers } from './pause-timers.ts';
 import type { Zones } from './zones.ts';
 
 /**
@@ -47,7 +47,7 @@ export class Controller {
     movedAt: Number.NEGATIVE_INFINITY,
     chosenAt: new Map<number, number>(),
   };
-  readonly #pauses = new PauseTimers();
+  readonly #pauses = new PausedReplicaTimers();
   #nodes: ControllerView['nodes'] = new Map();
   #zones: Zones = new Map();
   #rounds = 0;

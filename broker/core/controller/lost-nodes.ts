@@ -27,7 +27,9 @@ export function lostNodesOf(view: ControllerView, partition: number, now: number
   const gone = placed.filter(
     (node) => isDrained(node) || isDownFor(node, isUrgent ? 0 : waitMs(view, record, node)),
   );
-  const paused = placed.filter((node) => isPausedFor(node, isUrgent ? 0 : pauseMs(view, record)));
+  const paused = placed.filter((node) =>
+    isPausedFor(node, isUrgent ? 0 : pausedLimitMs(view, record)),
+  );
   return [...new Set([...gone, ...paused])];
 }
 
@@ -36,7 +38,10 @@ export function cannotCommit(view: ControllerView, record: PartitionRecord): boo
 }
 
 /** How long a partition that can commit waits for a paused replica. */
-function pauseMs({ settings, mayReplacePaused }: ControllerView, record: PartitionRecord): number {
+function pausedLimitMs(
+  { settings, mayReplacePaused }: ControllerView,
+  record: PartitionRecord,
+): number {
   if (record.target !== undefined) {
     return Math.min(settings.redirectAfterMs, settings.reReplicateAfterMs);
   }

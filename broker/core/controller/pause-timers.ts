@@ -17,7 +17,7 @@ interface Timer {
  * timer ends when its replica joins the in-sync set, or has been copying for `resumedAfterMs`. A
  * shorter gap proves nothing: a new leader learns of a pause only from the follower's next hello.
  */
-export class PauseTimers {
+export class PausedReplicaTimers {
   /** Partition → node → timer. */
   readonly #timers = new Map<number, ReadonlyMap<string, Timer>>();
 

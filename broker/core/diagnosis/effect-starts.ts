@@ -8,7 +8,7 @@ import { lateness } from '../../../proto/diagnosis/waiting-messages.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 
 /** Trouble that returns within this time continues its incident. */
-export const pauseMsMax = 60_000;
+export const gapMsMax = 60_000;
 
 export interface EffectStart {
   readonly effect: Effect;
@@ -32,7 +32,7 @@ export function startsAfter(
     starts.set(effect, { effect, since, seenAt: now });
   }
 
-  return [...starts.values()].filter(({ seenAt }) => now - seenAt < pauseMsMax);
+  return [...starts.values()].filter(({ seenAt }) => now - seenAt < gapMsMax);
 }
 
 /** The start of a trouble, as far as the group's present state shows it. */

@@ -10,7 +10,7 @@ import {
   openIncident,
   type StoredIncident,
 } from '../groups/incident-records.ts';
-import { pauseMsMax } from './effect-starts.ts';
+import { gapMsMax } from './effect-starts.ts';
 import { type GroupTrouble, incidentKinds, incidentOf, problemOf } from './group-trouble.ts';
 import { encodeStats } from './known-findings.ts';
 
@@ -45,14 +45,14 @@ function changeAfter(
 
   const problem = problemOf(seen);
   const latest = open ?? incidents.findLast((incident) => incident.kind === kind);
-  const isResumed = latest && !latest.isErased && seen.since - latest.until < pauseMsMax;
+  const isResumed = latest && !latest.isErased && seen.since - latest.until < gapMsMax;
   const known = open ?? (isResumed ? latest : undefined);
   if (known === undefined) {
     const since = Math.max(seen.since, (latest?.until ?? 0) + 1);
     return { group, kind, since, worst: seen.worst, problem, figures: encodeStats(seen.changes) };
   }
 
-  // After a pause, a cause must outlast the earlier part of the incident to replace its cause.
+  // After a gap, a cause must outlast the earlier part of the incident to replace its cause.
   const earlierMs = known.problem ? seen.since - known.since : 0;
   const isNewProblem = problem !== known.problem && (seen.problemMs[problem] ?? -1) >= earlierMs;
   if (open && !isNewProblem && seen.worst <= worstStep * open.worst) {

@@ -17,12 +17,12 @@ for (const [name, parts] of Object.entries(largeParts)) {
     const fields = { ...Object.fromEntries(parts.entries()), tenant: 7 };
     const payload = Buffer.from(JSON.stringify(fields));
     const steps = traitsOf({ contentType: 'application/json', payload });
-    let pauses = 0;
+    let yields = 0;
     let step = steps.next();
     for (; !step.done; step = steps.next()) {
-      pauses += 1;
+      yields += 1;
     }
-    assert.ok(pauses >= payload.length / stepBytes, `${pauses} pauses`);
+    assert.ok(yields >= payload.length / stepBytes, `${yields} pauses`);
     assert.ok(step.value.terms.split('\n').includes('json.tenant:7'));
   });
 }

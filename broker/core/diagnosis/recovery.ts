@@ -48,13 +48,13 @@ export function lastIncident(
   const acksSince = last.acks;
   let pausedAt: number | undefined;
   let isOver = false;
-  for (let pause = pauseIn(gaps); pause !== undefined; pause = pauseIn(gaps)) {
-    pausedAt = Math.max(pausedAt ?? pause.at, pause.at);
-    isOver ||= pause === last;
-    if (pause === last) {
+  for (let quietGap = quietGapIn(gaps); quietGap !== undefined; quietGap = quietGapIn(gaps)) {
+    pausedAt = Math.max(pausedAt ?? quietGap.at, quietGap.at);
+    isOver ||= quietGap === last;
+    if (quietGap === last) {
       last.acks = 0;
     } else {
-      gaps = gaps.slice(gaps.indexOf(pause) + 1);
+      gaps = gaps.slice(gaps.indexOf(quietGap) + 1);
     }
   }
   return { since: gaps[0]!.at, lastAt: last.at, pausedAt, isOver, acksSince };
@@ -63,7 +63,7 @@ export function lastIncident(
 /**
  * The longest gap, if failures that fall at random among the acks would hardly leave one as long.
  */
-function pauseIn(gaps: readonly Gap[]): Gap | undefined {
+function quietGapIn(gaps: readonly Gap[]): Gap | undefined {
   const longest = gaps.reduce((one, other) => (other.acks >= one.acks ? other : one));
   const acks = sumOf(gaps, (gap) => gap.acks);
   let chance = gaps.length;

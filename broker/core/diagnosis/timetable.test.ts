@@ -24,12 +24,14 @@ function follow(groups: number, minutes: number, costs: { survey: number; inspec
   return tasks;
 }
 
-test('the pause between two looks doubles, up to five minutes', () => {
+test('the interval between two inspections doubles, up to five minutes', () => {
   const inspections = follow(1, 16, { survey: 0, inspection: 0 }).filter(
     ({ group }) => group === 0,
   );
-  const pauses = inspections.slice(1).map(({ at }, index) => (at - inspections[index]!.at) / 1_000);
-  assert.equal(pauses, [10, 20, 40, 80, 160, 300, 300]);
+  const intervals = inspections
+    .slice(1)
+    .map(({ at }, index) => (at - inspections[index]!.at) / 1_000);
+  assert.equal(intervals, [10, 20, 40, 80, 160, 300, 300]);
 });
 
 test('1,000 incidents take under 5 % of any minute, and each gets its first inspection before any second', () => {

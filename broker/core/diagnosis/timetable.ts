@@ -5,10 +5,10 @@ import type { IncidentKind } from '../groups/incident-records.ts';
 
 /**
  * A survey begins at least `ms` after the last, and so late that surveys take 1 % of the time. But
- * alerts rest on the surveys, so the pause is never longer than `msMax`.
+ * alerts rest on the surveys, so the interval is never longer than `msMax`.
  */
-const surveyPause = { ms: 5_000, factor: 100, msMax: 60_000 };
-/** The pause after a look doubles from `ms` up to `msMax`. */
+const surveyInterval = { ms: 5_000, factor: 100, msMax: 60_000 };
+/** The interval after an inspection doubles from `ms` up to `msMax`. */
 const inspectionInterval = { ms: 10_000, msMax: 300_000 };
 /**
  * No inspection begins if the inspections of the last minute have cost this much. The rest of 5 %
@@ -24,8 +24,8 @@ export interface Trouble {
 /** The next inspection of a lasting incident. */
 export interface Inspection extends Trouble {
   dueAt: number;
-  /** The pause before this look. 0 for the first one. */
-  pauseMs: number;
+  /** The delay before this inspection. 0 for the first one. */
+  delayMs: number;
   /** The state of the group at the last inspection whose result is in the record. */
   state?: string;
 }
@@ -40,7 +40,7 @@ export class Timetable {
   #costs: { readonly at: number; readonly ms: number }[] = [];
 
   constructor(now: number) {
-    this.#surveyAt = now + surveyPause.ms;
+    this.#surveyAt = now + surveyInterval.ms;
   }
 
   isSurveyDue(now: number): boolean {
@@ -70,7 +70,7 @@ export class Timetable {
   /** Charges a task, and sets the time of its repetition. */
   done(task: 'survey' | Inspection, beganAt: number, costMs: number): void {
     if (task === 'survey') {
-      const { ms, factor, msMax } = surveyPause;
+      const { ms, factor, msMax } = surveyInterval;
       this.#surveyAt = beganAt + Math.min(Math.max(ms, factor * costMs), msMax);
       return;
     }
@@ -78,14 +78,14 @@ export class Timetable {
     if (costMs > 0) {
       this.#costs.push({ at: beganAt + costMs, ms: costMs });
     }
-    task.pauseMs = Math.min(2 * task.pauseMs || inspectionInterval.ms, inspectionInterval.msMax);
-    task.dueAt = beganAt + task.pauseMs;
+    task.delayMs = Math.min(2 * task.delayMs || inspectionInterval.ms, inspectionInterval.msMax);
+    task.dueAt = beganAt + task.delayMs;
   }
 
   /** Plans inspections of these incidents, and forgets all others. */
   keep(lasting: readonly Trouble[]): void {
     const inspectionOf = (trouble: Trouble): Inspection =>
-      this.#inspections.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, pauseMs: 0 };
+      this.#inspections.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, delayMs: 0 };
     this.#inspections = new Map(lasting.map((trouble) => [keyOf(trouble), inspectionOf(trouble)]));
     this.#nextDueAt = 0;
   }

@@ -28,7 +28,7 @@ const silentMsMin = 30_000;
 const generation = { ms: 1_800_000, jobs: 100 };
 /** The newest job has this weight in the mean run time. */
 const meanWeight = 1 / 32;
-/** Arrivals with a shorter pause are one burst. */
+/** Arrivals with a shorter gap are one burst. */
 const burstMs = 1_000;
 
 /** The mean run time after one more job. `count` includes that job. */
@@ -42,7 +42,7 @@ export class GroupTimings {
   /** When a job last began or ended. */
   workedAt = 0;
   arrivedAt = 0;
-  /** The longest pause between two arrivals since the present backlog began. */
+  /** The longest gap between two arrivals since the present backlog began. */
   arrivalGapMs = 0;
   /** The mean run time of the last few dozen jobs. Undefined until one has ended. */
   meanRunMs: number | undefined;

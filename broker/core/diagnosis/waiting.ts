@@ -7,9 +7,7 @@ import type { GroupState } from './work-log.ts';
 
 /** The timings of a group that has had no lease from this leader. */
 const unknown = new GroupTimings();
-/**
- * Arrivals have ended after this pause, or after three times their longest pause in this backlog.
- */
+/** Arrivals have ended after this gap, or after three times their longest gap in this backlog. */
 const arrivalsEndMs = 5_000;
 /** The drain rate of a younger backlog is not known. */
 const drainRateMsMin = 5_000;

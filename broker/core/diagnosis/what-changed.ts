@@ -55,7 +55,7 @@ const standingShare = 0.9;
 /**
  * A burst has at least `contrast` times the arrivals before and after it. It lasts while they keep
  * a `share` of their rate. One of more than `shortMs` must have been over for that share of its
- * time, because arrivals that go on have pauses too.
+ * time, because arrivals that go on have gaps too.
  */
 const burst = { contrast: 4, share: 0.1, shortMs: 10_000 };
 

@@ -24,8 +24,8 @@ interface Worker extends WorkerIdentity {
   lastSeenAt: number;
   /** Whether it held a lease at the last reading. */
   isHolder: boolean;
-  /** The last pause between its calls for which it was wrongly missed, or 0. */
-  pauseMs: number;
+  /** The last gap between its calls for which it was wrongly missed, or 0. */
+  gapMs: number;
 }
 
 /** The most workers that are told apart. Further ones are not counted. */
@@ -129,8 +129,8 @@ export class WorkLog {
       }
     }
 
-    for (const [key, { lastSeenAt, isHolder, pauseMs }] of this.#workers) {
-      if (isHolder || now - lastSeenAt < betweenPollsMs + pauseMs) {
+    for (const [key, { lastSeenAt, isHolder, gapMs }] of this.#workers) {
+      if (isHolder || now - lastSeenAt < betweenPollsMs + gapMs) {
         continue;
       }
       this.#workers.delete(key);
@@ -167,7 +167,7 @@ export class WorkLog {
     if (this.#workers.size >= workersMax) {
       return undefined;
     }
-    const worker = { user, consumer, process, lastSeenAt: 0, isHolder: false, pauseMs: 0 };
+    const worker = { user, consumer, process, lastSeenAt: 0, isHolder: false, gapMs: 0 };
     const key = workerKey(worker);
     this.#workers.set(key, worker);
 
@@ -175,7 +175,7 @@ export class WorkLog {
     if (missed !== undefined) {
       this.#missed.delete(key);
       this.#correctWorkers(1, missed.lastSeenAt);
-      worker.pauseMs = Math.min(returnMs, now - missed.lastSeenAt);
+      worker.gapMs = Math.min(returnMs, now - missed.lastSeenAt);
     }
     return worker;
   }

@@ -4,10 +4,10 @@ import { backoffMs } from '../backoff.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
 /**
- * The pause after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own`
- * retry delay ignores the pauses of its group.
+ * The delay after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own`
+ * retry delay ignores the delays of its group.
  */
-export function retryPauseMs(
+export function retryBackoffMs(
   shared: IRetry,
   own: IRetry | null | undefined,
   delivery: LeaseClaim,
@@ -17,11 +17,11 @@ export function retryPauseMs(
     return 0;
   }
   const { group, offset, attempt } = delivery;
-  const pauseMs = backoffMs(retryDelayMs, attempt - 1, retryMaxDelayMs || retryDelayMs);
+  const delayMs = backoffMs(retryDelayMs, attempt - 1, retryMaxDelayMs || retryDelayMs);
   if (!retryJitter) {
-    return pauseMs;
+    return delayMs;
   }
-  // A hash spreads retries as well as a random number does, and lets a delivery announce its pause.
+  // A hash spreads retries as well as a random number does, and lets a delivery announce its delay.
   const fraction = hashText(`${group}/${offset}/${attempt}`) / 2 ** 32;
-  return Math.ceil(pauseMs * (1 - (fraction * retryJitter) / 100));
+  return Math.ceil(delayMs * (1 - (fraction * retryJitter) / 100));
 }

@@ -21,20 +21,20 @@ export class WorkerThroughput {
   /** The deliveries of messages that can go before a ready match, by priority or by round robin. */
   readonly overtaking = new RateMeter();
   /** The time before a receive in which no consumer waited. */
-  readonly #pauseMs = new RecentMean();
+  readonly #idleMs = new RecentMean();
   /** The number of messages that a receive asks for. */
   readonly #asked = new RecentMean();
   #respondedAt: number | undefined;
 
   /** The time in which consumers ask for one message. It limits a program that polls seldom. */
   get askMs(): number {
-    return this.#pauseMs.value / Math.max(1, this.#asked.value);
+    return this.#idleMs.value / Math.max(1, this.#asked.value);
   }
 
   /** Records a receive of up to `max` messages, while `waiting` other receives are open. */
   asked(max: number, waiting: number, now: number): void {
     if (this.#respondedAt !== undefined) {
-      this.#pauseMs.add(waiting > 0 ? 0 : Math.max(0, now - this.#respondedAt));
+      this.#idleMs.add(waiting > 0 ? 0 : Math.max(0, now - this.#respondedAt));
       this.#asked.add(max);
     }
   }

@@ -512,7 +512,7 @@ export class DeliveryGroup {
     }
   }
 
-  /** Forgets a message's earlier return. Only a resumed lease may end a retry pause. */
+  /** Forgets a message's earlier return. Only a resumed lease may end a retry delay. */
   #takeOut(offset: number, isResumed: boolean): void {
     if (this.returned.has(offset)) {
       this.#sets.remove('returned', offset);

@@ -14,8 +14,8 @@ import type { GroupOptions } from './group-options.ts';
 
 /**
  * The states of a message in the index of keys and priorities. `ready` includes leased messages and
- * ones that wait behind their key. `delayed` is not due yet. `retrying` pauses after a failed
- * delivery or is postponed, and keeps its place in its key.
+ * ones that wait behind their key. `delayed` is not due yet. `retrying` waits after a failed
+ * delivery or is postponed, and keeps its position in its key.
  */
 export const indexedStates = ['ready', 'delayed', 'retrying', 'dead'] as const;
 

@@ -22,7 +22,7 @@ class World {
   /** The nodes of a release that reports nothing about its health. */
   older: readonly string[] = [];
   isServing = true;
-  /** Whether the nodes are short of CPU during their pauses, and not frozen. */
+  /** Whether the nodes are short of CPU during their stalls, and not frozen. */
   isBusy = false;
   readonly watches = new Map(names.map((name) => [name, new OutageWatch(name, checkMs, 0)]));
   /** All sicknesses that any node has ever known. */
@@ -93,7 +93,7 @@ for (const [forMs, everyMs, foundMs] of [
   [5_000, 30_000, 66_000],
   [20_000, 60_000, 141_000],
 ] as const) {
-  test(`a node that pauses for ${forMs} ms of every ${everyMs} is named by all nodes, and its links are not`, () => {
+  test(`a node that stalls for ${forMs} ms of every ${everyMs} is named by all nodes, and its links are not`, () => {
     const world = new World();
     world.isPaused = (now, node) => node === 'n3' && periodic(forMs, everyMs)(now);
     world.run(foundMs);

@@ -2,10 +2,10 @@ import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
 import { explainedMs, outageMsMin, RepeatedOutages, type Series } from './repeated-outages.ts';
 
 /**
- * A link may still fail this long after a pause, because the peer has given the connection up
+ * A link may still fail this long after a stall, because the peer has given the connection up
  * meanwhile.
  */
-const afterPauseMs = 3_000;
+const afterStallMs = 3_000;
 /** A peer counts as calm if it has not paused for this long. */
 const calmMs = 30_000;
 /** A peer is forgotten after a silence of this length. */
@@ -13,7 +13,7 @@ const forgetMs = 600_000;
 
 /** The facts about its own health that a node sends with each heartbeat. */
 export interface PeerHealth {
-  /** The time since the node's start, or since the end of its last pause. */
+  /** The time since the node's start, or since the end of its last stall. */
   readonly runningMs: number;
   readonly problems: readonly NodeProblem[];
 }
@@ -39,20 +39,20 @@ interface Peer extends Heartbeat {
 }
 
 /**
- * Finds out whether this node keeps pausing, and which of its links come and go.
+ * Finds out whether this node keeps stalling, and which of its links come and go.
  *
- * A pause is a gap between two checks. If the process was frozen, the pause always counts. If it
- * was working or waiting for a CPU, the cluster may just be busy. Such a pause counts only while
+ * A stall is a gap between two checks. If the process was frozen, the stall always counts. If it
+ * was working or waiting for a CPU, the cluster may just be busy. Such a stall counts only while
  * the peers have none.
  *
- * To a peer, a pause, a restart and a dead link all look the same: the heartbeats stop. So an
+ * To a peer, a stall, a restart and a dead link all look the same: the heartbeats stop. So an
  * outage is judged when it is over. The link is at fault only if the processes at both ends ran all
- * the time, which their heartbeats tell.
+ * the time, which their heartbeats show.
  */
 export class OutageWatch {
   readonly #self: string;
   readonly #checkMs: number;
-  readonly #pauses = new RepeatedOutages();
+  readonly #stalls = new RepeatedOutages();
   readonly #peers = new Map<string, Peer>();
   #checkedAt: number;
   #runningSince: number;
@@ -70,7 +70,7 @@ export class OutageWatch {
   }
 
   /**
-   * The pauses of a node that does not serve yet are normal, because it loads its code and its
+   * The stalls of a node that does not serve yet are normal, because it loads its code and its
    * data.
    */
   check(
@@ -81,7 +81,7 @@ export class OutageWatch {
     if (this.#hasPaused(now)) {
       const isSuspect = this.#isSuspect(now - this.#checkedAt, runnableMs - this.#runnableMs);
       if (isServing && isSuspect) {
-        this.#pauses.add(this.#checkedAt + this.#checkMs, now);
+        this.#stalls.add(this.#checkedAt + this.#checkMs, now);
       }
       this.#runningSince = now;
     }
@@ -99,17 +99,17 @@ export class OutageWatch {
   }
 
   /**
-   * The time since this node's start or last pause. It is also right directly after a pause, before
-   * the next `check`.
+   * The time since this node's start or last stall. It is also correct directly after a stall,
+   * before the next `check`.
    */
   runningMs(now: number): number {
     return this.#hasPaused(now) ? 0 : Math.floor(now - this.#runningSince);
   }
 
-  /** This node's repeated pauses, and its links that come and go. */
+  /** This node's repeated stalls, and its links that come and go. */
   problems(now: number): NodeProblem[] {
-    const pauses = this.#pauses.seriesAt(now);
-    const problems: NodeProblem[] = pauses ? [{ kind: 'node_pauses', ...pauses }] : [];
+    const stalls = this.#stalls.seriesAt(now);
+    const problems: NodeProblem[] = stalls ? [{ kind: 'node_pauses', ...stalls }] : [];
     for (const [name, peer] of this.#peers) {
       const series = peer.outages.seriesAt(now);
       if (series && now - peer.heardAt < explainedMs(series)) {
@@ -130,7 +130,7 @@ export class OutageWatch {
     return new Map(known.map(([name, { health }]) => [name, health?.problems ?? []]));
   }
 
-  /** Whether a series of pauses or link outages would explain that a peer does not answer now. */
+  /** Whether a series of stalls or link outages would explain that a peer does not respond now. */
   isIntermittent(name: string, now: number): boolean {
     const peer = this.#peers.get(name);
     if (peer === undefined) {
@@ -140,7 +140,7 @@ export class OutageWatch {
     const ofPeer = problems.filter(
       ({ kind, peer: end }) => kind === 'node_pauses' || end === this.#self,
     );
-    const all = [this.#pauses.seriesAt(now), peer.outages.seriesAt(now), ...(ofPeer as Series[])];
+    const all = [this.#stalls.seriesAt(now), peer.outages.seriesAt(now), ...(ofPeer as Series[])];
     return all.some((series) => series !== undefined && now - peer.heardAt < explainedMs(series));
   }
 
@@ -169,7 +169,7 @@ export class OutageWatch {
       return;
     }
     const bothRanMs = Math.min(heardAt - this.#runningSince, health?.runningMs ?? 0);
-    if (bothRanMs > heardAt - known.heardAt + afterPauseMs) {
+    if (bothRanMs > heardAt - known.heardAt + afterStallMs) {
       outages.add(known.heardAt, heardAt);
     }
   }

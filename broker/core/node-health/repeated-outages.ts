@@ -27,7 +27,7 @@ export const explainedMs = ({ outages, lostMs }: Series): number =>
   (2 * lostMs) / outages + reconnectMs;
 
 /**
- * Tells a series of outages from the few that any machine has. The outages are the pauses of a
+ * Tells a series of outages from the few that any machine has. The outages are the stalls of a
  * node, of its store, or of a link.
  */
 export class RepeatedOutages {

@@ -29,7 +29,7 @@ export interface StoreState {
  * Finds out whether a node's store hangs or is slow. A comparison with the other nodes finds a slow
  * store within seconds. A single node has nothing to compare with, and all stores of a cluster may
  * be slow. So there is also a fixed limit. A store that is mostly fast, but stalls again and again,
- * is found by the rule for repeated pauses.
+ * is found by the rule for repeated outages.
  */
 export class StoreWatch {
   #slowForMs = 0;

@@ -45,7 +45,7 @@ for (const [where, byMs] of [
     assert.equal(leader.response, { type: 'received', grants: [] });
   });
 
-  test(`a pause between two attempts lasts as long as before when the clock is set ${where}, also twice`, () => {
+  test(`a delay between two attempts lasts as long as before when the clock is set ${where}, also twice`, () => {
     const leader = new OneQueueLeader();
     leader.settle(leader.lease(1), { kind: 'nack', delayMs: 60_000, error: '' });
     leader.pass(10_000);
@@ -58,7 +58,7 @@ for (const [where, byMs] of [
     assert.is(leader.receive(1).length, 1);
   });
 
-  test(`the pause after a temporary failure keeps its length when the clock is set ${where}`, () => {
+  test(`the delay after a temporary failure keeps its length when the clock is set ${where}`, () => {
     const leader = new OneQueueLeader();
     leader.settle(leader.lease(1), { kind: 'nack', delayMs: 60_000, error: '', temporary: true });
     leader.setClock(byMs);

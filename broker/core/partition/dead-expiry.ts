@@ -6,10 +6,10 @@ import { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /**
- * The shortest pause after a check that has found a letter which is not due, or could not delete
+ * The shortest delay after a check that has found a letter which is not due, or could not delete
  * the due ones.
  */
-const pauseMs = 1_000;
+const recheckDelayMs = 1_000;
 /** The most dead letters of a group that are listed by their age at a time. */
 const listedMax = 16_384;
 /** The most entries with a time of death in one read. */
@@ -143,7 +143,7 @@ export class DeadExpiry extends PartitionPart {
     const { now } = leader;
     const isGone = leader.fold.groups.get(group.id) !== group;
     if (isGone || leader.locks.isShifting(group)) {
-      return this.#plan(watch, now + pauseMs);
+      return this.#plan(watch, now + recheckDelayMs);
     }
     // A letter may have been redriven or deleted during the read.
     const present = letters.filter(
@@ -152,7 +152,7 @@ export class DeadExpiry extends PartitionPart {
     const deadlineOf = ({ at }: Exception) => deaths.get(at)! + deadKeptMs(group.definition);
     const due = present.filter((letter) => deadlineOf(letter) <= leader.earliest);
     const nextAt = Math.max(
-      now + pauseMs,
+      now + recheckDelayMs,
       present[due.length] ? deadlineOf(present[due.length]!) : 0,
     );
     if (due.length === 0) {
@@ -163,6 +163,6 @@ export class DeadExpiry extends PartitionPart {
     this.uncommitted.add(group.id);
     leader.locks.lockUntil(entry, leader.dispatcherOf(group));
     const committed = () => this.#plan(watch, due.length === present.length ? leader.now : nextAt);
-    leader.pending.add(entry, committed, () => this.#plan(watch, leader.now + pauseMs));
+    leader.pending.add(entry, committed, () => this.#plan(watch, leader.now + recheckDelayMs));
   }
 }

@@ -22,40 +22,40 @@ function drain(leader: OneQueueLeader): Grant[] {
   return all;
 }
 
-/** Nacks the only message until it is dead, each time at a new leader. Returns the pauses. */
-function pausesOf(leader: OneQueueLeader): number[] {
-  const pauses: number[] = [];
+/** Nacks the only message until it is dead, each time at a new leader. Returns the delays. */
+function delaysOf(leader: OneQueueLeader): number[] {
+  const delays: number[] = [];
   while (true) {
     const grants = leader.receive(1);
     leader.checkpoint();
     leader.failOver();
     leader.settle(grants, nack);
     if (leader.group.live === 0) {
-      return pauses;
+      return delays;
     }
-    pauses.push(leader.group.scheduled.at(0).at - leader.now);
-    leader.pass(pauses.at(-1)!);
+    delays.push(leader.group.scheduled.at(0).at - leader.now);
+    leader.pass(delays.at(-1)!);
   }
 }
 
-test('a retry pause is fixed or doubles up to its cap, and the options of a message win', () => {
+test('a retry delay is fixed or doubles up to its cap, and the options of a message win', () => {
   const leader = new OneQueueLeader({ maxAttempts: 5, retryDelayMs: 100, retryMaxDelayMs: 500 });
   leader.send({});
-  assert.equal(pausesOf(leader), [100, 200, 400, 500]);
+  assert.equal(delaysOf(leader), [100, 200, 400, 500]);
   leader.send({ retry: { maxAttempts: 2 } });
-  assert.equal(pausesOf(leader), [100]);
+  assert.equal(delaysOf(leader), [100]);
   leader.send({ retry: { maxAttempts: 7, retryDelayMs: 70 } });
-  assert.equal(pausesOf(leader), times(6, 70));
+  assert.equal(delaysOf(leader), times(6, 70));
 });
 
-test('jitter spreads the pauses after expired leases, and the delay of a nack wins', () => {
+test('jitter spreads the delays after expired leases, and the delay of a nack wins', () => {
   const leader = new OneQueueLeader({ retryDelayMs: 10_000, retryJitter: 30 });
   leader.settle(leader.lease(200).slice(0, 1), { ...nack, delayMs: 52_000 });
   leader.tick(2_000);
-  const [first, ...pauses] = Array.from(leader.group.scheduled, ({ at }) => at - leader.now);
+  const [first, ...delays] = Array.from(leader.group.scheduled, ({ at }) => at - leader.now);
   assert.is(first, 50_000);
   assert.equal(
-    [Math.floor(Math.min(...pauses) / 200), Math.ceil(Math.max(...pauses) / 200)],
+    [Math.floor(Math.min(...delays) / 200), Math.ceil(Math.max(...delays) / 200)],
     [35, 50],
   );
 });

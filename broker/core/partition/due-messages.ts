@@ -13,11 +13,11 @@ import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 
 /**
- * The pause before trying again to make due messages ready while an uncommitted operation blocks
+ * The delay before trying again to make due messages ready while an uncommitted operation blocks
  * them.
  */
 const blockedMs = 64;
-/** The pause before trying again to make scheduled messages ready after a failed write. */
+/** The delay before trying again to make scheduled messages ready after a failed write. */
 const retryMs = 1_000;
 /**
  * The most timers of scheduled messages examined per batch. Obsolete ones are cheap to skip, so
@@ -27,12 +27,12 @@ const heapItemsMax = 10_000;
 /** Clock jumps up to this size are ignored, because shifting all retry delays is expensive. */
 const stepMs = 2_000;
 
-/** The end of a pause on the leader's clock, where it differs from the date `at` in the log. */
+/** The end of a delay on the leader's clock, where it differs from the date `at` in the log. */
 interface Moved {
   readonly at: number;
   readonly dueAt: number;
   /**
-   * The pause began under an earlier leader, and `dueAt` stands in for its date until the clock is
+   * The delay began under an earlier leader, and `dueAt` stands in for its date until the clock is
    * confirmed.
    */
   readonly isEstimate?: boolean | undefined;
@@ -59,7 +59,7 @@ class DueTimers {
     this.#moved.set(offset, { at, dueAt });
   }
 
-  /** Forgets the correction of a message's earlier pause, which may have had the same date. */
+  /** Forgets the correction of a message's earlier delay, which may have had the same date. */
   forgetMove(offset: number): void {
     this.#moved.delete(offset);
   }
@@ -147,18 +147,18 @@ export class DueMessages extends PartitionPart {
   }
 
   /**
-   * Starts the timer of a returned message. The log counts a pause from `pauseStart`, and the timer
+   * Starts the timer of a returned message. The log counts a delay from `delayStart`, and the timer
    * from `now`.
    */
   #addReturned(dueAt: number, group: number, offset: number): void {
-    const { now, pauseStart, fold } = this.leader;
+    const { now, delayStart, fold } = this.leader;
     this.#groups.get(group)?.forgetMove(offset);
 
-    const message = now === pauseStart ? undefined : fold.groups.get(group)?.scheduled.get(offset);
-    if (message === undefined || !this.#isPause(group, message)) {
+    const message = now === delayStart ? undefined : fold.groups.get(group)?.scheduled.get(offset);
+    if (message === undefined || !this.#isRetryDelay(group, message)) {
       this.#add(dueAt, group, offset);
     } else {
-      this.#move(group, message, dueAt + now - pauseStart);
+      this.#move(group, message, dueAt + now - delayStart);
     }
   }
 
@@ -242,20 +242,20 @@ export class DueMessages extends PartitionPart {
       }
     }
     if (this.leader.doubtMs > 0) {
-      this.#estimateInheritedPauses();
+      this.#estimateInheritedDelays();
     }
   }
 
-  #estimateInheritedPauses(): void {
+  #estimateInheritedDelays(): void {
     const { fold, inheritedShiftMs } = this.leader;
     this.#resetTimers((group, { offset, at, attempts }) => {
-      const isPause = attempts > 0 || fold.groups.get(group)!.retrying.has(offset);
-      return isPause ? { at, dueAt: at + inheritedShiftMs, isEstimate: true } : undefined;
+      const isRetryDelay = attempts > 0 || fold.groups.get(group)!.retrying.has(offset);
+      return isRetryDelay ? { at, dueAt: at + inheritedShiftMs, isEstimate: true } : undefined;
     });
   }
 
   /**
-   * Shifts retry pauses after a clock jump, to keep their length. Delayed first deliveries keep
+   * Shifts retry delays after a clock jump, to keep their length. Delayed first deliveries keep
    * their date.
    */
   override clockSet(byMs: number): void {
@@ -263,7 +263,7 @@ export class DueMessages extends PartitionPart {
       return;
     }
     this.#resetTimers((group, message, moved) => {
-      if (!moved?.isEstimate && !this.#isPause(group, message)) {
+      if (!moved?.isEstimate && !this.#isRetryDelay(group, message)) {
         return moved;
       }
       return { ...moved, at: message.at, dueAt: (moved?.dueAt ?? message.at) + byMs };
@@ -271,7 +271,7 @@ export class DueMessages extends PartitionPart {
   }
 
   /**
-   * Restarts the timers that have waited for a confirmed clock. Inherited pauses then get their
+   * Restarts the timers that have waited for a confirmed clock. Inherited delays then get their
    * dates back.
    */
   override doubtChanged(): void {
@@ -293,10 +293,10 @@ export class DueMessages extends PartitionPart {
   }
 
   /**
-   * Whether a message waits for a retry. Its pause is a duration, while a first delivery waits for
+   * Whether a message waits for a retry. Its delay is a duration, while a first delivery waits for
    * a date.
    */
-  #isPause(group: number, { offset, attempts }: Exception): boolean {
+  #isRetryDelay(group: number, { offset, attempts }: Exception): boolean {
     return attempts > 0 || this.leader.lastEnds.wasTemporaryNack({ group, offset });
   }
 
@@ -446,7 +446,7 @@ export class DueMessages extends PartitionPart {
    * passed.
    */
   #mayBeEarly(group: number, timers: DueTimers, message: Exception): boolean {
-    const isDate = timers.movedOf(message) === undefined && !this.#isPause(group, message);
+    const isDate = timers.movedOf(message) === undefined && !this.#isRetryDelay(group, message);
     return isDate && message.at > this.leader.earliest;
   }
 }

@@ -5,7 +5,7 @@ import { PartitionPart } from './partition-part.ts';
 
 /** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;
-/** The pause before trying again to expire messages that an uncommitted operation blocks. */
+/** The delay before trying again to expire messages that an uncommitted operation blocks. */
 const blockedMs = 64;
 
 /**

@@ -6,7 +6,7 @@ import { olderMessages } from '../topics/older-messages.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 
-/** The pause before a subscription's backfill is retried after a failed write. */
+/** The delay before a subscription's backfill is retried after a failed write. */
 const retryMs = 1_000;
 
 /**

@@ -26,7 +26,7 @@ test('a nack holds the queue for its delay, and costs no attempt', () => {
   );
 });
 
-test('the option limits the hold, but not the pause of the nacked message', () => {
+test('the option limits the hold, but not the retry delay of the nacked message', () => {
   const leader = queueOf('ab');
   assert.equal(nack(leader, 'queue', 90_000), {
     outcome: 'returned',
@@ -115,7 +115,7 @@ for (const { scope, options, hold } of holdKinds) {
     'a lower option': (leader) => define(leader, { maxHoldMs: 59_000 }),
     'removing the option': (leader) => define(leader, { maxHoldMs: 0 }),
   })) {
-    test(`${event} ends ${hold} and the pause of its message`, () => {
+    test(`${event} ends ${hold} and the retry delay of its message`, () => {
       const leader = queueOf('a', options);
       nack(leader, scope, 30_000);
       happen(leader);
@@ -220,7 +220,7 @@ test('the half life of a redriven message counts from the redrive', () => {
   expectWait(leader, 10_000);
 });
 
-test('a new leader knows no hold, but the pause of the nacked message', () => {
+test('a new leader knows no hold, but the retry delay of the nacked message', () => {
   const leader = queueOf('ab');
   nack(leader, 'queue', 60_000);
   leader.restart();

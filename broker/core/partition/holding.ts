@@ -153,7 +153,7 @@ export class Holding extends PartitionPart {
     }
 
     if (endOf(hold) <= now) {
-      // If the half life had passed before the hold, its jobs would fail again without any pause.
+      // If the half life had passed before the hold, its jobs would fail again without any delay.
       this.#end(id, hold, hold.since < hold.halfLifeAt);
       // Otherwise each nack would start another search through all of these messages.
       this.#holds.bar(id, hold.key, searchEveryMs, now);

@@ -190,15 +190,15 @@ export class LeaderState implements DispatchContext {
   }
 
   /**
-   * The date from which a pause that begins now is counted in the log. A later one would make the
+   * The date from which a delay that begins now is counted in the log. A later one would make the
    * next leader wait.
    */
-  get pauseStart(): number {
+  get delayStart(): number {
     return this.earliest || this.now;
   }
 
   /**
-   * The time to add to the end of a lease or a retry pause that an earlier leader has logged. An
+   * The time to add to the end of a lease or a retry delay that an earlier leader has logged. An
    * unconfirmed clock cannot tell how much of it is left, so it continues from the last date that
    * has certainly passed, or that the log shows.
    */

@@ -126,7 +126,7 @@ for (const scope of ['queue', 'key'] as const) {
     assert.equal(delivered, [first, first! + 1, first! + 3]);
   });
 
-  test(`the first of an ordered key pauses under the hold of a ${scope}, whatever is behind it`, () => {
+  test(`the first of an ordered key waits under the hold of a ${scope}, whatever is behind it`, () => {
     const leader = queueOf('a', ordered);
     nack(leader, scope, 60_000);
     leader.send(...many(30).map((_, index) => ({ key: 'a', ttlMs: 20_000 + 200 * index })));
@@ -247,7 +247,7 @@ test('a message gets its last chance, although each nack names the same date', (
   }
 });
 
-test('early attempts do not prolong the pause after the time that a service has named', () => {
+test('early attempts do not prolong the delay after the time that a service has named', () => {
   const leader = queueOf('a', ordered);
   const backAt = leader.now + 50_000;
   nack(leader, 'key', 50_000);

@@ -25,7 +25,7 @@ import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
 import type { PostponedMessage } from './settle-entries.ts';
 import type { Staging } from './staging.ts';
 
-/** The pause before trying again to end a rule whose time is over. */
+/** The delay before trying again to end a rule whose time is over. */
 const againMs = 1_000;
 
 /** The numbers of matches that a leader's sweep has left ready. */

@@ -90,8 +90,8 @@ const idInStream = ({ message }: PublishMessage): string => `${message.stream}/$
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
 /**
- * The pause between checks for expired dedup ids. They also stay this long, so that few log entries
- * drop them.
+ * The interval between checks for expired dedup ids. They also stay this long, so that few log
+ * entries drop them.
  */
 const dedupSweepMs = 5_000;
 
@@ -175,14 +175,15 @@ export class Publishing extends PartitionPart {
       this.leader.doubtMs === 0 && fold.packedIds?.expired(now - dedupSweepMs).next().value;
     const dedupRule = hasExpired ? {} : this.#dueRule();
 
-    // A commit ends the pause. If the entry is not committed within it, a second one does no harm.
+    // A commit ends the interval. If the entry is not committed within it, a second one does no
+    // harm.
     this.tickAt = now + dedupSweepMs;
-    const endPause = () => {
+    const endInterval = () => {
       this.tickAt = 0;
     };
     if (dedupRule) {
       const offset = this.leader.appendSweep({ dedupRule });
-      pending.add(offset, endPause, () => {});
+      pending.add(offset, endInterval, () => {});
     }
 
     const senderRule = this.#dueSenderRule();

@@ -8,7 +8,7 @@ import { returnedEntry } from './settle-entries.ts';
 
 /**
  * Resumes the expired leases that a late request acks or extends. A log entry takes back their
- * failed attempts and ends their retry pauses. After its commit the leases hold again, and the
+ * failed attempts and ends their retry delays. After its commit the leases hold again, and the
  * request is handled once more like any other. Returns whether the request must wait for that.
  */
 export function resumeLeases(

@@ -16,7 +16,7 @@ import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { settledOf } from './settle-entries.ts';
 
-/** The pause before a subscription's seek is retried after a failed write. */
+/** The delay before a subscription's seek is retried after a failed write. */
 const retryMs = 1_000;
 
 interface Slice {

@@ -129,11 +129,11 @@ test('a lease extended at the next leader stays exclusive until its new deadline
 
 const temporaryNack = { kind: 'nack', delayMs: 0, error: 'busy', temporary: true } as const;
 
-test('a temporary failure counts no attempt, and the pause grows each time in a row, whoever receives the message', () => {
+test('a temporary failure counts no attempt, and the delay grows each time in a row, whoever receives the message', () => {
   const leader = new OneQueueLeader({ maxAttempts: 1 });
   leader.send({});
-  const pauses = [0, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000];
-  for (const delayMs of pauses) {
+  const delays = [0, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000];
+  for (const delayMs of delays) {
     const [grant] = leader.receive(1);
     assert.is(grant?.lease.attempt, 1);
     const outcome = { outcome: 'returned', ...(delayMs > 0 && { delayMs }) };
@@ -146,7 +146,7 @@ test('a temporary failure counts no attempt, and the pause grows each time in a 
   }
 });
 
-test('another outcome in between resets the pause', () => {
+test('another outcome in between resets the delay', () => {
   const leader = new OneQueueLeader({ maxAttempts: 9 });
   leader.settle(leader.lease(1), temporaryNack);
   leader.settle(leader.receive(1), actions.nack);

@@ -7,7 +7,7 @@ import { backoffMs } from '../backoff.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease, LeaseHolder } from '../dispatch/lease.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
-import { retryPauseMs } from '../dispatch/retry-policy.ts';
+import { retryBackoffMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { takenBackReason } from '../groups/taken-back.ts';
 import { isFailedTry } from './activity.ts';
@@ -31,8 +31,8 @@ type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly
  * The redelivery delay after a message's second temporary nack in a row. Each further one doubles
  * it.
  */
-const temporaryNackPauseMs = 1_000;
-const temporaryNackPauseMsMax = 60_000;
+const temporaryNackDelayMs = 1_000;
+const temporaryNackDelayMsMax = 60_000;
 
 /** The last free space is kept for plain acks, which are small. */
 const noSpaceForResult = {
@@ -186,7 +186,7 @@ function act(
   } else {
     const dueAt =
       action.delayMs > 0
-        ? leader.pauseStart + action.delayMs
+        ? leader.delayStart + action.delayMs
         : retryTime(leader, lease, dispatcher.group);
     failed.push({ lease, dueAt, reason: 'nacked', error: action.error });
   }
@@ -198,12 +198,12 @@ function act(
  * once.
  */
 function retryTime(
-  { pauseStart }: LeaderState,
+  { delayStart }: LeaderState,
   lease: Lease,
   { definition, index }: DeliveryGroup,
 ): number {
-  const pauseMs = retryPauseMs(definition, index?.get(lease.offset)?.retry, lease);
-  return pauseMs > 0 ? pauseStart + pauseMs : 0;
+  const backoffDelayMs = retryBackoffMs(definition, index?.get(lease.offset)?.retry, lease);
+  return backoffDelayMs > 0 ? delayStart + backoffDelayMs : 0;
 }
 
 /** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */
@@ -384,7 +384,7 @@ function stateAfterFailure(
 }
 
 /**
- * Handles a temporary nack. The message returns at once the first time, then after a pause that
+ * Handles a temporary nack. The message returns at once the first time, then after a delay that
  * doubles.
  */
 function nackTemporarily(
@@ -395,12 +395,12 @@ function nackTemporarily(
   failed: FailedLease[],
 ): SettleOutcome {
   const { holds } = leader.rateLimits;
-  // An attempt before the time that the worker has asked for must not double the next pause.
+  // An attempt before the time that the worker has asked for must not double the next delay.
   const times = holds.isEarly(group, lease) ? 1 : leader.lastEnds.add(lease, 'temporaryNack');
-  const pauseMs =
-    times === 1 ? 0 : backoffMs(temporaryNackPauseMs, times - 2, temporaryNackPauseMsMax);
-  const longerMs = Math.max(pauseMs, delayMs);
-  const dueAt = longerMs > 0 ? leader.pauseStart + longerMs : 0;
+  const backoffDelayMs =
+    times === 1 ? 0 : backoffMs(temporaryNackDelayMs, times - 2, temporaryNackDelayMsMax);
+  const longerMs = Math.max(backoffDelayMs, delayMs);
+  const dueAt = longerMs > 0 ? leader.delayStart + longerMs : 0;
 
   failed.push({ lease, dueAt, reason: 'nacked', error, isFree: true });
   const request = hold && { scope: hold, delayMs, running: leases.size };

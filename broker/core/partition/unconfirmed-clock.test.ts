@@ -61,7 +61,7 @@ for (const { name, aheadMs, doubtMs } of doubts) {
     assert.is(leader.receive(2).length, 2);
   });
 
-  test(`leases and retry pauses keep their length under a leader that ${name}`, () => {
+  test(`leases and retry delays keep their length under a leader that ${name}`, () => {
     const leader = new OneQueueLeader({ leaseMs: 10_000 });
     const [inherited, handedOver] = leader.lease(2);
     leader.settle([inherited!], { kind: 'nack', delayMs: 10_000, error: '' });
@@ -76,7 +76,7 @@ for (const { name, aheadMs, doubtMs } of doubts) {
     assert.is(leader.receive(4).length, 4);
   });
 
-  test(`a retry pause that a leader inherits while it ${name} gets its date back at the confirmation`, () => {
+  test(`a retry delay that a leader inherits while it ${name} gets its date back at the confirmation`, () => {
     const leader = new OneQueueLeader();
     leader.settle(leader.lease(1), { kind: 'nack', delayMs: 60_000, error: '' });
     leader.now += 30_000;
@@ -116,7 +116,7 @@ test('while clocks differ, messages expire and come due by the earliest', () => 
   assert.equal([leader.group.expired, leader.group.scheduled.count], [1, 0]);
 });
 
-test('a lease or a retry pause from a leader in doubt does not last until the date of the wrong clock', () => {
+test('a lease or a retry delay from a leader in doubt does not last until the date of the wrong clock', () => {
   const leader = new OneQueueLeader({ leaseMs: 10_000 });
   leader.setClock(farMs);
   leader.doubtMs = farMs;

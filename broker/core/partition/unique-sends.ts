@@ -244,7 +244,7 @@ export class UniqueSends {
    * has just passed.
    */
   #dueAtBehind({ dueAt }: IMessage): number {
-    return Math.max(dueAt ?? 0, this.#leader.pauseStart);
+    return Math.max(dueAt ?? 0, this.#leader.delayStart);
   }
 
   /**

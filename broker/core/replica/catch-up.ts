@@ -61,7 +61,7 @@ export class CatchUp {
     return now < this.#keptUntil ? this.#position : undefined;
   }
 
-  /** Whether the pause after the last snapshot is over. */
+  /** Whether the backoff after the last snapshot is over. */
   mayFetch(isAnotherFetching: boolean): boolean {
     // Overlapping snapshots share one checkpoint, so endless retries could stop pruning for ever.
     if (this.#endedSnapshots > 0 && isAnotherFetching) {
@@ -93,7 +93,7 @@ export class CatchUp {
     }
 
     if (snapshot.stage !== 'sending') {
-      this.#pauseSnapshots(snapshot);
+      this.#backOffSnapshots(snapshot);
     }
   }
 
@@ -167,10 +167,10 @@ export class CatchUp {
   }
 
   /** Delays the next snapshot by this one's duration, once for each earlier snapshot. */
-  #pauseSnapshots({ beganAt }: SnapshotProgress): void {
+  #backOffSnapshots({ beganAt }: SnapshotProgress): void {
     const { now, settings } = this.#context;
-    const pauseMs = (now - beganAt) * this.#endedSnapshots;
-    this.#nextSnapshotAt = now + Math.min(pauseMs, settings.catchUpStallMs);
+    const delayMs = (now - beganAt) * this.#endedSnapshots;
+    this.#nextSnapshotAt = now + Math.min(delayMs, settings.catchUpStallMs);
     this.#endedSnapshots += 1;
   }
 }

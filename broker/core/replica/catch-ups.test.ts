@@ -158,7 +158,7 @@ test('a leader keeps nothing for a node whose move was cancelled', () => {
   assert.is(leader.neededFrom, nothing);
 });
 
-test('the pause between snapshots grows up to five minutes, and ends when commits need the follower', () => {
+test('the backoff between snapshots grows up to five minutes, and ends when commits need the follower', () => {
   const leader = new Leader();
   const offer = [['c', 'tooFarBehind']];
   const failAfterTwoMinutes = () =>

@@ -81,7 +81,7 @@ test('a proposal whose response was lost is repeated unchanged', () => {
   assert.equal(of(rig.read({}, 2), 'propose'), [{ type: 'propose', proposal }]);
 });
 
-test('a refused proposal is repeated after a pause, with the newest incarnation', () => {
+test('a refused proposal is repeated after a delay, with the newest incarnation', () => {
   const rig = leadingRig();
   rig.receive('c', helloFrom('c'));
   rig.receive('c', ackFrom('c', 1));

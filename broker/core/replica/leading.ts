@@ -6,7 +6,7 @@ import { Divergences } from './divergences.ts';
 import { type FollowerState, Followers, type HelloPlan } from './followers.ts';
 import { InSyncView, neededAmongSlow, nextInSync } from './in-sync-view.ts';
 import { isMember, type Member, unionOfMembers, type VersionedRecord } from './partition-record.ts';
-import { Pauses } from './pauses.ts';
+import { PausedFollowers } from './pauses.ts';
 import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { ProposalOutcome } from './replica-input.ts';
@@ -23,7 +23,7 @@ export class Leading {
   readonly view: InSyncView;
   readonly followers: Followers;
   readonly catchUps: CatchUps;
-  readonly pauses: Pauses;
+  readonly pausedFollowers: PausedFollowers;
   readonly divergences: Divergences;
   /**
    * The first offset of this epoch. Invariants: all entries that earlier leaders committed are
@@ -54,7 +54,7 @@ export class Leading {
     this.startOffset = context.log.writeEnd;
     this.#progressAt = context.now;
     this.confirms = new ConfirmRounds(context, () => this.#others());
-    this.pauses = new Pauses(context, this.view, this.followers, this.confirms);
+    this.pausedFollowers = new PausedFollowers(context, this.view, this.followers, this.confirms);
     this.divergences = new Divergences(context);
   }
 
@@ -151,7 +151,7 @@ export class Leading {
   }
 
   #planFor(node: string, hello: Hello, end: number): HelloPlan {
-    const plan = this.pauses.plan(node, hello, end, this.isServing);
+    const plan = this.pausedFollowers.plan(node, hello, end, this.isServing);
     const needsSnapshot = plan === 'replace' || end < this.#context.log.floor;
     if (plan === 'wait' || !needsSnapshot) {
       return plan;
@@ -160,7 +160,7 @@ export class Leading {
     if (!this.lacksReplicas && !this.catchUps.mayFetch(node)) {
       return 'wait';
     }
-    this.pauses.snapshotBegins(node);
+    this.pausedFollowers.snapshotBegins(node);
     return plan;
   }
 
@@ -182,7 +182,7 @@ export class Leading {
   }
 
   disconnected(node: string): void {
-    this.pauses.forget(node);
+    this.pausedFollowers.forget(node);
     this.divergences.disconnected(node);
     if (this.followers.stopSending(node)) {
       this.#changeInSync();
@@ -251,7 +251,7 @@ export class Leading {
       this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
     }
 
-    this.pauses.update();
+    this.pausedFollowers.update();
     this.#changeInSync();
     this.catchUps.update();
 
@@ -326,7 +326,7 @@ export class Leading {
   /** The nodes to which this leader sends nothing, and the reason for each. */
   #stopped(): Map<string, Stop> {
     const stops = new Map<string, Stop>();
-    for (const node of this.pauses.nodes) {
+    for (const node of this.pausedFollowers.nodes) {
       stops.set(node, { stopped: 'paused' });
     }
     for (const node of this.divergences.nodes) {
@@ -363,8 +363,8 @@ export class Leading {
 
   /** Whether the in-sync set should do without a replica whose store is full or slow. */
   #isSpared(member: Member): boolean {
-    if (this.pauses.isFull(member)) {
-      return this.pauses.isSpared(member);
+    if (this.pausedFollowers.isFull(member)) {
+      return this.pausedFollowers.isSpared(member);
     }
     return this.#context.slowNodes.has(member.node) && !isMember(this.#neededSlow, member);
   }
@@ -423,7 +423,7 @@ export class Leading {
     const { record } = this.view;
     const isSlow = ({ node }: Member) => node !== self.node && slowNodes.has(node);
     // A slow member is better than a full one, with which the partition would refuse sends.
-    const hasSpace = (member: Member) => !this.pauses.isFull(member);
+    const hasSpace = (member: Member) => !this.pausedFollowers.isFull(member);
     const working = this.followers.working(record.inSync).filter(hasSpace);
     const following = this.followers.all.filter(
       (peer) => this.#isFollowing(peer) && hasSpace(peer),

@@ -34,7 +34,7 @@ const shrinkableBytesMin = 256 * 1024;
 const retryBytes = limits.freeBytesReserve;
 
 /** The leader's decisions about followers that lack disk space. */
-export class Pauses {
+export class PausedFollowers {
   readonly #context: ReplicaContext;
   readonly #view: InSyncView;
   readonly #followers: Followers;

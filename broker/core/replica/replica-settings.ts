@@ -51,8 +51,8 @@ export function withLongerReplicaTimers(
 }
 
 /**
- * Multiplies those timeouts, and the pauses before a question is repeated. A repeated handshake
- * voids the answer to the last one, so slow nodes would never finish any.
+ * Multiplies those timeouts, and the delays before a question is repeated. A repeated handshake
+ * voids the response to the last one, so slow nodes would never finish any.
  */
 export function forSlowResponses(settings: ReplicaSettings, factor: number): ReplicaSettings {
   return {

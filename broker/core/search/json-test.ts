@@ -61,10 +61,10 @@ function* hasValue(
   const reader = new JsonReader(json);
   const walk = new PathWalk(json, path, wanted);
   while (reader.next()) {
-    if (reader.isPause) {
+    if (reader.isYieldPoint) {
       yield;
     }
-    if (reader.isPause || !walk.reaches(reader) || walk.isFound) {
+    if (reader.isYieldPoint || !walk.reaches(reader) || walk.isFound) {
       continue;
     }
     walk.examine(reader);

@@ -107,10 +107,10 @@ class WordFinder {
     yield* this.#readBytes(bytes);
     const reader = new JsonReader(bytes);
     while (this.missing.size > 0 && reader.next()) {
-      if (reader.isPause) {
+      if (reader.isYieldPoint) {
         yield;
       }
-      if (reader.isPause || !mayBeWrapped(bytes, reader.start + 1)) {
+      if (reader.isYieldPoint || !mayBeWrapped(bytes, reader.start + 1)) {
         continue;
       }
       const inner = yield* unwrapInSteps(bytes.subarray(reader.start, reader.end), 'string');

@@ -212,8 +212,8 @@ function deliveryFields(delivery: Delivery): string {
   const taken = takenBack ? `,"takenBack":${takenBack}` : '';
   const last = isLastAttempt ? ',"lastAttempt":true' : '';
   const alone = isAlone ? ',"alone":true' : '';
-  const pause = retryPauseMs ? `,"retryPauseMs":${retryPauseMs}` : '';
-  return `,"lease":"${lease}","attempt":${attempt}${leaseUntilField(leaseUntil)}${last}${alone}${pause}${taken}`;
+  const retryDelay = retryPauseMs ? `,"retryPauseMs":${retryPauseMs}` : '';
+  return `,"lease":"${lease}","attempt":${attempt}${leaseUntilField(leaseUntil)}${last}${alone}${retryDelay}${taken}`;
 }
 
 export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText): Buffer {

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientSymptom, takeoversMin } from '../../../proto/diagnosis/client-causes.ts';
 import { ageWords } from '../../../proto/diagnosis/words.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
@@ -298,7 +298,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
     counts.recordProblem(takeovers.problem);
     const delayMs = (takeovers.count - takeoversMin + 1) * damping.stepMs;
-    await pause(Math.min(delayMs, damping.delayMsMax), undefined, { ref: false });
+    await sleep(Math.min(delayMs, damping.delayMsMax), undefined, { ref: false });
   }
 
   #connected(user: string, id: string): Client | undefined {

@@ -3,7 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { GroupConsumer } from '../../router/groups/group-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import type { SharedSubscription } from '../../router/mqtt/shared-subscriptions.ts';
-import { pause, systemAfter } from '../../runtime/time/clock.ts';
+import { sleep, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { MessageSupplier } from './outbox.ts';
@@ -170,7 +170,7 @@ export class SharedConsumer implements MessageSupplier {
       counts.recordProblem(
         `${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`,
       );
-      await pause(systemAfter, retryMs, signal);
+      await sleep(systemAfter, retryMs, signal);
     }
     this.#isReceiving = false;
     this.pump();
@@ -280,7 +280,7 @@ export class SharedConsumer implements MessageSupplier {
       );
       return;
     }
-    // Without a pause, a leader of 0.3.0 would offer the message to this member again and again.
+    // Without a delay, a leader of 0.3.0 would offer the message to this member again and again.
     const nack = [
       {
         lease,

@@ -1,6 +1,6 @@
 // The listener for clients of Amazon SQS. It shares REST's server, and so its rules for TLS,
 // connections and uploads.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sqsConsumerPrefix } from '../../../proto/diagnosis/sqs-workers.ts';
@@ -266,7 +266,7 @@ class Exchange {
 
   /** Runs `attempt`, and repeats it for a while if a partition has no leader. */
   async #holding<T>(attempt: () => Promise<T>, isRepeatable: boolean): Promise<T> {
-    for (let until: number | undefined; ; await pause(retryMs)) {
+    for (let until: number | undefined; ; await sleep(retryMs)) {
       try {
         return await attempt();
       } catch (error) {

@@ -10,7 +10,7 @@ const expectedCodes = [
   'outcome_unknown',
   'shutting_down',
 ];
-const logPauseMs = 60_000;
+const logIntervalMs = 60_000;
 
 /** Counts the examiner's own failures, and logs at most one per minute for each kind of task. */
 export class ExaminerFailures {
@@ -24,7 +24,7 @@ export class ExaminerFailures {
     }
 
     this.count += 1;
-    if (steadyNow - (this.#loggedAt.get(task) ?? Number.NEGATIVE_INFINITY) >= logPauseMs) {
+    if (steadyNow - (this.#loggedAt.get(task) ?? Number.NEGATIVE_INFINITY) >= logIntervalMs) {
       this.#loggedAt.set(task, steadyNow);
       this.log?.error({ task, ...withoutText(error), failures: this.count }, 'the examiner failed');
     }

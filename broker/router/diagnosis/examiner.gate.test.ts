@@ -278,16 +278,16 @@ for (const [title, historyMs, then] of [
   );
 }
 
-test('a queue keeps its last five incidents for three days, and a short pause ends none', () =>
+test('a queue keeps its last five incidents for three days, and a short gap ends none', () =>
   withQueue(async (q, rig) => {
     await rig.router.updateQueue(ann, 'q', { lateAfterMs: 1_000 });
     await q.pass(60_000);
-    const beLate = async (pauseMs: number) => {
+    const beLate = async (gapMs: number) => {
       await q.send(1);
       await q.pass(5_000);
       await q.work(1, undefined, 10);
       await q.pass(5_000);
-      await q.pass(pauseMs);
+      await q.pass(gapMs);
     };
 
     await beLate(5_000);

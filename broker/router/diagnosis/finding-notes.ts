@@ -14,7 +14,7 @@ import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
-import { apparentStart, pauseMsMax } from '../../core/diagnosis/effect-starts.ts';
+import { apparentStart, gapMsMax } from '../../core/diagnosis/effect-starts.ts';
 import {
   culpritWords,
   failureWords,
@@ -97,7 +97,7 @@ export class GroupAnnotations {
     const dates = this.#datedErrors.filter((count) => count.id === id);
     const firstAt = dates.length > 0 ? Math.min(...dates.map((one) => one.firstAt!)) : undefined;
     const recordedAt = this.#recordOf('failing')?.since ?? -Infinity;
-    const isLater = firstAt !== undefined && firstAt > recordedAt + pauseMsMax;
+    const isLater = firstAt !== undefined && firstAt > recordedAt + gapMsMax;
 
     const since = isLater ? firstAt : this.#startOf('failing');
     return { effect: 'failing', since, summary: kind === 'error' ? summary : undefined };

@@ -187,7 +187,7 @@ scenario('0 turns lateness and the early warning off', { lateAfterMs: 0 }, async
   assert.is((await rig.router.getQueue(ann, 'q')).options.lateAfterMs, 0);
 });
 
-scenario('a delay and the pause of a retry are no wait', { lateAfterMs: 10_000 }, async (rig) => {
+scenario('a delay and the backoff of a retry are no wait', { lateAfterMs: 10_000 }, async (rig) => {
   const { router, clock } = rig;
   await rig.send(1, { dueAt: clock.now() + 60_000 });
   await rig.send(1);

@@ -6,10 +6,10 @@ import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { CatalogService } from '../directory.ts';
 
 /**
- * The pause between two looks at a target is this part of the time since the last move, but at
+ * The interval between two checks of a target is this part of the time since the last move, but at
  * least a second.
  */
-const pause = { part: 0.02, msMin: 1_000 };
+const interval = { part: 0.02, msMin: 1_000 };
 
 /** The monotonic time of each group's next check. */
 const nextChecks = new WeakMap<DeliveryGroup, number>();
@@ -31,7 +31,7 @@ export function watchTargets(catalog: CatalogService, runner: QueueRunner): void
       }
       nextChecks.set(
         group,
-        runtime.steadyNow + Math.max(pause.msMin, pause.part * (runtime.now - lastAt)),
+        runtime.steadyNow + Math.max(interval.msMin, interval.part * (runtime.now - lastAt)),
       );
     };
     isEmptiedByHand(catalog, group.definition.deadTo ?? '').then(end, () => end(false));

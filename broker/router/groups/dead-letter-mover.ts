@@ -64,7 +64,7 @@ function startSweeps(catalog: CatalogService, runner: QueueRunner): void {
     }
     moves.set(group, { ...moves.get(group), resumeAt: Number.POSITIVE_INFINITY });
     const unfit: string[] = [];
-    // Each sweep reads the unfit letters again, so many of them make the pause longer.
+    // Each sweep reads the unfit letters again, so many of them make the interval longer.
     const end = (reason = unfit[0]) =>
       moves.set(group, {
         reason,

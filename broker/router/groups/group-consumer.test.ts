@@ -81,7 +81,7 @@ test('retries end after their time, with one warning', async () => {
   );
 });
 
-test('a shutdown ends the pause, and one last try follows', async () => {
+test('a shutdown ends the backoff, and one last try follows', async () => {
   const stop = new AbortController();
   const after = () => {
     queueMicrotask(() => stop.abort());

@@ -4,7 +4,7 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { type After, pause, systemAfter } from '../../runtime/time/clock.ts';
+import { type After, sleep, systemAfter } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type {
   Delivery,
@@ -28,7 +28,7 @@ export interface ConsumerTools {
 }
 
 const retryForMsDefault = 3_000;
-const retryPauseMs = { first: 50, max: 500 };
+const retryDelayMs = { first: 50, max: 500 };
 /**
  * After these errors no lease is left: the group was deleted, or the leader released the consumer's
  * messages.
@@ -127,7 +127,7 @@ export class GroupConsumer {
       }
       // All consumers of a listener may wait on this signal at once.
       setMaxListeners(0, stopping);
-      await pause(after, backoffMs(retryPauseMs.first, retries, retryPauseMs.max), stopping);
+      await sleep(after, backoffMs(retryDelayMs.first, retries, retryDelayMs.max), stopping);
     }
   }
 

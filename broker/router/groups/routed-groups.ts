@@ -26,7 +26,7 @@ import {
 import type { Action, Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
-import { retryPauseMs } from '../../core/dispatch/retry-policy.ts';
+import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import type {
@@ -37,7 +37,7 @@ import type {
   TakenBack,
 } from '../../core/partition/partition-input.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
-import { pause } from '../../runtime/time/clock.ts';
+import { sleep } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';
@@ -409,7 +409,7 @@ export class RoutedGroups implements GroupCalls {
         (_, at) => 'error' in results[at]! && results[at].error.code === 'partition_unavailable',
       );
       if (leases.length > 0) {
-        await pause(runtime.after, releaseRetryMs);
+        await sleep(runtime.after, releaseRetryMs);
       }
     }
   }
@@ -474,7 +474,7 @@ export class RoutedGroups implements GroupCalls {
     delivery.leaseUntil = lease.deadline;
     delivery.isAlone = isAlone;
     delivery.isLastAttempt = lease.attempt >= (message.retry?.maxAttempts || options.maxAttempts!);
-    delivery.retryPauseMs = retryPauseMs(options, message.retry, lease) || undefined;
+    delivery.retryPauseMs = retryBackoffMs(options, message.retry, lease) || undefined;
 
     if (takenBack) {
       delivery.takenBack = takenBack;

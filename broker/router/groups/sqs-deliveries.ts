@@ -28,8 +28,8 @@ const browsing = {
   state: 'dead',
   until: { rows: 200, looks: 200, bytes: 256 * 1024 },
 } as const;
-/** The pause after a page of dead letters that had none to return. */
-const searchPauseMs = 1_000;
+/** The delay after a page of dead letters that had none to return. */
+const searchDelayMs = 1_000;
 
 type Search = Readonly<Record<'from' | 'resumeAt', number>>;
 
@@ -133,14 +133,14 @@ export class SqsDeliveries {
     if (runtime.steadyNow < resumeAt) {
       return false;
     }
-    searches.set(port.partition, { from, resumeAt: runtime.steadyNow + searchPauseMs });
+    searches.set(port.partition, { from, resumeAt: runtime.steadyNow + searchDelayMs });
     const page = await port.query({ ...browsing, group, from });
     const offsets = page.rows.filter(hasAttemptsLeft).map(({ offset }) => offset);
     const redrive = { type: 'redrive', group, offsets, keepsAttempts: true, by } as const;
     // A full queue refuses them. A later receive tries again.
     const hasReturned = offsets.length > 0 && (await port.request(redrive)).type === 'done';
-    const pauseMs = hasReturned ? 0 : searchPauseMs;
-    searches.set(port.partition, { from: page.next ?? 0, resumeAt: runtime.steadyNow + pauseMs });
+    const delayMs = hasReturned ? 0 : searchDelayMs;
+    searches.set(port.partition, { from: page.next ?? 0, resumeAt: runtime.steadyNow + delayMs });
     return hasReturned;
   }
 

@@ -179,7 +179,7 @@ scenario(
 );
 
 scenario(
-  'an SQS worker may pause a retry, but not renew a short lease for ever',
+  'an SQS worker may delay a retry, but not renew a short lease for ever',
   async ({ queue, why, clock, router }) => {
     await queue('q', 1);
     const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'sqs 10.0.0.1' };

@@ -131,7 +131,7 @@ export interface Delivery extends StoredMessage {
   /** Whether a failure of this delivery makes the message a dead letter. */
   readonly isLastAttempt?: boolean | undefined;
   /**
-   * The pause that retry options put after this delivery if it fails. Undefined if no retry delay
+   * The delay that retry options put after this delivery if it fails. Undefined if no retry delay
    * is set.
    */
   readonly retryPauseMs?: number | undefined;

@@ -5,7 +5,7 @@ import type { ChangedInbox, InboxChange } from '../../core/partition/partition-i
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { InboxRead } from '../../runtime/queries/partition-query.ts';
-import { pause } from '../../runtime/time/clock.ts';
+import { sleep } from '../../runtime/time/clock.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
@@ -127,7 +127,7 @@ export class InboxPort {
           this.#watchers.get(session)?.();
         }
       } else {
-        await pause(this.#runtime.after, pollAgainMs);
+        await sleep(this.#runtime.after, pollAgainMs);
       }
     }
     this.#isPolling = false;

@@ -70,9 +70,9 @@ interface PendingPublish {
 }
 
 const defaultContentType = 'application/octet-stream';
-/** The pause between attempts to publish to a topic that is being deleted. */
+/** The delay between attempts to publish to a topic that is being deleted. */
 const deletionRetryMs = 200;
-/** The pause between two tries to create a topic at a full quota. */
+/** The delay between two tries to create a topic at a full quota. */
 const quotaRetryMs = 2_000;
 
 /** The router's calls for MQTT. They take topic names and filters as the client wrote them. */

@@ -20,8 +20,8 @@ import type { PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import { fillerOf, type StoredBytesUse } from './full-quotas.ts';
 
-/** The pause between two counts of the stored bytes. */
-const countPauseMs = 500;
+/** The interval between two counts of the stored bytes. */
+const countIntervalMs = 500;
 /** How long a count waits to learn the members of `$share` groups. */
 const membersMs = 2_000;
 
@@ -73,7 +73,7 @@ export class UserQuotas {
     this.#countAt = Number.POSITIVE_INFINITY;
     // A failed read of the store is tried again by the next count.
     void Promise.allSettled([this.countBytes()]).then(() => {
-      this.#countAt = runtime.steadyNow + countPauseMs;
+      this.#countAt = runtime.steadyNow + countIntervalMs;
     });
   }
 

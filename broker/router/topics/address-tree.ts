@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { countBefore } from '../../../proto/binary-search.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -186,7 +186,7 @@ export class AddressTree {
       if (runtime.steadyNow - this.#askedAt > times.readMs || runtime.notServing !== undefined) {
         break;
       }
-      await pause(Math.min(busyMs / 2, times.waitMs));
+      await sleep(Math.min(busyMs / 2, times.waitMs));
       restedAt = runtime.steadyNow;
     }
     this.#readers.delete(port);

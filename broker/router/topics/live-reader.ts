@@ -19,7 +19,7 @@ import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { RetainedScan, wildcardTopics } from './read-retained.ts';
-import { pauseAfter, retrying } from './retry.ts';
+import { backOff, retrying } from './retry.ts';
 
 export interface LiveMessage extends StoredMessage {
   readonly partition: number;
@@ -518,7 +518,7 @@ class PartitionTail {
       const page = await this.#read().catch(() => undefined);
       failures = page === undefined ? failures + 1 : 0;
       if (page === undefined) {
-        await pauseAfter(this.#runtime, failures);
+        await backOff(this.#runtime, failures);
       } else {
         this.#advance(page);
         if (this.position! < page.end) {

@@ -10,7 +10,7 @@ import type { CatalogService } from '../directory.ts';
 import type { SendResult } from '../messages/message-types.ts';
 import { refusal, resultOf } from '../messages/send-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { asBrokerError, isTemporary, pauseAfter } from './retry.ts';
+import { asBrokerError, backOff, isTemporary } from './retry.ts';
 
 /** The origin of an MQTT message. It decides what the message does at a full quota. */
 export type PublishOrigin = 'mqtt3' | 'mqtt5' | 'will';
@@ -263,7 +263,7 @@ export class PublishQueue {
    */
   async #recover(batch: readonly QueuedMessage[], failures: number): Promise<void> {
     const { runtime } = this.#catalog;
-    await pauseAfter(runtime, failures);
+    await backOff(runtime, failures);
     // The partition may lack a topic that another node has just created.
     await this.#port.applyCatalog(runtime.catalog.log.highWatermark - 1).catch(() => undefined);
     for (const queued of batch) {

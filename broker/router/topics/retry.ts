@@ -2,7 +2,7 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
-import { pause } from '../../runtime/time/clock.ts';
+import { sleep } from '../../runtime/time/clock.ts';
 
 /**
  * Whether an error ends without anybody's help, such as a missing leader. A reached limit or quota
@@ -29,9 +29,9 @@ export function ignoreRefusal(error: unknown): undefined {
  * Waits before a retry: not at all after the first failure in a row, then from 20 ms up to half a
  * second.
  */
-export async function pauseAfter({ after }: NodeRuntime, failures: number): Promise<void> {
+export async function backOff({ after }: NodeRuntime, failures: number): Promise<void> {
   if (failures > 1) {
-    await pause(after, backoffMs(20, failures - 2, 500));
+    await sleep(after, backoffMs(20, failures - 2, 500));
   }
 }
 
@@ -55,6 +55,6 @@ export async function retrying<T>(
         throw error;
       }
     }
-    await pauseAfter(runtime, failures);
+    await backOff(runtime, failures);
   }
 }

@@ -6,7 +6,7 @@ import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Membership } from '../membership/membership.ts';
 
-/** Pause between two attempts to raise the cluster's feature level after an upgrade. */
+/** Delay between two attempts to raise the cluster's feature level after an upgrade. */
 const retryMs = 1_000;
 
 export interface LevelNode {

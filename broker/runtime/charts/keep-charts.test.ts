@@ -87,7 +87,7 @@ test('the replicas of a lane ask their leaders for the history one at a time, on
   };
   const after = (ms: number, callback: () => void) => {
     if (ms < 1_000) {
-      setImmediate(callback); // Pauses end at once, and timeouts never.
+      setImmediate(callback); // Delays end at once, and timeouts never.
     }
     return () => {};
   };

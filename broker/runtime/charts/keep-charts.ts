@@ -5,7 +5,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import { chartCopyQuery } from '../queries/carried-queries.ts';
 import type { QueryResults } from '../queries/partition-query.ts';
-import { type Clock, pause, withinTime } from '../time/clock.ts';
+import { type Clock, sleep, withinTime } from '../time/clock.ts';
 import {
   decodeCharts,
   encodeCharts,
@@ -18,9 +18,9 @@ const trimMs = 10_000;
 /** The most memory for the chart data of all replicas on a node. */
 const bytesMax = 48_000_000;
 /**
- * A replica asks its leader for the chart data so often, with pauses and timeouts of so many ms.
+ * A replica asks its leader for the chart data so often, with delays and timeouts of so many ms.
  */
-const asking = { times: 120, pauseMs: 250, timeoutMs: 5_000 };
+const asking = { times: 120, delayMs: 250, timeoutMs: 5_000 };
 
 /**
  * Keeps the chart data of a node's replicas across restarts. `close` saves it in the data
@@ -58,7 +58,7 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
       }
     }
     while (!closed.signal.aborted && shortenLargest(allCharts())) {
-      await pause(runtime.after, 1, closed.signal);
+      await sleep(runtime.after, 1, closed.signal);
     }
   });
   const fetchCharts = chartsFetcher(runtime, closed.signal);
@@ -164,7 +164,7 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
       if (await attempt) {
         return;
       }
-      await pause(runtime.after, asking.pauseMs, signal);
+      await sleep(runtime.after, asking.delayMs, signal);
     }
   };
 }

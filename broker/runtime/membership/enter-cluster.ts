@@ -18,7 +18,7 @@ import {
   storeOfAnotherNode,
 } from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
-import { type After, type Clock, pause } from '../time/clock.ts';
+import { type After, type Clock, sleep } from '../time/clock.ts';
 import type { NodeClock } from '../time/node-clock.ts';
 import { ClusterFull } from './node-limit.ts';
 import { adoptedRecords } from './stored-cluster.ts';
@@ -46,7 +46,7 @@ export interface ClusterOptions extends AdmissionSettings {
 }
 
 /**
- * Pause between attempts to register a node name that is taken. The holder may be dead, with a
+ * Delay between attempts to register a node name that is taken. The holder may be dead, with a
  * session yet to expire.
  */
 const takenAgainMs = 500;
@@ -116,7 +116,7 @@ export async function registerNode(
             `A node at ${outcome.by.address} is called ${name}, too.`,
           );
         }
-        await pause(after, takenAgainMs);
+        await sleep(after, takenAgainMs);
     }
   }
 }

@@ -69,7 +69,7 @@ export interface MembershipOptions extends NodeBasics {
 type OwnSpace = Pick<SpaceWatch, 'isFull' | 'freeBytes'>;
 
 const reportMs = 300;
-/** The pause between reports without news. The controller forgets a report after 2 s. */
+/** The interval between reports without news. The controller forgets a report after 2 s. */
 const calmReportMs = 900;
 /** For this long after trouble or a change in the cluster, every report counts as news. */
 const newsMs = 3_000;

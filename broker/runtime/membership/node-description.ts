@@ -165,7 +165,7 @@ export function nodeReport(
     if (isServing) {
       replicaBytes.set(partition, log.retainedBytes);
     }
-    const { nodes = [] } = leading?.pauses ?? {};
+    const { nodes = [] } = leading?.pausedFollowers ?? {};
     if (nodes.length > 0) {
       paused.set(partition, nodes);
     }

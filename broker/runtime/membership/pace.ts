@@ -12,7 +12,7 @@ import type { SyncTimer } from '../store/sync-timer.ts';
 import { tickMs } from '../time/ticker.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 
-/** The pause between the test writes to an idle store. */
+/** The interval between the test writes to an idle store. */
 const testWriteMs = 500;
 /** The time that a write to a healthy store may take on a starved node. */
 const starvedSyncMs = 1_000;

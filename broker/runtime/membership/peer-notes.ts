@@ -1,7 +1,7 @@
 import type { ClientAddresses } from './node-description.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
-/** The pause before a peer that has not told its address is asked again. */
+/** The delay before a peer that has not reported its address is asked again. */
 const askAgainMs = 1_000;
 
 /**

@@ -13,7 +13,7 @@ import {
 } from '../../core/reach/surroundings.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import { type After, pause } from '../time/clock.ts';
+import { type After, sleep } from '../time/clock.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 import type { Leaders } from './leaders.ts';
 import type { SpeedMonitor } from './pace.ts';
@@ -155,7 +155,7 @@ export class Reach {
       if (!isStarting() || clock.steady() > deadline) {
         break;
       }
-      await pause(after, startPollMs);
+      await sleep(after, startPollMs);
     }
     this.#stage = 'watching';
   }

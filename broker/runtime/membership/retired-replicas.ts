@@ -56,9 +56,9 @@ interface RetiringTools {
 const checkIntervalMs = 1_000;
 /** The time between two comparisons of a retired replica with its leader's log. */
 const showMs = 10_000;
-/** An attempt to delete reads all records, so the attempts pause for this share of `keepMs`. */
-const pauseShare = 1 / 30;
-const pauseMsMax = 60_000;
+/** An attempt to delete reads all records, so the next one waits for this share of `keepMs`. */
+const delayShare = 1 / 30;
+const delayMsMax = 60_000;
 /** Timeout for the leader's confirmation. */
 const confirmMs = 5_000;
 
@@ -183,7 +183,7 @@ export class RetiredReplicas {
         );
       }
     }
-    this.#deleteAt = clock.steady() + Math.min(keepMs * pauseShare, pauseMsMax);
+    this.#deleteAt = clock.steady() + Math.min(keepMs * delayShare, delayMsMax);
   }
 
   /** Deletes a replica, if the leader confirms this record and nothing has changed meanwhile. */

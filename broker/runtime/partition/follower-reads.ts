@@ -5,10 +5,10 @@ interface WaitingRead {
   readonly begin: () => Promise<unknown>;
 }
 
-const pauseMsMax = 1_000;
+const delayMsMax = 1_000;
 
 /**
- * Throttles the reads for lagging followers: one at a time on the node, each followed by a pause as
+ * Throttles the reads for lagging followers: one at a time on the node, each followed by a delay as
  * long as the read. Refilling an empty node thus leaves half of the store's time to clients,
  * however slow the machine is.
  */
@@ -56,7 +56,7 @@ export class FollowerReads {
     const [next] = this.#waiting.splice(Math.max(0, urgent), 1) as [WaitingRead];
     const begunAt = this.#clock.steady();
     next.begin().then(() => {
-      const tookMs = Math.min(this.#clock.steady() - begunAt, pauseMsMax);
+      const tookMs = Math.min(this.#clock.steady() - begunAt, delayMsMax);
       const goOn = () => {
         this.#isBusy = false;
         this.#next();

@@ -31,19 +31,19 @@ import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, pause, withinTime } from '../time/clock.ts';
+import { type After, sleep, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportReplica } from './report-store.ts';
 import { catalogText, fullText, notKeptText, restoredText, waitText } from './wait-text.ts';
 
-/** Pause between two looks of a waiting node at the coordinator. */
+/** Interval at which a waiting node polls the coordinator. */
 const pollMs = 500;
 /**
  * A changed commit position is stored within this time (docs/internals/replication.md, rule 12).
  */
 const commitsMs = 1_000;
 const stampMs = 1_000;
-/** Pause between two attempts to keep old copies aside. Each attempt reads them whole. */
+/** Delay between two attempts to export old replicas. Each attempt reads them whole. */
 const keepAgainMs = 10_000;
 
 /**
@@ -165,7 +165,7 @@ export class Admission {
         this.#say(fullText);
       }
       if (verdict !== 'adopt' || !isDone) {
-        await pause(after, pollMs);
+        await sleep(after, pollMs);
       }
     }
   }
@@ -484,7 +484,7 @@ export class Admission {
       this.#say(notKeptText(partitions, error.message)),
     );
     if (file === undefined) {
-      return pause(after, keepAgainMs);
+      return sleep(after, keepAgainMs);
     }
     events.record('copies_set_aside', { partitions: partitions.join(', '), file });
     await store.remove(partitions);

@@ -16,7 +16,7 @@ import type { CatalogExtension, RecoveredStore } from '../../core/recovery/timel
 import { storedCluster } from '../membership/stored-cluster.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type CommitMetadata, replicasOf, StoreMetadata } from '../store/store-notes.ts';
-import { type After, pause } from '../time/clock.ts';
+import { type After, sleep } from '../time/clock.ts';
 
 const paddingAtOnce = 10_000;
 const removeAgainMs = 1_000;
@@ -170,7 +170,7 @@ export class MemberStore {
       if (this.holds(partition)) {
         return false;
       }
-      await pause(after, removeAgainMs);
+      await sleep(after, removeAgainMs);
     }
     return true;
   }

@@ -14,7 +14,7 @@ import {
 } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
-import { type After, pause } from '../time/clock.ts';
+import { type After, sleep } from '../time/clock.ts';
 import { moveText } from './wait-text.ts';
 
 export interface RecoveryOptions extends OperatorFacts {
@@ -156,7 +156,7 @@ async function collectReports(
   let reports: readonly StoreReport[] = [];
   let said = '';
   for (let waitedMs = 0; ; waitedMs += pollMs) {
-    await pause(after, pollMs);
+    await sleep(after, pollMs);
     const view = await inspect(calls);
     const { announcements } = view;
     if (view.request?.id !== request.id) {

@@ -2,7 +2,7 @@ import { isMember, type VersionedRecord } from '../../core/replica/partition-rec
 import type { EventLog } from '../events/event-log.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type After, pause } from '../time/clock.ts';
+import { type After, sleep } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 
 interface DoubtTools {
@@ -44,7 +44,7 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
       events.record('log_cut', { partition, entries: end - floor, reason });
       break;
     }
-    await pause(after, askAgainMs);
+    await sleep(after, askAgainMs);
   }
   // If the disk is full, a later write of the metadata catches up.
   const doubtful = store.metadata.doubtful.filter((other) => other !== partition);

@@ -12,7 +12,7 @@ import { nextCronTime } from './cron-times.ts';
  * waiting long.
  */
 const runsMax = 100;
-/** The pause of a partition's schedules after a round in which no run succeeded. */
+/** The backoff of a partition's schedules after a round in which no run succeeded. */
 const retryMs = 500;
 /**
  * The most schedule events that a node reports per minute, so that they cannot flood its event log.

@@ -41,7 +41,7 @@ export const maintenanceDefaults: MaintenanceSettings = {
   sweepOffsets: 1_000,
 };
 
-/** The longest pause between two looks for due checkpoints and trims. */
+/** The longest interval between two checks for due checkpoints and trims. */
 const passMsMax = 500;
 /** When disk space is low, the history keeps at most its default size divided by this. */
 const shortHistory = 32;
@@ -61,7 +61,7 @@ const garbageMs = 10_000;
  * after `waitMs`.
  */
 const largeCheckpoint = { bytes: 256 * 1024, bytesPerEntry: 16 * 1024, waitMs: 300_000 };
-/** The minimum pause before the next periodic scan for topic messages that can be deleted. */
+/** The minimum delay before the next periodic scan for topic messages that can be deleted. */
 const sweepMs = 30_000;
 /**
  * After a scan for deletable topic messages, the next periodic one waits at least this many times
@@ -69,7 +69,7 @@ const sweepMs = 30_000;
  */
 const sweepShare = 20;
 /**
- * The longest pause between two periodic scans. A scan during which the node was frozen seems to
+ * The longest interval between two periodic scans. A scan during which the node was frozen seems to
  * have taken long.
  */
 const sweepMsMax = 3_600_000;

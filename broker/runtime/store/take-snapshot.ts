@@ -2,7 +2,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/room-for-entries.ts';
-import { type After, pause } from '../time/clock.ts';
+import { type After, sleep } from '../time/clock.ts';
 import { ignoreFullDisk } from './journal.ts';
 import { type SnapshotChunk, storeChunks } from './snapshot.ts';
 import { remeasureFraction, type SpaceWatch } from './space-watch.ts';
@@ -57,7 +57,7 @@ export async function takeSnapshot(
 
   // The store refuses other writes to the partition until the installation is cancelled.
   while (!(await storage.truncate(partition, 0).then(() => true, ignoreFullDisk))) {
-    await pause(after, cancelAgainMs);
+    await sleep(after, cancelAgainMs);
   }
   return { ...emptyLog, ...(cancelledFreeBytes !== undefined && { cancelledFreeBytes }) };
 }

@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type After, pause, withinTime } from './clock.ts';
+import { type After, sleep, withinTime } from './clock.ts';
 
 /** Timers that fire only when the test says so. */
 function manualTimers() {
@@ -89,11 +89,11 @@ for (const end of [
   });
 }
 
-test('a pause ends when its time is up or its signal aborts', async () => {
+test('a sleep ends when its time is up or its signal aborts', async () => {
   const { after, fire, delays } = manualTimers();
   const abort = new AbortController();
-  const whole = pause(after, 10);
-  const aborted = pause(after, 20, abort.signal);
+  const whole = sleep(after, 10);
+  const aborted = sleep(after, 20, abort.signal);
   assert.equal(delays(), [10, 20]);
   abort.abort();
   await aborted;

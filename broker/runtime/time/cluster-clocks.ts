@@ -1,6 +1,6 @@
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { EventLog } from '../events/event-log.ts';
-import { type After, pause } from './clock.ts';
+import { type After, sleep } from './clock.ts';
 import { formatClockSpan } from './clock-gap.ts';
 import { agree, isMost, machineOffsetOf, offsetOf, type PeerClock } from './compare-clocks.ts';
 import type { NodeClock } from './node-clock.ts';
@@ -106,7 +106,7 @@ export class ClusterClocks {
     const deadline = clock.steady() + startMs;
     this.check();
     while (!clock.isConfirmed && hasPeers() && clock.steady() < deadline) {
-      await pause(this.#tools.after, startPollMs);
+      await sleep(this.#tools.after, startPollMs);
     }
   }
 

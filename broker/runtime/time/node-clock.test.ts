@@ -373,7 +373,7 @@ test('two nodes of five that agree have no doubt, although nothing is confirmed'
   assert.equal([n1.range, n1.clock.isConfirmed], [[0, 0], false]);
 });
 
-test('old heartbeats after a pause neither move the time of a node nor accuse its peers', () => {
+test('old heartbeats after a stall neither move the time of a node nor accuse its peers', () => {
   const cluster = new Cluster(3);
   const [n1] = cluster.startAll();
   n1.delayMs = 8_000;

@@ -25,7 +25,7 @@ const peerJitterMs = 500;
  */
 const lastingMs = 60_000;
 /**
- * How long heartbeats must show another time before a node takes it. After a pause, a node first
+ * How long heartbeats must show another time before a node takes it. After a stall, a node first
  * reads old ones.
  */
 const steadyOfferMs = 2_000;

@@ -1,4 +1,4 @@
-import { type After, pause, withinTime } from '../time/clock.ts';
+import { type After, sleep, withinTime } from '../time/clock.ts';
 import {
   type Notice,
   repeatMs,
@@ -8,7 +8,7 @@ import {
 } from './watch-calls.ts';
 
 const timeoutMs = 2 * repeatMs;
-/** The pause after a watch could not be started. */
+/** The delay after a watch could not be started. */
 const retryMs = 500;
 
 export interface LinkOwner {
@@ -79,7 +79,7 @@ export class WatchLink {
       } else {
         this.#led = [];
         owner.onNotices([]);
-        await pause(owner.after, retryMs, closed);
+        await sleep(owner.after, retryMs, closed);
       }
     }
   }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../../tui/client/client.ts';
 import {
   describeSends,
@@ -97,7 +97,7 @@ export async function stormThrough(
   try {
     await interruptAtRandom({ ...stormed, interrupt }, ledger, interruptions, new Random(seed));
     // No fault interrupts these sends.
-    await pause(neighbourSeconds * 1_000);
+    await sleep(neighbourSeconds * 1_000);
   } finally {
     sends = await neighbour.stop();
     stop.abort();

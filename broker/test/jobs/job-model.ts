@@ -199,13 +199,13 @@ export class JobModel {
     this.end(job, this.options.expiredTo === 'dead' ? 'dead' : 'expired');
   }
 
-  /** Counts a failed attempt of a leased job. `delayMs` replaces the pause of the retry options. */
+  /** Counts a failed attempt of a leased job. `delayMs` replaces the delay of the retry options. */
   fail(job: Job, delayMs = 0): void {
     job.attempts += 1;
     job.failedAt = this.now;
     job.waitedUnder = undefined;
     job.isPostponed = false;
-    const [least, most] = delayMs > 0 ? [delayMs, delayMs] : this.#retryPause(job);
+    const [least, most] = delayMs > 0 ? [delayMs, delayMs] : this.#retryDelay(job);
     if (job.attempts >= (job.maxAttempts ?? this.options.maxAttempts!)) {
       this.end(job, 'dead');
     } else if (this.hasSuccessor(job)) {
@@ -214,15 +214,15 @@ export class JobModel {
       job.state = most > 0 ? 'scheduled' : 'ready';
       const scheduled = this.leader.group.scheduled.get(job.offset);
       job.dueAt = scheduled && !scheduled.isPostponed ? scheduled.at : this.now + least;
-      const pauseMs = job.dueAt - this.now;
+      const waitMs = job.dueAt - this.now;
       assert.ok(
-        pauseMs >= least && pauseMs <= most,
-        `${job.offset} pauses for ${pauseMs} ms, not ${least} to ${most}`,
+        waitMs >= least && waitMs <= most,
+        `${job.offset} pauses for ${waitMs} ms, not ${least} to ${most}`,
       );
     }
   }
 
-  #retryPause(job: Job): [least: number, most: number] {
+  #retryDelay(job: Job): [least: number, most: number] {
     if (job.retryDelayMs) {
       return [job.retryDelayMs, job.retryDelayMs];
     }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
 import { slowly } from '../rig/wait-until.ts';
 import { outputFits } from './output-fits.ts';
@@ -55,6 +55,6 @@ async function runUntilSettled(
     ) {
       return ran;
     }
-    await pause(500);
+    await sleep(500);
   }
 }

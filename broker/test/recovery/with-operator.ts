@@ -2,7 +2,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { commandsOf } from '../readme/document-commands.ts';
@@ -17,8 +17,8 @@ import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/with-zookeeper.ts'
 
 const program = resolve('dist/tui/main.js');
 const queues = Array.from({ length: 16 }, (_, index) => `q${index}`);
-/** The pause between two rounds of `keepBusy`, which leaves CPU for the commands under test. */
-const busyPauseMs = 500;
+/** The delay between two rounds of `keepBusy`, which leaves CPU for the commands under test. */
+const busyDelayMs = 500;
 
 /** One `chasqui serve`. */
 export class Served {
@@ -225,7 +225,7 @@ export class Operator {
           break;
         }
       }
-      await pause(busyPauseMs);
+      await sleep(busyDelayMs);
     }
     return settled;
   }

@@ -52,7 +52,7 @@ const rowsOfOneRead = 10;
 /** The limit on uncommitted entries. A real broker has one too. */
 const uncommittedMax = 60;
 const partition = 0;
-/** The pause before registering again when the node's name is taken. */
+/** The delay before registering again when the node's name is taken. */
 const takenMs = 500;
 
 /**

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { patienceMs } from './wait-until.ts';
 
 export interface RestResponse {
@@ -36,6 +36,6 @@ export async function askPatiently(
     if (!tryAgainCodes.includes(result.body?.code) || performance.now() > deadline) {
       return result;
     }
-    await pause(100);
+    await sleep(100);
   }
 }

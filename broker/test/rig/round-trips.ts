@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The delay of responses. Without it, requests that run side by side would seem to take turns. */
 const latencyMs = 20;
@@ -25,7 +25,7 @@ export async function withRoundTrips<T>(
     });
     server.on('data', (response) => {
       const length = chain;
-      delivered = Promise.all([delivered, pause(latencyMs)]).then(() => {
+      delivered = Promise.all([delivered, sleep(latencyMs)]).then(() => {
         longest = Math.max(longest, length);
         client.write(response);
       });

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { SqliteDialect } from '../../../storage-adapters/dialects/sqlite.ts';
 import { KnexStorageAdapter } from '../../../storage-adapters/knex-storage-adapter.ts';
 import type { AppendBatch } from '../../../storage-adapters/storage-adapter.ts';
@@ -18,7 +18,7 @@ export class SlowCommits extends KnexStorageAdapter {
 
   /** Appends are queued, so they commit in call order. */
   override append(batches: readonly AppendBatch[]): Promise<void> {
-    const appended = this.#last.then(() => pause(this.#delayMs)).then(() => super.append(batches));
+    const appended = this.#last.then(() => sleep(this.#delayMs)).then(() => super.append(batches));
     this.#last = appended.catch(() => undefined);
     return appended;
   }

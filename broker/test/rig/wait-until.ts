@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
 /**
@@ -26,10 +26,10 @@ interface WaitOptions {
 }
 
 /**
- * The pause between two checks. It grows during a long wait, because checks take CPU from the
+ * The delay between two checks. It grows during a long wait, because checks take CPU from the
  * process under test. After a costly check, such as a command, it grows further.
  */
-function defaultPauseMs(waitedMs: number, checkMs: number): number {
+function defaultDelayMs(waitedMs: number, checkMs: number): number {
   const afterCheapCheck = Math.min(20 + waitedMs / 20, 100);
   const afterCostlyCheck = Math.min(3 * checkMs, waitedMs / 5, 1_000);
   return Math.max(afterCheapCheck, afterCostlyCheck);
@@ -67,7 +67,7 @@ export async function waitUntil<T>(
       break;
     }
     const now = performance.now();
-    await pause(everyMs ?? defaultPauseMs(now - startedAt, now - checkedAt));
+    await sleep(everyMs ?? defaultDelayMs(now - startedAt, now - checkedAt));
   }
   const why = cause instanceof Error ? cause.message : `still false: ${condition}`;
   const state =

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * The proxy's treatment of responses. `swallow` drops them and keeps the connection open. `cut`
@@ -166,7 +166,7 @@ export class FaultProxy {
       }
       const { delayMs } = this;
       earlier = earlier
-        .then(() => (delayMs > 0 ? pause(delayMs) : undefined))
+        .then(() => (delayMs > 0 ? sleep(delayMs) : undefined))
         .then(() => void client.write(chunk));
     });
     upstream.on('close', async () => {

@@ -5,7 +5,7 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } f
 import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { timerFactorVariable } from '../../config/failure-timers.ts';
 import { generousTimerFactor } from '../rig/failure-timers.ts';
@@ -226,7 +226,7 @@ async function runToItsEnd(
     const leftovers = exitCode === 0 ? await waitForLeftovers(child.pid!, marker, leftoversMs) : 0;
     killAll();
     // An escaped process may hold the pipe.
-    await Promise.race([closed, pause(1_000, undefined, { ref: false })]);
+    await Promise.race([closed, sleep(1_000, undefined, { ref: false })]);
     child.stdout?.destroy();
     child.stderr?.destroy();
     return { ...ended, leftovers, output: output() };
@@ -244,7 +244,7 @@ async function waitForLeftovers(group: number, marker: string, graceMs: number):
     if (count === 0 || performance.now() >= deadline) {
       return count;
     }
-    await pause(50);
+    await sleep(50);
   }
 }
 

@@ -1,5 +1,5 @@
 import { existsSync, watch } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isFromSource, sourceDirectories } from './list-test-files.ts';
 import { build } from './source-or-build.ts';
 
@@ -31,7 +31,7 @@ export async function runOnEachChange(
       console.log('--    waiting for changes; Ctrl-C ends');
       await new Promise((resolve) => outdated.addEventListener('abort', resolve));
     }
-    await pause(settleMs);
+    await sleep(settleMs);
     if (signal.aborted) {
       return;
     }

@@ -514,9 +514,9 @@ export class NaivePartition {
       }
       const endsEarly = mayReturnEarly(queue, message);
       message.isPostponed = false;
-      const isPause = message.hasFailed || message.attempts > 0;
-      // A retry pause keeps its length when the leader's time jumps, so its date may not have come.
-      const isShifted = isPause && Number.isFinite(this.#trueTime);
+      const isRetryDelay = message.hasFailed || message.attempts > 0;
+      // A retry delay keeps its length when the leader's time jumps, so its date may not have come.
+      const isShifted = isRetryDelay && Number.isFinite(this.#trueTime);
       const passed = Math.min(now, this.#trueTime);
       must(
         isEarly || endsEarly || isShifted || message.dueAt <= passed,

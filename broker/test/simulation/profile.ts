@@ -124,7 +124,7 @@ export function drawProfile(source: Random): Profile {
   const sometimes = (probability: number, value: () => number) =>
     random.chance(probability) ? value() : 0;
   const queueCount = random.between(2, 7);
-  const pauseMs = random.pick([20, 100, 400]);
+  const maxDelayMs = random.pick([20, 100, 400]);
   const durationMs = random.between(4_000, 12_000);
   const partitions = random.between(3, 4);
   const topics = drawTopicProfile(source.fork(), partitions, drawConsumer);
@@ -155,8 +155,8 @@ export function drawProfile(source: Random): Profile {
     historyMs: random.pick([500, 3_000, 60_000]),
     rowCacheBytes: random.pick([0, 2_000, 16_000_000]),
     caps: random.chance(0.25) ? drawCaps(random) : {},
-    producers: drawProducers(random, pauseMs),
-    consumers: Array.from({ length: random.between(1, 4) }, () => drawConsumer(random, pauseMs)),
+    producers: drawProducers(random, maxDelayMs),
+    consumers: Array.from({ length: random.between(1, 4) }, () => drawConsumer(random, maxDelayMs)),
     administrators: Array.from({ length: random.between(1, 2) }, () => drawAdministrator(random)),
   };
 }
@@ -173,16 +173,16 @@ function drawCaps(random: Random): Profile['caps'] {
   return { ...caps, inboxMessagesMax: caps.deadMax, connectedInboxMessagesMax: 2 * caps.deadMax };
 }
 
-function drawProducers(random: Random, pauseMs: number): Profile['producers'] {
+function drawProducers(random: Random, maxDelayMs: number): Profile['producers'] {
   return Array.from({ length: random.between(1, 3) }, () => ({
     style: random.pick(['sequenced', 'keyed', 'plain'] as const),
-    habits: { pauseMs: pauseMs * random.between(1, 3), batchMax: random.between(1, 8) },
+    habits: { maxDelayMs: maxDelayMs * random.between(1, 3), batchMax: random.between(1, 8) },
   }));
 }
 
-function drawConsumer(random: Random, pauseMs: number): ConsumerHabits {
+function drawConsumer(random: Random, maxDelayMs: number): ConsumerHabits {
   return {
-    pauseMs,
+    maxDelayMs,
     batchMax: random.between(1, 6),
     vanishes: random.pick([0, 0.1, 0.5]),
     repeats: random.pick([0, 0.2]),
@@ -199,7 +199,7 @@ function drawConsumer(random: Random, pauseMs: number): ConsumerHabits {
 
 function drawAdministrator(random: Random): AdministratorHabits {
   return {
-    pauseMs: random.pick([300, 1_000]),
+    maxDelayMs: random.pick([300, 1_000]),
     batchMax: 1,
     hurries: random.pick([0, 0.5]),
     chores: {

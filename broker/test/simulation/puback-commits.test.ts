@@ -69,12 +69,12 @@ class Cluster extends Simulation {
   }
 
   /** Publishes a message, and lets some time pass. */
-  async publish(pauseMs: number): Promise<void> {
+  async publish(delayMs: number): Promise<void> {
     const message = { name: 'home', payload: Buffer.from('on'), qos: 1, retain: false } as const;
     void this.node('leader').call((router) =>
       (router as NodeRouter).mqttTopics.publish(this.world.actor, [message]),
     );
-    await this.wait('time itself', this.time.wait(pauseMs));
+    await this.wait('time itself', this.time.wait(delayMs));
   }
 }
 

@@ -6,7 +6,7 @@ import type { EndedMessage } from '../../router/messages/result-types.ts';
 import type { NaiveMessage, NaiveQueue } from './naive-queue.ts';
 import { Random } from './random.ts';
 import { Simulation } from './simulation.ts';
-import { attempt, pause } from './world.ts';
+import { attempt, sleepRandomly } from './world.ts';
 
 /** Two in three messages are acked with a result, which names the message and the delivery. */
 const hasResult = (offset: number): boolean => offset % 3 !== 0;
@@ -54,7 +54,7 @@ class Waiter {
           }
         });
       }
-      await pause(world, this.#random, 300);
+      await sleepRandomly(world, this.#random, 300);
     }
   }
 

@@ -44,15 +44,15 @@ export async function slowDisks(
 ): Promise<void> {
   const slow = async (disk: SimulatedDisk, own: Random) => {
     const slowMs = own.pick([100, 250, 800, 5_000]);
-    const pauseMsMax = own.pick([0, 2_000, 8_000]);
+    const gapMsMax = own.pick([0, 2_000, 8_000]);
     disk.isFaulty = true;
     while (!world.isEnding) {
       disk.slowMs = slowMs;
-      count(pauseMsMax === 0 ? 'slow disk' : 'slow disk in a burst');
+      count(gapMsMax === 0 ? 'slow disk' : 'slow disk in a burst');
       await world.time.wait(own.between(500, 7_000));
       disk.slowMs = 0;
-      if (pauseMsMax > 0) {
-        await world.time.wait(own.between(pauseMsMax / 4, pauseMsMax));
+      if (gapMsMax > 0) {
+        await world.time.wait(own.between(gapMsMax / 4, gapMsMax));
       }
     }
   };

@@ -23,12 +23,12 @@ const topicsShare = 1 / 3;
 export function drawTopicProfile(
   random: Random,
   partitions: number,
-  drawConsumer: (random: Random, pauseMs: number) => ConsumerHabits,
+  drawConsumer: (random: Random, maxDelayMs: number) => ConsumerHabits,
 ): TopicProfile | undefined {
   if (!random.chance(topicsShare)) {
     return undefined;
   }
-  const pauseMs = random.pick([20, 100, 400]);
+  const maxDelayMs = random.pick([20, 100, 400]);
   const styles = ['sequenced', 'keyed', 'plain'] as const;
   return {
     topics: Array.from({ length: random.between(1, 3) }, (_, index) => ({
@@ -40,16 +40,16 @@ export function drawTopicProfile(
     readRows: random.pick([3, 30, 3_000]),
     producers: Array.from({ length: random.between(1, 2) }, () => ({
       style: random.pick(styles),
-      habits: { pauseMs: pauseMs * random.between(1, 3), batchMax: random.between(1, 6) },
+      habits: { maxDelayMs: maxDelayMs * random.between(1, 3), batchMax: random.between(1, 6) },
     })),
-    consumers: Array.from({ length: random.between(1, 3) }, () => drawConsumer(random, pauseMs)),
+    consumers: Array.from({ length: random.between(1, 3) }, () => drawConsumer(random, maxDelayMs)),
     administrators: Array.from({ length: random.between(1, 2) }, () => drawAdministrator(random)),
   };
 }
 
 function drawAdministrator(random: Random): TopicAdministratorHabits {
   return {
-    pauseMs: random.pick([100, 300, 1_000]),
+    maxDelayMs: random.pick([100, 300, 1_000]),
     batchMax: 1,
     hurries: random.pick([0, 0.5]),
     chores: {

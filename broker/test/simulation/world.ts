@@ -42,8 +42,8 @@ export interface World {
 }
 
 export interface Habits {
-  /** Longest pause between two calls of a client. */
-  readonly pauseMs: number;
+  /** Longest delay between two calls of a client. */
+  readonly maxDelayMs: number;
   readonly batchMax: number;
 }
 
@@ -165,6 +165,6 @@ export async function attempt(
   }
 }
 
-export function pause(world: World, random: Random, atMostMs: number): Promise<void> {
+export function sleepRandomly(world: World, random: Random, atMostMs: number): Promise<void> {
   return world.time.wait(random.between(0, atMostMs));
 }

@@ -61,7 +61,7 @@ export class Fetcher {
   /**
    * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails
    * temporarily.
-   * @param until the latest end of the wait, and of a pause after a failure, by
+   * @param until the latest end of the wait, and of a backoff after a failure, by
    * `performance.now()`.
    * @param signal ends this poll. It must also abort when the fetcher's own signal does.
    * @throws ChasquiError
@@ -101,7 +101,7 @@ export class Fetcher {
     } catch (error) {
       this.hasLostResponse ||= error instanceof ChasquiError && error.code === 'outcome_unknown';
       if (!signal.aborted) {
-        await this.#retries.pauseAfter(error, until);
+        await this.#retries.backOffAfter(error, until);
       }
       return undefined;
     }

@@ -59,7 +59,7 @@ test('a feed yields messages one by one and continues from its cursor', async ()
   });
 });
 
-test('a feed may pause between its calls, and what comes meanwhile is in the next answer', async () => {
+test('a feed may wait between its calls, and what comes meanwhile is in the next response', async () => {
   const { script } = pages(
     {},
     { messages: [message(1)] },

@@ -25,7 +25,7 @@ export interface FeedOptions {
    * client.
    */
   readonly retryForMs?: number | undefined;
-  /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
+  /** Interval between polls, in ms. A longer interval gives fewer, larger responses. Default 0. */
   readonly pauseMs?: number | undefined;
   /**
    * Called when the live feed has opened. The feed yields the messages that the broker accepts from
@@ -149,7 +149,7 @@ async function* pagesOf(
         return;
       }
       throwIfRefused(query, error);
-      await retries.pauseAfter(error);
+      await retries.backOffAfter(error);
     }
   }
 }

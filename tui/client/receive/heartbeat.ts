@@ -40,8 +40,8 @@ const lastChanceMs = 1_000;
 const optionalTimeoutMs = 2_000;
 /** The timeout for asking an older node whether a message was deleted. */
 const lookUpMs = 1_000;
-/** The pause after a node has refused an optional part, because it is old or lacks memory. */
-const refusedPauseMs = 60_000;
+/** The backoff after a node has refused an optional part, because it is old or lacks memory. */
+const refusedBackoffMs = 60_000;
 
 /**
  * Sends one periodic request for the messages that a consumer has. The request extends their leases
@@ -53,7 +53,7 @@ export class Heartbeat {
   readonly #messages: Pick<GroupMessages, 'settle' | 'stateOf'>;
   /** The held leases by the id of their message, and the other leases by their message. */
   readonly #leases = new BusyMap<string | ReceivedMessage, Tracked>();
-  /** The end of the pause for each optional part of a request. A check has only the lease. */
+  /** The end of the backoff for each optional part of a request. A check has only the lease. */
   readonly #pausedUntil = { checks: 0, progress: 0 };
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;
   #aborter = new Aborter();
@@ -275,8 +275,8 @@ export class Heartbeat {
       // An optional part must not cost a lease, so the request is repeated without it.
       if (optional !== undefined) {
         const isRefused = isFromOlderNode(error) || hasCode(error, 'too_many_requests');
-        const pauseMs = isRefused ? refusedPauseMs : limits.progressEveryMs;
-        this.#pausedUntil[optional] = performance.now() + pauseMs;
+        const delayMs = isRefused ? refusedBackoffMs : limits.progressEveryMs;
+        this.#pausedUntil[optional] = performance.now() + delayMs;
         const held = leases.filter(({ leaseMs }) => leaseMs !== undefined);
         await this.#send(held, late);
       }

@@ -77,7 +77,7 @@ export class Settler {
   readonly #pausing = new Set<Promise<void>>();
   /** A worker's acks that have no outcome yet, by the id of their message. */
   readonly #acks = new BusyMap<string, Pending>();
-  /** Ends the open requests and pauses. */
+  /** Ends the open requests and retry delays. */
   #aborter = new Aborter();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;
 
@@ -340,8 +340,8 @@ export class Settler {
     }
 
     pending.failures += 1;
-    const pauseMs = backoffMs(this.#options.backoff, pending.failures);
-    const delayMs = Math.max(error.retryAfterMs ?? 0, pauseMs);
+    const retryDelayMs = backoffMs(this.#options.backoff, pending.failures);
+    const delayMs = Math.max(error.retryAfterMs ?? 0, retryDelayMs);
     if (performance.now() + delayMs > this.#deadlineOf(pending)) {
       return false;
     }

@@ -10,7 +10,7 @@ import { withClient } from '../test/with-client.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import { Reject } from './worker.ts';
 
-test('returning acks, throwing gives back with a growing pause, throwing Reject makes a dead letter', async () => {
+test('returning acks, throwing gives back with a growing delay, throwing Reject makes a dead letter', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push('good', 'bad', 'worse', 'hopeless');
   queue.attempts.set('worse', 4);
@@ -310,7 +310,7 @@ test('work that cannot start fails within its timeout', async () => {
       const wrong = await rejection(client.queue('jobs').work(() => {}, { concurrency: 0 }));
       assert.is(wrong.code, 'invalid_request');
     },
-    // The first pause would end after the timeout.
+    // The first retry delay would end after the timeout.
     { timeoutMs: 3_600_000, backoff: { baseMs: 1e8, maxMs: 1e8 } },
   );
 });

@@ -616,7 +616,7 @@ function causeOfDeath(message: ReceivedMessage, end: JobEnd): unknown {
 
 /**
  * Makes a message a dead letter if `error` is a `Reject`. Otherwise the message is retried after a
- * pause.
+ * delay.
  */
 export function settleFailure(
   message: ReceivedMessage,

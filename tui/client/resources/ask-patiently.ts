@@ -2,7 +2,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 
 /** The clock and the cancellation state of a long job. Tests supply their own. */
-export interface Pause {
+export interface JobClock {
   readonly now: () => number;
   /** Waits for `ms`. Returns early when the job is cancelled. */
   readonly wait: (ms: number) => Promise<void>;
@@ -21,20 +21,20 @@ const againMs = 1_000;
  * tells the step that an earlier try may have succeeded. Rejects with the last error.
  */
 export async function askPatiently<T>(
-  pause: Pause,
+  clock: JobClock,
   ask: (isAgain: boolean) => Promise<T>,
 ): Promise<T> {
-  const until = pause.now() + patienceMs;
+  const until = clock.now() + patienceMs;
   for (let isAgain = false; ; ) {
     try {
       return await ask(isAgain);
     } catch (error) {
-      if (!isTemporary(error) || pause.now() >= until) {
+      if (!isTemporary(error) || clock.now() >= until) {
         throw error;
       }
       isAgain ||= mayHaveHappened(error);
-      await waitUntil(pause, pause.now() + againMs);
-      if (!pause.isWanted()) {
+      await waitUntil(clock, clock.now() + againMs);
+      if (!clock.isWanted()) {
         throw error;
       }
     }
@@ -46,7 +46,7 @@ function isTemporary(error: unknown): error is ChasquiError {
 }
 
 /** Waits until the clock shows `time`, or the job is cancelled. */
-export async function waitUntil({ now, wait, isWanted }: Pause, time: number): Promise<void> {
+export async function waitUntil({ now, wait, isWanted }: JobClock, time: number): Promise<void> {
   while (isWanted() && now() < time) {
     await wait(time - now());
   }

@@ -459,7 +459,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
         if (retryForMs === undefined && !doubtsAddress(error) && !retries.knowsNode(error)) {
           throw error;
         }
-        await retries.pauseAfter(error);
+        await retries.backOffAfter(error);
       }
     }
     return undefined;

@@ -117,7 +117,7 @@ const postponeUsage: Usage<PostponeOptions> = {
   isHarmful: () => true,
 };
 
-/** The pause between two questions whether a new rule has caught up. */
+/** The interval between two checks whether a new rule has caught up. */
 const pollMs = 100;
 
 /**

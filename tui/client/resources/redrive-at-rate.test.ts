@@ -18,7 +18,7 @@ function rig(options: { readonly gone?: readonly string[]; readonly wantedUntil?
     calls,
     redriving: {
       total: 0,
-      pause: {
+      clock: {
         now: () => time,
         wait: async (ms: number) => {
           time += ms;
@@ -142,7 +142,7 @@ test('a redrive survives an outage and counts a batch with a lost response once'
   };
   assert.is(await countOf({ ...redriving, redrive, pages: pageOf(100), perSecond: 100 }), 100);
   assert.is(done.size, 100);
-  assert.ok(redriving.pause.now() >= 28_000);
+  assert.ok(redriving.clock.now() >= 28_000);
 });
 
 test('letters that went one by one before an outage are counted', async () => {
@@ -169,10 +169,10 @@ test('a long outage fails a redrive with its reason, and a cancelled one stops w
   const { redriving } = rig();
   const given = countOf({ ...redriving, redrive, pages: pageOf(10), perSecond: 100 });
   assert.is(await given.catch((error: ChasquiError) => error.code), 'partition_unavailable');
-  assert.ok(redriving.pause.now() >= 600_000);
+  assert.ok(redriving.clock.now() >= 600_000);
   const cancelled = rig({ wantedUntil: 5_000 }).redriving;
   await countOf({ ...cancelled, redrive, pages: pageOf(10), perSecond: 100 }).catch(() => {});
-  assert.ok(cancelled.pause.now() < 7_000);
+  assert.ok(cancelled.clock.now() < 7_000);
 });
 
 test.run();

@@ -1,6 +1,6 @@
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { sleep } from '../transport/timers.ts';
-import { askPatiently, type Pause, waitUntil } from './ask-patiently.ts';
+import { askPatiently, type JobClock, waitUntil } from './ask-patiently.ts';
 import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
 import type { Groups } from './groups.ts';
 
@@ -62,20 +62,20 @@ export async function* redriveLetters(
     signal,
   } = knownOptions(options, usage);
   const total = ids?.length ?? (await groups.info(name, { signal })).counts.dead;
-  const pause: Pause = {
+  const clock: JobClock = {
     now: () => performance.now(),
     wait: (ms) => sleep(ms, signal).catch(() => {}),
     isWanted: () => signal?.aborted !== true,
   };
   const read = groups.messages.idReader(name, { state: 'dead', search }, { signal });
-  const readPatiently = (page: PageRequest) => askPatiently(pause, () => read(page));
+  const readPatiently = (page: PageRequest) => askPatiently(clock, () => read(page));
   const pages = ids ? [{ ids, looked: total }] : matchPages(readPatiently, total);
   // No signal here: a batch that has started must finish to be counted.
   const redrive = (batch: readonly string[]) => groups.messages.redrive(name, batch);
   try {
-    yield* redriveAtRate({ pages, total, perSecond, redrive, pause });
+    yield* redriveAtRate({ pages, total, perSecond, redrive, clock });
   } catch (error) {
-    if (pause.isWanted()) {
+    if (clock.isWanted()) {
       throw error;
     }
   }
@@ -92,29 +92,29 @@ export interface Redrive {
   readonly perSecond: number;
   /** Makes dead letters ready again, and counts them. */
   readonly redrive: (ids: readonly string[]) => Promise<Redriven>;
-  readonly pause: Pause;
+  readonly clock: JobClock;
 }
 
 /**
- * Redrives the dead letters of each page in batches, and pauses between them to keep the rate. The
- * client sets the pace, so the job ends with it, and nodes keep no state for it.
+ * Redrives the dead letters of each page in batches, and waits between them to keep the rate. The
+ * client does the throttling, so the job ends with it, and nodes keep no state for it.
  */
 export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, void, undefined> {
-  const { pages, total, perSecond, pause } = job;
+  const { pages, total, perSecond, clock } = job;
   const batchSize = Math.min(batchMax, Math.max(1, Math.floor(perSecond / callsPerSecond)));
-  let nextBatchAt = pause.now();
+  let nextBatchAt = clock.now();
   let done: Redriven = { redriven: 0 };
   let scannedBefore = 0;
   const progress = (looked: number) => ({ ...done, looked, total: Math.max(total, looked) });
   for await (const { ids, looked } of pages) {
     for (let start = 0; start < ids.length; start += batchSize) {
-      await waitUntil(pause, nextBatchAt);
-      if (!pause.isWanted()) {
+      await waitUntil(clock, nextBatchAt);
+      if (!clock.isWanted()) {
         return;
       }
       const batch = ids.slice(start, start + batchSize);
       const batchMs = Math.ceil((1000 * batch.length) / perSecond);
-      nextBatchAt = pause.now() + batchMs;
+      nextBatchAt = clock.now() + batchMs;
       done = sum(done, await redriveBatch(job, batch));
       // The letters that the page has scanned are spread evenly over its batches.
       const scannedInPage = Math.floor((looked * (start + batch.length)) / ids.length);
@@ -124,7 +124,7 @@ export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, 
     if (ids.length === 0) {
       yield progress(scannedBefore);
     }
-    if (!pause.isWanted()) {
+    if (!clock.isWanted()) {
       return;
     }
   }
@@ -150,7 +150,7 @@ async function redriveBatch(
 ): Promise<Redriven> {
   let isResponseLost = wasResponseLost;
   try {
-    return await askPatiently(job.pause, (isAgain) => {
+    return await askPatiently(job.clock, (isAgain) => {
       isResponseLost ||= isAgain;
       return job.redrive(ids);
     });

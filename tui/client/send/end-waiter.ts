@@ -279,7 +279,7 @@ class SharedPoll {
     } catch (error) {
       this.#needsDigests ||= isForDigests;
       if (!this.#signal.aborted) {
-        await this.#retries.pauseAfter(error).catch((final) => this.stop(final));
+        await this.#retries.backOffAfter(error).catch((final) => this.stop(final));
       }
     }
     this.#open.delete(asked);

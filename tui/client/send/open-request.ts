@@ -25,7 +25,7 @@ export interface OpenRequest {
    * Whether the first try is on its way or has succeeded. Only then may a further request follow.
    */
   isSmooth: boolean;
-  /** Cancels the current try or pause. */
+  /** Cancels the current try or retry delay. */
   aborter: Aborter;
   /** Called when all earlier requests have ended. */
   onOldest?: () => void;

@@ -293,7 +293,7 @@ test('messages that need new numbers after different tries keep their order', as
   assert.equal(await rig.acceptRest(), ['first', 'second']);
 });
 
-test('a message that needs a new number again and again is not sent without a pause', async () => {
+test('a message that needs a new number again and again is not sent without a delay', async () => {
   const rig = new Rig({ backoff: { baseMs: 200_000, maxMs: 200_000 } });
   const aborter = new AbortController();
   void rig.send('topic', 'first', { signal: aborter.signal });

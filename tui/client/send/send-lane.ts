@@ -362,7 +362,7 @@ export class SendLane {
     await this.#untilOldest(request);
 
     for (let failures = 1; request.items.length > 0; failures++) {
-      await this.#pause(request, failures, delayMs);
+      await this.#backOff(request, failures, delayMs);
       this.#prepareTry(request);
       findFirsts(request);
       delayMs = await this.#try(request);
@@ -382,12 +382,12 @@ export class SendLane {
     }
   }
 
-  #pause({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
-    const pauseMs = backoffMs(duringFailover(this.#options.backoff), failures);
-    return sleep(Math.max(leastMs, pauseMs), aborter.signal).catch(() => {});
+  #backOff({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
+    const retryDelayMs = backoffMs(duringFailover(this.#options.backoff), failures);
+    return sleep(Math.max(leastMs, retryDelayMs), aborter.signal).catch(() => {});
   }
 
-  /** Pauses if new sequence numbers did not help the last time. */
+  /** Backs off if new sequence numbers did not help the last time. */
   async #slowRenumbering(request: OpenRequest): Promise<void> {
     const needsNewNumbers = request.returned.length > 0 && request.gaps === undefined;
     this.#renumberings = needsNewNumbers ? this.#renumberings + 1 : 0;
@@ -395,8 +395,8 @@ export class SendLane {
       return;
     }
 
-    request.items = request.returned; // Lets `giveUp` end the pause.
-    await this.#pause(request, 1);
+    request.items = request.returned; // Lets `giveUp` end the backoff.
+    await this.#backOff(request, 1);
   }
 
   /** Ends the oldest request, which began with `batch`. */
@@ -475,8 +475,8 @@ export class SendLane {
   }
 
   /**
-   * Sends the request once, and keeps the messages that must be repeated in it. Returns the pause
-   * that the node wants.
+   * Sends the request once, and keeps the messages that must be repeated in it. Returns the retry
+   * delay that the node wants.
    */
   #try(request: OpenRequest): Promise<number> {
     if (request.items.length === 0) {
@@ -495,7 +495,7 @@ export class SendLane {
       });
   }
 
-  /** Takes the results of a try. Returns the pause that the node wants. */
+  /** Takes the results of a try. Returns the retry delay that the node wants. */
   #handleResponse(request: OpenRequest, given: MessageResponse): number {
     const { items } = request;
     const response = sendResponseOf(given);
@@ -523,8 +523,8 @@ export class SendLane {
   }
 
   /**
-   * Rejects a refused message, or keeps it in `items` or `returned`. Returns the pause that the
-   * node wants.
+   * Rejects a refused message, or keeps it in `items` or `returned`. Returns the retry delay that
+   * the node wants.
    */
   #refused(
     request: OpenRequest,

@@ -7,7 +7,7 @@ import {
 } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket, WebSocketServer } from 'ws';
 
 /** A proxy that reads HTTP and WebSocket messages, and has the faults of real gateways. */
@@ -86,7 +86,7 @@ export class Gateway {
     const { method, headers, url, socket } = request;
     const body = await buffer(request);
     if (this.delayMs > 0) {
-      await pause(this.delayMs);
+      await sleep(this.delayMs);
     }
     if (this.#silent.has(socket) || socket.destroyed) {
       return;
@@ -105,7 +105,7 @@ export class Gateway {
       const [upstreamResponse] = await once(upstream.end(body), 'response');
       const responseBody = await buffer(upstreamResponse);
       if (this.delayMs > 0) {
-        await pause(this.delayMs);
+        await sleep(this.delayMs);
       }
       if (url === '/healthz') {
         this.seen.probes += 1;
@@ -139,7 +139,7 @@ export class Gateway {
     upstream.on('close', () => {
       this.#upstreams.delete(end);
       if (!this.#silent.has(socket)) {
-        void pause(this.delayMs).then(() => socket.destroySoon());
+        void sleep(this.delayMs).then(() => socket.destroySoon());
       }
     });
     const relay = (client: WebSocket) => this.#relay(socket, client, upstream);
@@ -161,7 +161,7 @@ export class Gateway {
         return void socket.destroy();
       }
       if (this.delayMs > 0) {
-        await pause(this.delayMs);
+        await sleep(this.delayMs);
       }
       if (passes()) {
         send(message);

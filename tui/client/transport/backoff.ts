@@ -19,7 +19,7 @@ export function backoffMs(
 }
 
 /**
- * The longest pause while nodes answer, but cannot serve a call yet. An election takes only
+ * The longest delay while nodes respond, but cannot serve a call yet. An election takes only
  * seconds.
  */
 const failoverMsMax = 2_000;

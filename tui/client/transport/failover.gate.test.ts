@@ -86,7 +86,7 @@ test('each error code is retried as the retry table says', async () => {
   }
 });
 
-test('a refusal for lack of space is retried only if the node names a pause', async () => {
+test('a refusal for lack of space is retried only if the node names a retry delay', async () => {
   for (const code of ['limit_reached', 'storage_full'] as const) {
     const { outcome, again } = await afterFirst(problem(code, { retryAfterMs: 5 }), write);
     assert.equal([outcome, again], ['done', 'later']);

@@ -150,7 +150,7 @@ export class PathWatch {
    * after it.
    */
   async #isDead(isSilent: () => boolean): Promise<boolean> {
-    let pause = steps.inFlight;
+    let delaySteps = steps.inFlight;
     for (let responseCount = 0; isSilent(); ) {
       if (responseCount === 2) {
         return true;
@@ -164,8 +164,8 @@ export class PathWatch {
           this.#path.onSilent();
         }
         // An overloaded node must still accept each abandoned probe.
-        await this.#wait(pause);
-        pause = Math.min(2 * pause, steps.betweenProbes);
+        await this.#wait(delaySteps);
+        delaySteps = Math.min(2 * delaySteps, steps.betweenProbes);
       }
     }
     return false;

@@ -16,7 +16,7 @@ export interface RetryBudgetOptions {
   readonly retryForMs?: number | undefined;
   /** Whether any call of the client has succeeded. */
   readonly wasServed?: (() => boolean) | undefined;
-  /** Called before the first pause of an outage. */
+  /** Called before the first retry delay of an outage. */
   readonly onOutage?: ((error: ChasquiError) => void) | undefined;
 }
 
@@ -49,10 +49,10 @@ export class RetryBudget {
 
   /**
    * Waits until the next retry is due or the signal aborts.
-   * @throws `error` if it is not retryable or the time is used up, or if the pause would last
+   * @throws `error` if it is not retryable or the time is used up, or if the delay would last
    * beyond `until`.
    */
-  async pauseAfter(error: unknown, until = Number.POSITIVE_INFINITY): Promise<void> {
+  async backOffAfter(error: unknown, until = Number.POSITIVE_INFINITY): Promise<void> {
     if (!(error instanceof ChasquiError) || !(error.retryable || doubtsAddress(error))) {
       throw error;
     }

@@ -10,14 +10,14 @@ export interface RetryRule {
   /**
    * When to retry.
    *
-   * `elsewhere`: at once at another node, and after a pause when all were tried. The node may be
+   * `elsewhere`: at once at another node, and after a delay when all were tried. The node may be
    * cut off from the others, so other calls prefer those too.
    *
    * `others`: at once at another node, but the error is final when all nodes agree.
    *
-   * `later`: after a pause, because the whole cluster is affected.
+   * `later`: after a delay, because the whole cluster is affected.
    *
-   * `retryAfter`: only if the node names a pause. Otherwise a person has to free space first.
+   * `retryAfter`: only if the node names a delay. Otherwise a person has to free space first.
    */
   readonly again: 'elsewhere' | 'others' | 'later' | 'retryAfter';
   /** Whether the client avoids the node for a while after this error. */

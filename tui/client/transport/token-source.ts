@@ -80,7 +80,7 @@ export function tokensOf({ body, sentAt = '' }: Pick<CallResponse, 'body' | 'sen
  * An access token is renewed this long before it expires, so it cannot expire while a call travels.
  */
 const aheadMs = 30_000;
-/** Pause after a failed renewal, while the old token is still valid. */
+/** Delay after a failed renewal, while the old token is still valid. */
 const againAfterMs = 5_000;
 
 /** Exchanges a refresh token for new tokens. The last access token helps to explain a refusal. */

@@ -77,11 +77,11 @@ export interface TransportOptions {
 interface RetryState {
   readonly deadline: number;
   /**
-   * The nodes that this call's next retry avoids: those tried since the last backoff pause, and the
+   * The nodes that this call's next retry avoids: those tried since the last backoff, and the
    * last one before it.
    */
   readonly tried: Set<Node>;
-  pauses: number;
+  backoffs: number;
   /** Whether a call that allows only one retry after a lost response has used it. */
   isRepeated: boolean;
   /** Whether the caller can renew the call's token. */
@@ -189,7 +189,7 @@ export class Transport {
     const retry: RetryState = {
       deadline: (first?.begun ?? performance.now()) + this.#timeoutMs(call),
       tried: new Set(),
-      pauses: 0,
+      backoffs: 0,
       isRepeated: false,
       canRenew,
     };
@@ -292,7 +292,7 @@ export class Transport {
   }
 
   /**
-   * The delay before the next try: 0 if another node may do better, otherwise a growing pause.
+   * The delay before the next try: 0 if another node may do better, otherwise a growing backoff.
    * `undefined` means no retry.
    */
   #delayMs(
@@ -321,21 +321,21 @@ export class Transport {
       return undefined;
     }
 
-    const pauseMs = this.#beginPause(node, rule.again === 'elsewhere', retry);
+    const retryDelayMs = this.#beginBackoff(node, rule.again === 'elsewhere', retry);
     // One node's Retry-After applies to that node only. Other nodes may be back sooner.
     const ignoresRetryAfter = oneByOne && this.#nodes.count > 1;
-    return ignoresRetryAfter ? pauseMs : Math.max(pauseMs, error.retryAfterMs ?? 0);
+    return ignoresRetryAfter ? retryDelayMs : Math.max(retryDelayMs, error.retryAfterMs ?? 0);
   }
 
-  /** Counts a pause, after which every node but `node` may be tried. Returns its length in ms. */
-  #beginPause(node: Node, mayGoElsewhere: boolean, retry: RetryState): number {
+  /** Counts a backoff, after which every node but `node` may be tried. Returns its length in ms. */
+  #beginBackoff(node: Node, mayGoElsewhere: boolean, retry: RetryState): number {
     retry.tried.clear();
     retry.tried.add(node);
-    retry.pauses += 1;
+    retry.backoffs += 1;
 
     const { backoff } = this.#options;
     const isFailover = mayGoElsewhere && !this.#nodes.areAllDown;
-    return backoffMs(isFailover ? duringFailover(backoff) : backoff, retry.pauses);
+    return backoffMs(isFailover ? duringFailover(backoff) : backoff, retry.backoffs);
   }
 
   #mayRepeat({ repeatable }: RestCall, retry: RetryState): boolean {

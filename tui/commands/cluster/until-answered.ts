@@ -17,10 +17,10 @@ export function retryUntilResponse<T>(
   ask: (options: CallOptions) => Promise<T>,
 ): Promise<T> {
   const timeoutMs = common.timeout ?? responseTimeoutMs;
-  const pause = {
+  const clock = {
     now: () => performance.now(),
     wait: (ms: number) => wait(ms, undefined, { signal }),
     isWanted: () => !signal.aborted,
   };
-  return askPatiently(pause, () => ask({ ...call, timeoutMs }));
+  return askPatiently(clock, () => ask({ ...call, timeoutMs }));
 }

@@ -39,7 +39,7 @@ const checkIntervalMs = 200;
  */
 const readAfterMs = 1_000;
 /**
- * Pause before the last message is written to a pipe, so that a reader such as `head` can exit and
+ * Delay before the last message is written to a pipe, so that a reader such as `head` can exit and
  * make that write fail.
  */
 const leaveAfterMs = 250;

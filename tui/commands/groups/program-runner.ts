@@ -238,8 +238,8 @@ export class ProgramRunner {
     if (isDead) {
       this.#dead += 1;
     }
-    const pauseMs = message.outcome?.delayMs ?? delayMs;
-    const givenBack = `given back for ${pauseMs === 0 ? 'now' : durationText(pauseMs)}`;
+    const retryDelayMs = message.outcome?.delayMs ?? delayMs;
+    const givenBack = `given back for ${retryDelayMs === 0 ? 'now' : durationText(retryDelayMs)}`;
     const uncounted = temporary ? ', not counted as an attempt' : '';
     context.note(
       `${id}, attempt ${attempt}: ${error}; ${isDead ? 'now a dead letter' : givenBack}${uncounted}`,

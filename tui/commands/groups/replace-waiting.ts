@@ -95,7 +95,7 @@ export async function overtakingText(
 }
 
 /**
- * The due time that a correction keeps. The pause before a retry is not kept. Nor is a
+ * The due time that a correction keeps. The delay before a retry is not kept. Nor is a
  * postponement, because the rule tests the correction itself.
  */
 export function keptDueTime(queued: QueuedMessage | undefined) {

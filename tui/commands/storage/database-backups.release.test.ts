@@ -298,7 +298,7 @@ testOnce(
 );
 
 /** A database server whose sessions await `action` before each scan of a table. */
-function serverWithPauses(store: string, action: () => Promise<void>): DatabaseServer {
+function serverWithStalls(store: string, action: () => Promise<void>): DatabaseServer {
   const server = serverOf(store);
   const connect = server.connect.bind(server);
   server.connect = async (check) => {
@@ -332,7 +332,7 @@ for (const [name, shared] of Object.entries(servers)) {
       await advance();
 
       const options = { signal: new AbortController().signal, onProgress: () => {} };
-      await backUpServer(serverWithPauses(store, advance), file, options);
+      await backUpServer(serverWithStalls(store, advance), file, options);
       assert.is(end, 1 + tablesOfStore.length);
 
       await withStore(`sqlite:${file}`, async (backup) => {

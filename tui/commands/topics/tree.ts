@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
 import type { AddressRow } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
@@ -62,7 +62,7 @@ export const tree = defineCommand({
         page.cursor === undefined && response.incomplete === 'reading' && tries < 20;
         tries++
       ) {
-        response = await pause(300).then(() =>
+        response = await sleep(300).then(() =>
           topics.addresses({ ...query, ...page }, context.call),
         );
       }

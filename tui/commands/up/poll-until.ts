@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 interface PollUntilOptions {
   readonly deadlineMs: number;
@@ -22,6 +22,6 @@ export async function pollUntil<T>(
     if (found !== undefined || performance.now() >= deadline) {
       return found;
     }
-    await pause(everyMs, undefined, { signal: options.signal });
+    await sleep(everyMs, undefined, { signal: options.signal });
   }
 }

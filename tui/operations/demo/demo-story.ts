@@ -5,7 +5,7 @@ import { severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import { type Faults, flooder, picture, unhealthyWorker } from './demo-shop.ts';
-import { pause } from './pause.ts';
+import { abortableSleep } from './pause.ts';
 
 /** One line of the story. */
 export interface DemoLine {
@@ -124,7 +124,7 @@ export async function runScenario(
 ): Promise<void> {
   onLine({ text: 'A healthy shop. Soon, three things go wrong, one at a time.', isTrouble: false });
   for (const chapter of chapters) {
-    await pause(chapter === flood ? calmMs.first : calmMs.between, signal);
+    await abortableSleep(chapter === flood ? calmMs.first : calmMs.between, signal);
     signal.throwIfAborted();
     const stage = { queue: client.queue(chapter.queue), faults, call: { signal } };
     await play(chapter, stage, onLine).catch(unlessRefused);
@@ -184,7 +184,7 @@ async function comesTrue(
         throw error;
       }
     }
-    await pause(pollEveryMs, signal);
+    await abortableSleep(pollEveryMs, signal);
   }
   return false;
 }

@@ -4,7 +4,7 @@ import { connectDevices } from './demo-devices.ts';
 import { isMissing } from './demo-resources.ts';
 import { type Faults, type Sink, sinks, sources } from './demo-shop.ts';
 import { type DemoLine, runScenario } from './demo-story.ts';
-import { pause } from './pause.ts';
+import { abortableSleep } from './pause.ts';
 
 interface TrafficOptions {
   /** The devices use REST without this address, or if they cannot connect to it. */
@@ -45,13 +45,13 @@ export async function runTraffic(
   );
   await Promise.all(flows);
   // The flows also end if all their resources were deleted. Wait for the signal then.
-  await pause(Number.POSITIVE_INFINITY, over);
+  await abortableSleep(Number.POSITIVE_INFINITY, over);
   failed.signal.throwIfAborted();
 }
 
 /**
- * Pause before a failed demo producer or consumer restarts. It can be short, because the client has
- * already retried.
+ * The delay before a failed demo producer or consumer restarts. It can be short, because the client
+ * has already retried.
  */
 const againMs = 1_000;
 
@@ -63,7 +63,7 @@ async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): P
       if (!(error instanceof ChasquiError && error.retryable)) {
         throw error;
       }
-      await pause(againMs, signal);
+      await abortableSleep(againMs, signal);
     }
   }
 }
@@ -80,10 +80,10 @@ async function produce(
   signal: AbortSignal,
 ): Promise<void> {
   // The consumers get a head start, so that no queue begins with the warning that it has none.
-  await pause(headStartMs, signal);
+  await abortableSleep(headStartMs, signal);
   for (let n = 0; !signal.aborted; n += 1) {
     await send(n);
-    await pause(
+    await abortableSleep(
       (1_000 / perSecond) * (1 + 0.6 * Math.sin(performance.now() / 4_000 + perSecond)),
       signal,
     );
@@ -100,7 +100,7 @@ async function consume(
   const group = kind === 'queue' ? client.queue(name) : client.subscription(name);
   await group.work(
     async (message) => {
-      await pause(workMs, signal);
+      await abortableSleep(workMs, signal);
       check?.(message.text(), faults);
     },
     { concurrency: 2, consumer, signal, onError: () => {} },

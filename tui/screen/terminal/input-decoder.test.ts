@@ -78,7 +78,7 @@ test('a sequence has the same meaning wherever it is split, and never types a ke
   }
 });
 
-test('a sequence may arrive byte by byte, or with a long pause, or around an answer', () => {
+test('a sequence may arrive byte by byte, or with a long delay, or around a response', () => {
   assert.is(names(...'^[1;5D'), 'escape undo-escape ctrl-left');
   assert.is(decode(['^[<0;1', '0;5M'], 60_000).names, 'click@9,4');
   assert.is(decode(['^', '[D'], 60_000).names, 'escape undo-escape left');

@@ -111,7 +111,7 @@ async function lend(
   mute.begin();
   modes.reset();
   await ink.suspend(async () => {
-    // Node stops reading one tick after the pause.
+    // Node stops reading one tick after the stream is paused.
     await new Promise(setImmediate);
     try {
       await work();

@@ -26,7 +26,7 @@ interface FeedStreamOptions extends Viewer {
 }
 
 /**
- * The pause before a browser reconnects. It is short, because a stream with `waitMs` ends often.
+ * The delay before a browser reconnects. It is short, because a stream with `waitMs` ends often.
  */
 const retryMs = 250;
 const messageOverheadBytes = 300;

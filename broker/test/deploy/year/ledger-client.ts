@@ -1,5 +1,5 @@
 // The SDK program of ledger.ts. It runs in the laptop's network, and prints lines of JSON.
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../../../tui/client/client.ts';
 import { payloadOf } from '../../faults/storm-ledger.ts';
 
@@ -43,7 +43,7 @@ async function send(firstNumber: number, pauseMs: number): Promise<void> {
       } catch (error) {
         report({ kind: 'failed', n, error: String(error) });
       }
-      await pause(pauseMs);
+      await sleep(pauseMs);
     }
   };
   await Promise.all(queues.map(sendTo));

@@ -17,8 +17,8 @@ const program = fileURLToPath(import.meta.resolve('./ledger-client.js'));
 /** Enough queues that each node leads some. */
 const queues = Array.from({ length: 9 }, (_, index) => `ledger${index + 1}`);
 
-/** The pause of each queue's producer after a send. */
-const pausesMs = { light: 500, heavy: 10 };
+/** The delay of each queue's producer after a send. */
+const delaysMs = { light: 500, heavy: 10 };
 
 interface RunningProgram {
   hasEnded(): boolean;
@@ -61,7 +61,7 @@ export class Ledger {
   ): Promise<void> {
     const failures: string[] = [];
     let sendCount = 0;
-    const task = { kind: 'send', firstNumber: this.#nextNumber, pauseMs: pausesMs[load] } as const;
+    const task = { kind: 'send', firstNumber: this.#nextNumber, pauseMs: delaysMs[load] } as const;
     const producer = this.#start(task, (report) => {
       if (report.kind === 'confirmed') {
         this.#owed.set(report.n, report.id);

@@ -91,40 +91,40 @@ const scales = {
   usual: {
     partitions: 6,
     servers: 3,
-    readPauseMs: undefined,
+    readDelayMs: undefined,
     devices: { messagesPerRound: 5, cutEvery: 1_000 },
   },
   small: {
     partitions: 3,
     servers: 1,
-    readPauseMs: 3_000,
+    readDelayMs: 3_000,
     devices: { messagesPerRound: 1, roundMs: 500, cutEvery: 100 },
   },
 };
 const scaleOf = ({ isSmall }: FaultSettings) => (isSmall ? scales.small : scales.usual);
 /**
  * `healedMs`: the time for all replicas to get in sync. `decidedMs`: the time for the last sends.
- * `sendPauseMs`: the longest delay between two sends of the REST client. `stallMs`: the longest
+ * `sendDelayMs`: the longest delay between two sends of the REST client. `stallMs`: the longest
  * time in which a program may have no success.
  */
 const timings = {
-  ownMachine: { healedMs: 60_000, decidedMs: 30_000, sendPauseMs: 40, stallMs: 20_000 },
+  ownMachine: { healedMs: 60_000, decidedMs: 30_000, sendDelayMs: 40, stallMs: 20_000 },
   sharedMachine: {
     healedMs: longPatienceMs,
     decidedMs: longPatienceMs,
-    sendPauseMs: 160,
+    sendDelayMs: 160,
     stallMs: patienceMs,
   },
 };
 
 function timingsOf({ sharesMachine, isSmall }: FaultSettings) {
   const usual = sharesMachine ? timings.sharedMachine : timings.ownMachine;
-  return isSmall ? { ...usual, sendPauseMs: 5_000 } : usual;
+  return isSmall ? { ...usual, sendDelayMs: 5_000 } : usual;
 }
 
-/** The pause between two messages of a program to one queue or topic. */
-const programPauseMs = 1_000;
-/** The pause between faults that are injected one at a time. */
+/** The delay between two messages of a program to one queue or topic. */
+const programDelayMs = 1_000;
+/** The delay between faults that are injected one at a time. */
 const calmMs = 2_000;
 /** How long random faults are injected before the cluster gets a break to recover. */
 const squallMs: [min: number, max: number] = [20_000, 45_000];
@@ -199,9 +199,9 @@ async function weather(
   logLine: (text: string) => void,
 ): Promise<Weathered> {
   const { seed, plan, mqtt, release, sharesMachine, isSmall, isEnough = () => true } = settings;
-  const { partitions, readPauseMs } = scaleOf(settings);
+  const { partitions, readDelayMs } = scaleOf(settings);
   const random = new Random(seed);
-  const { healedMs, decidedMs, sendPauseMs, stallMs } = timingsOf(settings);
+  const { healedMs, decidedMs, sendDelayMs, stallMs } = timingsOf(settings);
   await cluster.start();
   const workload = new Workload(
     cluster.client,
@@ -219,7 +219,7 @@ async function weather(
   const storm = new Storm(cluster, stalls, logLine);
   await storm.map.refresh();
   const watching = isSmall ? undefined : storm.watch();
-  workload.start(sendPauseMs, readPauseMs);
+  workload.start(sendDelayMs, readDelayMs);
   if ('stormMs' in plan) {
     await rage(storm, random, plan);
   } else {
@@ -283,7 +283,7 @@ function mqttWorkloadOf(cluster: FaultCluster, settings: FaultSettings): MqttWor
  */
 async function programsOf({ client, nodes }: FaultCluster, partitions: number): Promise<Programs> {
   const used = nodes.map((_, index) => index + 1);
-  return new Programs(nodes, await createResources(client, used, partitions), programPauseMs);
+  return new Programs(nodes, await createResources(client, used, partitions), programDelayMs);
 }
 
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { queuePaths, subscriptionPaths } from '../../../../proto/http/paths.ts';
 import { longPatienceMs } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
@@ -18,7 +18,7 @@ export const leaseMs = 3_000;
 const timeoutMs = 2_500;
 const waitMs = 1_000;
 const receiveMarginMs = 1_500;
-const pauseMs = { taken: 30, failed: 60, nobody: 100 };
+const delaysMs = { taken: 30, failed: 60, nobody: 100 };
 /** The fractions of deliveries to ack and to nack. The leases of the rest are left to expire. */
 const shares = { ack: 0.8, nack: 0.1 };
 const drainMax = 500;
@@ -44,11 +44,11 @@ export class Consumer {
   }
 
   /**
-   * Receives until the drain has ended. Before the drain, it pauses for up to `receivePauseMs`
+   * Receives until the drain has ended. Before the drain, it sleeps for up to `receiveDelayMs`
    * after each call.
    */
-  run(receivePauseMs = pauseMs.taken): Promise<void> {
-    this.#running = this.#run(receivePauseMs);
+  run(receiveDelayMs = delaysMs.taken): Promise<void> {
+    this.#running = this.#run(receiveDelayMs);
     return this.#running;
   }
 
@@ -59,21 +59,21 @@ export class Consumer {
     await this.#running;
   }
 
-  async #run(receivePauseMs: number): Promise<void> {
+  async #run(receiveDelayMs: number): Promise<void> {
     const { client, random } = this.#options;
     while (
       this.#patienceMs === undefined ||
       (this.#emptyAt - this.#busyAt < this.#patienceMs && now() < this.#giveUpAt)
     ) {
-      const longestPauseMs = this.#patienceMs === undefined ? receivePauseMs : pauseMs.taken;
+      const longestDelayMs = this.#patienceMs === undefined ? receiveDelayMs : delaysMs.taken;
       const node = client.nodeFor(this.#roundRobin);
       if (node === undefined) {
-        await pause(pauseMs.nobody);
+        await sleep(delaysMs.nobody);
       } else if (await this.#receive(node)) {
-        await pause(random.between(1, longestPauseMs));
+        await sleep(random.between(1, longestDelayMs));
       } else {
         this.#roundRobin += 1;
-        await pause(pauseMs.failed);
+        await sleep(delaysMs.failed);
       }
       if (random.chance(0.05)) {
         this.#roundRobin += 1;

@@ -23,7 +23,7 @@ import {
 
 /** A weighted set of faults that are injected one at a time. Different sets run concurrently. */
 export interface Lane {
-  /** The range of the random pause between two faults. */
+  /** The range of the random delay between two faults. */
   readonly gapMs: [min: number, max: number];
   readonly faults: Readonly<Record<string, readonly [Fault, weight: number]>>;
 }

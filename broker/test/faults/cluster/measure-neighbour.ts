@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { queuePaths } from '../../../../proto/http/paths.ts';
 import { type SendStats, sendStats, type TimedSend } from '../../rig/neighbour.ts';
 import type { ClusterClient } from './cluster-client.ts';
@@ -20,7 +20,7 @@ export async function measureNeighbour(client: ClusterClient): Promise<SendStats
   const sends: Promise<TimedSend>[] = [];
   while (sends.length < sendsMax) {
     sends.push(send());
-    await pause(everyMs);
+    await sleep(everyMs);
   }
   return sendStats(await Promise.all(sends));
 }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
 import { keepMovedReplicasMs } from './fault-cluster.ts';
@@ -192,7 +192,7 @@ async function drainBriefly(storm: Storm, node: ServedNode): Promise<void> {
 /** Cancels the drain of a node, unless the node was removed. */
 async function cancelDrain({ cluster }: Storm, node: ServedNode): Promise<void> {
   while (cluster.nodes.includes(node) && !(await cluster.client.setDraining(node.name, false))) {
-    await pause(againMs);
+    await sleep(againMs);
   }
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCatalogue, isErrorCode } from '../../../../proto/error-catalogue.ts';
 import { messagePaths } from '../../../../proto/http/paths.ts';
 import type { Random } from '../../simulation/random.ts';
@@ -37,7 +37,7 @@ interface Batch {
 
 /** The timeout of a send, after which another node is tried. A frozen node never responds. */
 const timeoutMs = 2_500;
-const pauseMs = { failed: 60, nobody: 100 };
+const delaysMs = { failed: 60, nobody: 100 };
 let producers = 0;
 
 /**
@@ -61,8 +61,8 @@ export class Producer {
     this.#roundRobin = options.random.between(0, 100);
   }
 
-  run(sendPauseMs: number): Promise<void> {
-    this.#running = this.#run(sendPauseMs);
+  run(sendDelayMs: number): Promise<void> {
+    this.#running = this.#run(sendDelayMs);
     return this.#running;
   }
 
@@ -74,7 +74,7 @@ export class Producer {
     return this.#batch?.messages.map(({ payload }) => payload) ?? [];
   }
 
-  async #run(sendPauseMs: number): Promise<void> {
+  async #run(sendDelayMs: number): Promise<void> {
     const { random } = this.#options;
     while (!this.#deadline?.aborted) {
       if (this.#batch === undefined && this.#isEnding) {
@@ -87,7 +87,7 @@ export class Producer {
       } else {
         this.#roundRobin += 1;
       }
-      await pause(isDecided ? random.between(1, sendPauseMs) : pauseMs.failed);
+      await sleep(isDecided ? random.between(1, sendDelayMs) : delaysMs.failed);
     }
   }
 
@@ -110,7 +110,7 @@ export class Producer {
     const { client } = this.#options;
     const node = client.nodeFor(this.#roundRobin);
     if (node === undefined) {
-      await pause(pauseMs.nobody);
+      await sleep(delaysMs.nobody);
       return false;
     }
     const { destination, messages } = batch;

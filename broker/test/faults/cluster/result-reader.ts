@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messagePaths } from '../../../../proto/http/paths.ts';
 import type { MessageEnds } from '../../../../proto/http/results.ts';
 import type { ClusterClient } from './cluster-client.ts';
@@ -25,8 +25,8 @@ export class ResultReader {
     this.#queue = queue;
   }
 
-  start(pauseMs = 250): void {
-    this.#running = this.#run(pauseMs);
+  start(intervalMs = 250): void {
+    this.#running = this.#run(intervalMs);
   }
 
   /** Stops polling, and reads every result once more. Call it after the queue is drained. */
@@ -38,9 +38,9 @@ export class ResultReader {
     }
   }
 
-  async #run(pauseMs: number): Promise<void> {
+  async #run(intervalMs: number): Promise<void> {
     for (let round = 0; !this.#isEnding; round++) {
-      await pause(pauseMs);
+      await sleep(intervalMs);
       const recent = this.#history.deliveries
         .slice(-1_000)
         .filter(({ group }) => group === this.#queue);

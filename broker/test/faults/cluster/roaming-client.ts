@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import codec, { type IPublishPacket, type Packet } from 'mqtt-packet';
 import type { Random } from '../../simulation/random.ts';
 
@@ -74,7 +74,7 @@ export class RoamingClient {
       if (urls.length > 0) {
         await this.#connect(this.#shared.random.pick(urls));
       }
-      await pause(50);
+      await sleep(50);
     }
   }
 

@@ -20,13 +20,13 @@ async function judge(...secondsAgo: number[]): Promise<StallWatch> {
 /** A success that comes after the judgement has begun. */
 const soon = -3_600;
 
-test('a client that pauses for less than the limit has not stalled', async () => {
+test('a client that has no success for less than the limit has not stalled', async () => {
   const { anomalies, longestMs } = await judge(45, 27, 10, 0, soon);
   assert.equal(anomalies, []);
   assert.is(Math.round(longestMs / 1_000), 18);
 });
 
-test('a client that works again after too long a pause has stalled', async () => {
+test('a client that works again after too long a gap has stalled', async () => {
   const { anomalies } = await judge(55, 25, 10, 0, soon);
   assert.equal(anomalies, [
     { kind: 'stalled', text: 'a cut: no success in 30000 ms for a worker (refused)' },

@@ -25,13 +25,13 @@ export class StallWatch {
   async expectProgress(situation: string, from = now()): Promise<void> {
     const askedAt = now();
     const isDecided = (client: Progress) =>
-      client.hasSucceededSince(askedAt) || this.#longestPauseMs(client, from) > this.#limitMs;
+      client.hasSucceededSince(askedAt) || this.#longestGapMs(client, from) > this.#limitMs;
     await waitUntil('each client works or has stalled', () => this.#clients.every(isDecided), {
       deadlineMs: 2 * this.#limitMs,
     });
     this.judged += 1;
     for (const client of this.#clients) {
-      const ms = this.#longestPauseMs(client, from);
+      const ms = this.#longestGapMs(client, from);
       this.longestMs = Math.max(this.longestMs, ms);
       if (ms <= this.#limitMs) {
         continue;
@@ -41,7 +41,7 @@ export class StallWatch {
     }
   }
 
-  #longestPauseMs(client: Progress, from: number): number {
-    return Math.max(...client.pausesIn({ from, to: now() }).map((pause) => pause.to - pause.from));
+  #longestGapMs(client: Progress, from: number): number {
+    return Math.max(...client.gapsIn({ from, to: now() }).map((pause) => pause.to - pause.from));
   }
 }

@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../simulation/random.ts';
 import type { Anomaly } from './anomaly.ts';
 import { now } from './cluster-client.ts';
@@ -73,7 +73,7 @@ export class Storm {
 
   /** Sleeps for `ms`, or until fault injection ends. */
   async hold(ms: number): Promise<void> {
-    await pause(ms, undefined, { signal: this.#end.signal }).catch(() => undefined);
+    await sleep(ms, undefined, { signal: this.#end.signal }).catch(() => undefined);
   }
 
   /**

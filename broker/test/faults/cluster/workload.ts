@@ -107,16 +107,16 @@ export class Workload {
   }
 
   /**
-   * Starts the clients. A producer pauses for up to `sendPauseMs` after each batch. `readPauseMs`
+   * Starts the clients. A producer sleeps for up to `sendDelayMs` after each batch. `readDelayMs`
    * slows the readers.
    */
-  start(sendPauseMs: number, readPauseMs?: number): void {
-    const sending = this.#producers.map((producer) => producer.run(sendPauseMs));
+  start(sendDelayMs: number, readDelayMs?: number): void {
+    const sending = this.#producers.map((producer) => producer.run(sendDelayMs));
     this.#running = Promise.all([
       ...sending,
-      ...this.#consumers.map((consumer) => consumer.run(readPauseMs)),
+      ...this.#consumers.map((consumer) => consumer.run(readDelayMs)),
     ]);
-    this.#results?.start(readPauseMs);
+    this.#results?.start(readDelayMs);
   }
 
   /**

@@ -35,7 +35,7 @@ export class Progress {
   }
 
   /** Splits a period at each success. */
-  pausesIn({ from, to }: Period): Period[] {
+  gapsIn({ from, to }: Period): Period[] {
     const starts = [from, ...this.#times.filter((at) => at > from && at < to)];
     return starts.map((start, index) => ({ from: start, to: starts[index + 1] ?? to }));
   }

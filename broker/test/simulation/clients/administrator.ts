@@ -5,7 +5,7 @@ import {
   busyQueueName,
   type Habits,
   type Participant,
-  pause,
+  sleepRandomly,
   type World,
 } from '../world.ts';
 import { deadTargets } from './aims.ts';
@@ -56,7 +56,7 @@ export class Administrator implements Participant {
       if (this.#world.hasUniqueIds) {
         await Promise.all([this.#cancel(queue), this.#cancel(queue)]);
       }
-      await pause(this.#world, this.#random, this.#habits.pauseMs);
+      await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
     }
   }
 

@@ -6,8 +6,8 @@ import {
   type Habits,
   isTransient,
   type Participant,
-  pause,
   ResponseLost,
+  sleepRandomly,
   type World,
 } from '../world.ts';
 import type { GroupKind } from './group-kind.ts';
@@ -54,7 +54,7 @@ export class Consumer implements Participant {
 
   async run(): Promise<void> {
     while (!this.#world.isEnding) {
-      await pause(this.#world, this.#random, this.#habits.pauseMs);
+      await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
       if (this.#world.isEnding) {
         return;
       }
@@ -154,7 +154,7 @@ export class Consumer implements Participant {
   }
 
   async #work(queue: string, deliveries: readonly Delivery[]): Promise<void> {
-    await pause(this.#world, this.#random, this.#habits.isSlow ? 4_000 : 800);
+    await sleepRandomly(this.#world, this.#random, this.#habits.isSlow ? 4_000 : 800);
     for (const delivery of deliveries) {
       this.#results.set(delivery.lease, this.#habits.resultOf?.(delivery));
     }

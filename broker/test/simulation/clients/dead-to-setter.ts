@@ -3,7 +3,7 @@ import { liveGroups } from '../checks/audit-groups.ts';
 import { auditMoves } from '../checks/audit-moves.ts';
 import type { AuditedCluster } from '../checks/audited.ts';
 import type { Random } from '../random.ts';
-import { attempt, lostCallMs, type Participant, pause } from '../world.ts';
+import { attempt, lostCallMs, type Participant, sleepRandomly } from '../world.ts';
 import { deadTargets } from './aims.ts';
 
 /** How long a healed cluster may take to move the last letters. */
@@ -36,7 +36,7 @@ export class DeadToSetter implements Participant {
       } else {
         await this.#update(name, { deadTo: random.chance(0.9) ? target : '' });
       }
-      await pause(world, random, 200);
+      await sleepRandomly(world, random, 200);
     }
     await world.time.wait(lostCallMs);
     await this.#finish();

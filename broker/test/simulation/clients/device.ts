@@ -4,7 +4,7 @@ import type { NaivePartition } from '../naive-partition.ts';
 import type { NaivePublished } from '../naive-topics.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { type Participant, pause, type World } from '../world.ts';
+import { type Participant, sleepRandomly, type World } from '../world.ts';
 import { DeviceConnection, qosAt, type Receiver } from './device-connection.ts';
 
 interface Cluster {
@@ -104,7 +104,7 @@ export class Device implements Participant, Receiver {
 
   async #connect(): Promise<DeviceConnection> {
     for (;;) {
-      await pause(this.#world, this.#random, this.#random.pick([10, 600]));
+      await sleepRandomly(this.#world, this.#random, this.#random.pick([10, 600]));
       const node = this.#random.pick([...this.#cluster.nodes.values()]);
       const connection = new DeviceConnection(this.#world, node, this.#random, this);
       const { name, text } = this.#compose();
@@ -164,7 +164,7 @@ export class Device implements Participant, Receiver {
       this.#outgoing.set(packetId, this.#compose());
       void this.#publish(connection, packetId);
     }
-    await pause(this.#world, this.#random, this.#random.pick([10, 300]));
+    await sleepRandomly(this.#world, this.#random, this.#random.pick([10, 300]));
   }
 
   async #toggleFilter(connection: DeviceConnection): Promise<void> {
@@ -205,7 +205,7 @@ export class Device implements Participant, Receiver {
         (await connection.call(({ mqttTopics }) =>
           mqttTopics.publish(this.#world.actor, [message]),
         )) ?? [];
-      await pause(this.#world, this.#random, 50);
+      await sleepRandomly(this.#world, this.#random, 50);
       if (!connection.isOpen || result === undefined || 'error' in result) {
         return;
       }

@@ -5,7 +5,7 @@ import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { NaivePermissions } from '../naive-rights.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { codeOf, type Participant, pause, type World } from '../world.ts';
+import { codeOf, type Participant, sleepRandomly, type World } from '../world.ts';
 
 /** The parts of the simulation that guests and the host need besides the world. */
 export interface ClusterAccess {
@@ -16,7 +16,7 @@ export interface ClusterAccess {
 /** A guest's call. Returns the names of the queues or topics that it revealed. */
 type Work = (router: Router, actor: Actor) => Promise<readonly string[]>;
 
-const pauseMs = 150;
+const maxDelayMs = 150;
 /** A delay of one step, in which the checker records the latest commits. */
 const stepMs = 0.01;
 const everything = { sort: 'name', order: 'asc', limit: 10 } as const;
@@ -48,7 +48,7 @@ export class Guest implements Participant {
         ...(topics.names.length === 0 ? [] : [() => this.#read(this.#random.pick(topics.names))]),
       ];
       await this.#random.pick(actions)();
-      await pause(this.#world, this.#random, pauseMs);
+      await sleepRandomly(this.#world, this.#random, maxDelayMs);
     }
   }
 

@@ -3,10 +3,10 @@ import { Grants } from '../../../auth/grants.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { Random } from '../random.ts';
-import { attempt, type Participant, pause, type World } from '../world.ts';
+import { attempt, type Participant, sleepRandomly, type World } from '../world.ts';
 import type { ClusterAccess, Guest } from './guest.ts';
 
-const pauseMs = 400;
+const maxDelayMs = 400;
 const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
 
 /**
@@ -35,7 +35,7 @@ export class Host implements Participant {
       } else {
         await this.#grant(action === 'grant' ? this.#random.pick(given) : undefined);
       }
-      await pause(this.#world, this.#random, pauseMs);
+      await sleepRandomly(this.#world, this.#random, maxDelayMs);
     }
   }
 

@@ -4,7 +4,7 @@ import type { NaivePartition } from '../naive-partition.ts';
 import { isAscending } from '../naive-queue.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { type Participant, pause, ResponseLost, type World } from '../world.ts';
+import { type Participant, ResponseLost, sleepRandomly, type World } from '../world.ts';
 
 interface Cluster {
   readonly world: World;
@@ -33,7 +33,7 @@ export class LiveClient implements Participant {
   async run(): Promise<void> {
     const { world, nodes } = this.#cluster;
     while (!world.isEnding) {
-      await pause(world, this.#random, 500);
+      await sleepRandomly(world, this.#random, 500);
       const node = this.#random.pick([...nodes.values()]);
       const { runtime } = node;
       const isOpen = () => !world.isEnding && node.isUp && node.runtime === runtime;
@@ -74,7 +74,7 @@ export class LiveClient implements Participant {
     const publishing: Promise<number[] | undefined>[] = [];
     while (isOpen()) {
       publishing.push(node.call(() => this.#publish(topics, name)).catch(ignoreLost));
-      await pause(this.#cluster.world, this.#random, 400);
+      await sleepRandomly(this.#cluster.world, this.#random, 400);
     }
     const offsets = (await Promise.all(publishing)).flatMap((stored) => stored ?? []);
     if (!isAscending(offsets)) {

@@ -8,7 +8,7 @@ import type {
 import type { NaivePartition } from '../naive-partition.ts';
 import { cronPeriods, type NaiveSchedule, scheduledPayload } from '../naive-schedules.ts';
 import type { Random } from '../random.ts';
-import { attempt, lostCallMs, type Participant, pause, type World } from '../world.ts';
+import { attempt, lostCallMs, type Participant, sleepRandomly, type World } from '../world.ts';
 
 interface Surroundings {
   readonly world: World;
@@ -43,13 +43,13 @@ export class Planner implements Participant {
   }
 
   async run(): Promise<void> {
-    const pauseMs = this.#random.pick([200, 1_500]);
+    const maxDelayMs = this.#random.pick([200, 1_500]);
     while (!this.#world.isEnding) {
       const name = this.#random.pick(names);
       await Promise.all(
         Array.from({ length: this.#random.chance(0.2) ? 2 : 1 }, () => this.#change(name)),
       );
-      await pause(this.#world, this.#random, pauseMs);
+      await sleepRandomly(this.#world, this.#random, maxDelayMs);
     }
     await this.#world.time.wait(Math.max(0, this.#unsureUntil - this.#world.time.now));
     await this.#awaitDueRuns();

@@ -1,6 +1,6 @@
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import type { Random } from '../random.ts';
-import { attempt, type Participant, pause, type World } from '../world.ts';
+import { attempt, type Participant, sleepRandomly, type World } from '../world.ts';
 import { type GroupKind, queueKind, subscriptionKind } from './group-kind.ts';
 
 interface Surroundings {
@@ -33,7 +33,7 @@ export class Postponer implements Participant {
         random.weighted({ postpone: 3, undo: 1, delete: 2 }),
       );
       await Promise.all(chores.map((chore) => this.#do(chore, kind, name)));
-      await pause(world, random, 400);
+      await sleepRandomly(world, random, 400);
     }
   }
 
@@ -92,7 +92,7 @@ export class Postponer implements Participant {
     for (const id of ids) {
       world.ledger.deleteAsked(name, id);
     }
-    await pause(world, this.#random, 100);
+    await sleepRandomly(world, this.#random, 100);
     const { deleted } = await matches.delete(world.actor, name, { search, state, ids, newestAt });
     if (deleted > 0) {
       this.#around.count('deleted matches');

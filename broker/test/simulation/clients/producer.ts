@@ -11,8 +11,8 @@ import {
   isTransient,
   type NameRegister,
   type Participant,
-  pause,
   ResponseLost,
+  sleepRandomly,
   type World,
 } from '../world.ts';
 
@@ -99,7 +99,7 @@ export class Producer implements Participant {
 
   async run(): Promise<void> {
     while (!this.#world.isEnding) {
-      await pause(this.#world, this.#random, this.#habits.pauseMs);
+      await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
       if (this.#world.isEnding) {
         return;
       }
@@ -120,7 +120,7 @@ export class Producer implements Participant {
   async #deliver(request: OpenRequest, open: Set<OpenRequest>): Promise<void> {
     const isOneOfMany = this.#openMax > 1;
     if (isOneOfMany) {
-      await pause(this.#world, this.#random, this.#habits.pauseMs);
+      await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
     }
     for (let wasLost = false; ; ) {
       const identity = isOneOfMany
@@ -137,7 +137,7 @@ export class Producer implements Participant {
       if (this.#style === 'plain' || request.batch.length === 0) {
         return;
       }
-      await pause(this.#world, this.#random, this.#habits.pauseMs);
+      await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
     }
   }
 

@@ -1,6 +1,6 @@
 import type { NaivePartition } from '../naive-partition.ts';
 import type { Random } from '../random.ts';
-import { attempt, type Participant, pause, type World } from '../world.ts';
+import { attempt, type Participant, sleepRandomly, type World } from '../world.ts';
 import { type GroupKind, queueKind, subscriptionKind } from './group-kind.ts';
 
 interface Surroundings {
@@ -34,7 +34,7 @@ export class Retrier implements Participant {
         Array.from({ length: this.#random.between(1, 2) }, () => this.#retry(kind, name)),
       );
       this.#check();
-      await pause(world, this.#random, 200);
+      await sleepRandomly(world, this.#random, 200);
     }
   }
 

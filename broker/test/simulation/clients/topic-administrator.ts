@@ -3,7 +3,7 @@ import type { GroupOptions } from '../../../../proto/options.ts';
 import type { SubscriptionStart } from '../../../router/lists/view-types.ts';
 import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { Random } from '../random.ts';
-import { attempt, type Habits, type Participant, pause, type World } from '../world.ts';
+import { attempt, type Habits, type Participant, sleepRandomly, type World } from '../world.ts';
 import { levels, type TopicPlan } from './aims.ts';
 import { GroupChores } from './group-chores.ts';
 import { subscriptionKind } from './group-kind.ts';
@@ -71,7 +71,7 @@ export class TopicAdministrator implements Participant {
       await Promise.all(
         both.slice(0, this.#random.chance(hurries) ? 2 : 1).map((chore) => this.#do(chore)),
       );
-      await pause(this.#world, this.#random, this.#habits.pauseMs);
+      await sleepRandomly(this.#world, this.#random, this.#habits.maxDelayMs);
     }
   }
 

@@ -63,7 +63,7 @@ export class SmallDisks extends MovedPartition {
   }
 
   isPaused({ name }: SimulatedNode): boolean {
-    return this.leader.runtime!.runner(1)!.leading!.pauses.nodes.includes(name);
+    return this.leader.runtime!.runner(1)!.leading!.pausedFollowers.nodes.includes(name);
   }
 
   /** The outcome of the latest send, such as `confirmed`. */

@@ -57,7 +57,7 @@ export class LeaderChanges {
     if (cluster === this.#last) {
       return;
     }
-    // After a long pause, the time of a change is unknown.
+    // After a long gap, the time of a change is unknown.
     const before =
       this.#last?.id === cluster.id && now - this.observedAt < 60_000 ? this.#last.partitions : [];
     for (const [index, { partition, leader, leaderEpoch }] of before.entries()) {

@@ -573,7 +573,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   return {
     addresses,
     router,
-    hadAdmin: findAdmin(runtime.catalog.log.fold) !== undefined,
+    hadAdmin: findAdmin(runtime.catalog.log.state) !== undefined,
     failed,
     renewCertificates: () => certificates.renewAll(),
     close: () => {

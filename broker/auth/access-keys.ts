@@ -58,10 +58,10 @@ export class AccessKeys {
     }
     const { catalog, clock } = this.#env;
     // Another node may have created the token a moment ago.
-    if (catalog.fold.sessions.get(sessionId) === undefined) {
+    if (catalog.state.sessions.get(sessionId) === undefined) {
       await catalog.catchUp();
     }
-    const session = catalog.fold.sessions.get(sessionId);
+    const session = catalog.state.sessions.get(sessionId);
     if (session?.token === undefined || !endsWithKey(session)) {
       const detail =
         'This key is unknown, has expired or was revoked. Create one with chasqui token create NAME --sqs.';

@@ -31,7 +31,7 @@ async function withForge(
     await rig.auth.register('ada', 'correct horse');
     const { accessToken: token } = await rig.auth.logIn('ada', 'correct horse');
     const [header, claims] = token.split('.').slice(0, 2).map(decode);
-    const [record] = rig.catalog.fold.signingKeys();
+    const [record] = rig.catalog.state.signingKeys();
     const ours = createPrivateKey({
       key: Buffer.from(record?.privateKey ?? []),
       format: 'der',
@@ -47,7 +47,7 @@ async function withForge(
 
 test('a token holds the user, the session and the expiry, but no permissions', () =>
   withForge(async ({ auth, clock, catalog, token, forge }) => {
-    const [session] = catalog.fold.sessions.of('ada');
+    const [session] = catalog.state.sessions.of('ada');
     assert.equal(decode(token.split('.')[1]), {
       iss: 'chasqui',
       aud: 'test-cluster',
@@ -58,7 +58,7 @@ test('a token holds the user, the session and the expiry, but no permissions', (
     assert.equal(decode(token.split('.')[0]), {
       alg: 'EdDSA',
       typ: 'JWT',
-      kid: catalog.fold.signingKeys()[0]?.id,
+      kid: catalog.state.signingKeys()[0]?.id,
     });
     const identity = {
       user: 'ada',
@@ -152,7 +152,7 @@ for (const [what, forged] of Object.entries(forgeries)) {
 
 test('a token signed with our public key as a shared secret is refused', () =>
   withForge(async ({ auth, catalog, forge }) => {
-    const [key] = catalog.fold.signingKeys();
+    const [key] = catalog.state.signingKeys();
     const signed = forge({ header: { alg: 'HS256' } })
       .split('.')
       .slice(0, 2)
@@ -167,7 +167,7 @@ test("somebody else's session does not lend its life to a forged user", () =>
   withForge(async ({ auth, catalog, forge }) => {
     await auth.register('bob', 'correct horse');
     await auth.logIn('bob', 'correct horse');
-    const sid = catalog.fold.sessions.of('bob')[0]?.id;
+    const sid = catalog.state.sessions.of('bob')[0]?.id;
     assert.is(await refusalOf(() => auth.verify(forge({ claims: { sid } }))), 'invalid_token');
   }));
 
@@ -180,7 +180,7 @@ test('a token dies with its session, also in a cache, and also when another node
 
 test('a token of a user who was disabled is refused, and permissions follow the catalog at once', () =>
   withForge(async ({ auth, catalog, token }) => {
-    const { id, name, passwordHash } = catalog.fold.user('ada') ?? {};
+    const { id, name, passwordHash } = catalog.state.user('ada') ?? {};
     const change = (now: object) =>
       catalog.commitNow({ userDefined: { id, name, passwordHash, ...now } as object });
     change({ admin: true });

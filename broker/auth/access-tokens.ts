@@ -36,9 +36,9 @@ export interface AccessClaims {
 
 /** Whether a signing key has been replaced. False for claims that depend on no key. */
 export const isKeyReplaced = (
-  { fold }: Pick<CatalogWriter, 'fold'>,
+  { state }: Pick<CatalogWriter, 'state'>,
   keyId: string | undefined,
-): boolean => keyId !== undefined && !fold.hasSigningKey(keyId);
+): boolean => keyId !== undefined && !state.hasSigningKey(keyId);
 
 export const keyReplacedError = (): BrokerError =>
   new BrokerError('invalid_token', {
@@ -157,7 +157,7 @@ export class AccessTokens {
       return true;
     }
     try {
-      if (this.#env.catalog.fold.hasSigningKey(keyIdOf(token))) {
+      if (this.#env.catalog.state.hasSigningKey(keyIdOf(token))) {
         this.verify(token);
       }
       return token.length <= tokenLengthMax;
@@ -176,7 +176,7 @@ export class AccessTokens {
     if (sid === undefined) {
       return undefined;
     }
-    const session = this.#env.catalog.fold.sessions.get(sid);
+    const session = this.#env.catalog.state.sessions.get(sid);
     if (!session?.token || !timingSafeEqual(hashSecret(secret!), session.refreshHash)) {
       throw new BrokerError('invalid_token', {
         detail: 'This token is unknown here: it was revoked, or it belongs to another store.',
@@ -187,7 +187,7 @@ export class AccessTokens {
 
   #checkSignature(token: string): Payload {
     const kid = keyIdOf(token);
-    if (!this.#env.catalog.fold.hasSigningKey(kid) && this.#namesOtherCluster(token)) {
+    if (!this.#env.catalog.state.hasSigningKey(kid) && this.#namesOtherCluster(token)) {
       throw new BrokerError('invalid_token', { detail: loginDetails.otherStore });
     }
 
@@ -207,12 +207,12 @@ export class AccessTokens {
   /** Whether a token claims to be for another cluster. The claim is not verified. */
   #namesOtherCluster(token: string): boolean {
     const { aud } = jsonPart(token, 1);
-    const own = this.#env.catalog.fold.cluster?.id;
+    const own = this.#env.catalog.state.cluster?.id;
     return typeof aud === 'string' && own !== undefined && aud !== own;
   }
 
   #signer(): (payload: object) => string {
-    const key = this.#env.catalog.fold.signingKeys().at(-1);
+    const key = this.#env.catalog.state.signingKeys().at(-1);
     if (key === undefined) {
       throw noSigningKey();
     }
@@ -237,7 +237,7 @@ export class AccessTokens {
     if (known) {
       return known;
     }
-    const key = this.#env.catalog.fold.signingKeys().find(({ id }) => id === keyId);
+    const key = this.#env.catalog.state.signingKeys().find(({ id }) => id === keyId);
     if (key === undefined) {
       throw keyReplacedError();
     }
@@ -263,7 +263,7 @@ export class AccessTokens {
    * The JWT audience of access tokens. It is the cluster id, so that no other cluster accepts them.
    */
   #audience(): string {
-    const { cluster } = this.#env.catalog.fold;
+    const { cluster } = this.#env.catalog.state;
     if (cluster === undefined) {
       throw noSigningKey();
     }
@@ -319,13 +319,13 @@ export const refreshKey = (catalog: CatalogWriter): Uint8Array =>
   derivedKey(catalog, 'chasqui refresh token');
 
 /** The id of the signing key that `derivedKey` uses. It changes only when the key is replaced. */
-export const keyIdInUse = ({ fold }: CatalogWriter): string | undefined =>
-  fold.signingKeys()[0]?.id;
+export const keyIdInUse = ({ state }: CatalogWriter): string | undefined =>
+  state.signingKeys()[0]?.id;
 
 /** A secret key for one purpose, the same at every node of the cluster. */
 export function derivedKey(catalog: CatalogWriter, purpose: string): Uint8Array {
   // The oldest signing key is used, because nodes of a new cluster may each add one.
-  const [oldest] = catalog.fold.signingKeys();
+  const [oldest] = catalog.state.signingKeys();
   if (oldest === undefined) {
     throw noSigningKey();
   }

@@ -3,7 +3,7 @@ import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
 import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
 import { nameProblem } from '../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
@@ -80,10 +80,10 @@ export class Accounts {
   }
 
   async register(name: string, password: string): Promise<UserRecord> {
-    const { fold } = this.#deps.env.catalog;
+    const { state } = this.#deps.env.catalog;
     assertName(name);
     assertStrong(password);
-    assertFree(fold, name);
+    assertFree(state, name);
     const passwordHash = await this.#deps.hasher.hash(password);
     return this.#create({ name, passwordHash, admin: false });
   }
@@ -91,7 +91,7 @@ export class Accounts {
   /** Creates a user whose password is that of a valid Mosquitto hash. */
   async importUser(name: string, mosquittoHash: string): Promise<UserRecord> {
     assertName(name);
-    assertFree(this.#deps.env.catalog.fold, name);
+    assertFree(this.#deps.env.catalog.state, name);
     return this.#create({
       name,
       passwordHash: await this.#deps.hasher.wrap(mosquittoHash),
@@ -120,7 +120,7 @@ export class Accounts {
     if (!isCaughtUp) {
       await env.catalog.catchUp().catch(() => undefined);
     }
-    const user = env.catalog.fold.users.find(name);
+    const user = env.catalog.state.users.find(name);
     const matches = await hasher.matches(password, user?.passwordHash, { from: network, check });
     if (!matches || user === undefined || user.disabled || isTooWeak(user, credentials)) {
       this.#attempts.count(attempts);
@@ -139,7 +139,7 @@ export class Accounts {
   }
 
   #attemptsKey({ name, from }: PasswordAttempt): string {
-    const known = this.#deps.env.catalog.fold.users.find(name)?.name;
+    const known = this.#deps.env.catalog.state.users.find(name)?.name;
     return `${networkOf(from)} ${known ?? name.toLowerCase()}`;
   }
 
@@ -166,7 +166,7 @@ export class Accounts {
     }
     const notLogged = this.#unloggedFailures || undefined;
     log.warn(
-      { audit: 'logIn', on: catalog.fold.users.find(name)?.name, from, status: 401, notLogged },
+      { audit: 'logIn', on: catalog.state.users.find(name)?.name, from, status: 401, notLogged },
       'audit',
     );
     this.#unloggedFailures = 0;
@@ -177,7 +177,7 @@ export class Accounts {
   async find(name: string): Promise<UserRecord> {
     const { catalog } = this.#deps.env;
     await catalog.catchUp();
-    const user = catalog.fold.users.find(name);
+    const user = catalog.state.users.find(name);
     if (user === undefined) {
       throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
     }
@@ -202,15 +202,15 @@ export class Accounts {
     return perUser.run(name, async () => {
       // Quotas have an entry of their own, so that they neither undo nor lose against a change at
       // another node.
-      const known = env.catalog.fold.user(name);
+      const known = env.catalog.state.user(name);
       if (known === undefined || known.deleted) {
         throw deletedError(name);
       }
       if (Object.keys(quotaSettings).some((setting) => setting in settings)) {
-        const quotas = withDefaultRefusal(settings, known, env.catalog.fold.featureLevel);
+        const quotas = withDefaultRefusal(settings, known, env.catalog.state.featureLevel);
         await env.catalog.append({ userDefined: { id, name, quotas } });
       }
-      const user = env.catalog.fold.user(name)!;
+      const user = env.catalog.state.user(name)!;
       if ((passwordHash ?? admin ?? disabled) === undefined) {
         return user;
       }
@@ -220,7 +220,7 @@ export class Accounts {
         before?.(),
         env.catalog.append({ userDefined: { ...changed, createdAt: user.createdAt } }),
       ]);
-      return env.catalog.fold.user(name)!;
+      return env.catalog.state.user(name)!;
     });
   }
 
@@ -233,8 +233,8 @@ export class Accounts {
     if (password !== undefined) {
       assertStrong(password);
     }
-    const { users } = env.catalog.fold;
-    const admin = findAdmin(env.catalog.fold);
+    const { users } = env.catalog.state;
+    const admin = findAdmin(env.catalog.state);
     const local = users.get(localAdmin);
     const attempt = { from: '', check: () => {} };
     if (
@@ -261,16 +261,16 @@ export class Accounts {
 
   async #create(user: { name: string; passwordHash: string; admin: boolean }): Promise<UserRecord> {
     const { env, perUser } = this.#deps;
-    const { fold } = env.catalog;
+    const { state } = env.catalog;
     return perUser.run(user.name, async () => {
-      assertFree(fold, user.name);
-      if (fold.users.size >= limits.usersMax) {
+      assertFree(state, user.name);
+      if (state.users.size >= limits.usersMax) {
         throw new BrokerError('limit_reached', {
           detail: `There are ${limits.usersMax} users, which is the limit. Deleted users count until an admin frees their names. An admin lists them with: chasqui user ls --deleted`,
         });
       }
       const id = await env.catalog.append({ userDefined: { ...user, createdAt: env.clock.now() } });
-      const created = fold.user(user.name);
+      const created = state.user(user.name);
       // Another node created a user of this name first.
       if (created?.id !== id) {
         throw new BrokerError('user_exists');
@@ -284,8 +284,8 @@ export class Accounts {
  * Throws `invalid_credentials` if the user was disabled or got a new password after `checked` was
  * read.
  */
-export function assertUnchanged(fold: CatalogFold, checked: UserRecord): void {
-  const user = fold.user(checked.name);
+export function assertUnchanged(state: CatalogState, checked: UserRecord): void {
+  const user = state.user(checked.name);
   const unchanged =
     user?.id === checked.id && !user.disabled && user.passwordHash === checked.passwordHash;
   if (!unchanged) {
@@ -305,12 +305,12 @@ function isTooWeak({ passwordHash }: UserRecord, { password, isDevice }: Passwor
   return password.includes('\0') || (isDevice ? password === '' : !fitsPasswordLimits(password));
 }
 
-function assertFree(fold: CatalogFold, name: string): void {
-  const taken = fold.users.taken(name);
+function assertFree(state: CatalogState, name: string): void {
+  const taken = state.users.taken(name);
   if (taken === undefined) {
     return;
   }
-  const detail = fold.user(taken)?.deleted
+  const detail = state.user(taken)?.deleted
     ? reservedText(taken)
     : `There is a user named ${taken}.`;
   throw new BrokerError('user_exists', { detail });
@@ -340,5 +340,5 @@ export function assertStrong(password: string): void {
 }
 
 /** An enabled admin, if there is one. */
-export const findAdmin = ({ users }: CatalogFold): UserRecord | undefined =>
+export const findAdmin = ({ users }: CatalogState): UserRecord | undefined =>
   [...users.values()].find((user) => user.admin && !user.disabled);

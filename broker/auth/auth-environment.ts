@@ -1,10 +1,10 @@
 import type { IEntry } from '../../proto/log/log-messages.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { After, Clock } from '../runtime/time/clock.ts';
 
 /** Read and write access to the catalog: the replicated log of users, sessions and grants. */
 export interface CatalogWriter {
-  readonly fold: CatalogFold;
+  readonly state: CatalogState;
   /**
    * Appends an entry to the catalog and sets its `timestamp`. Resolves with the offset once it is
    * committed and applied here. After `outcome_unknown` it may still commit. Overlapping calls

@@ -37,11 +37,11 @@ export class Claimants {
   }
 
   #ofServiceToken(id = ''): Claimant | undefined {
-    const { fold } = this.#env.catalog;
-    const live = fold.sessions.get(id);
-    const known = live ?? fold.sessions.endedToken(id);
+    const { state } = this.#env.catalog;
+    const live = state.sessions.get(id);
+    const known = live ?? state.sessions.endedToken(id);
     // The name of a deleted user may have passed to another person.
-    if (known?.token === undefined || known.offset < (fold.user(known.user)?.id ?? 0)) {
+    if (known?.token === undefined || known.offset < (state.user(known.user)?.id ?? 0)) {
       return undefined;
     }
 

@@ -53,7 +53,7 @@ test('a password is stored as an argon2id hash with its own salt', async () => {
   await auth.ensureSigningKey();
   await auth.register('ada', password);
   await auth.register('bob', password);
-  const [ada, bob] = ['ada', 'bob'].map((name) => catalog.fold.user(name)?.passwordHash ?? '');
+  const [ada, bob] = ['ada', 'bob'].map((name) => catalog.state.user(name)?.passwordHash ?? '');
   assert.match(ada ?? '', /^\$argon2id\$v=19\$m=19456,t=2,p=1\$/);
   assert.is.not(ada, bob);
   await auth.logIn('ada', password);
@@ -64,7 +64,7 @@ test('a wrong password, an unknown user and a disabled one get the same response
   withAuth(async ({ auth, catalog, hashed }) => {
     await auth.register('ada', password);
     await auth.register('gone', password);
-    const { id, passwordHash } = catalog.fold.user('gone') ?? { id: 0, passwordHash: '' };
+    const { id, passwordHash } = catalog.state.user('gone') ?? { id: 0, passwordHash: '' };
     catalog.commitNow({ userDefined: { id, name: 'gone', passwordHash, disabled: true } });
     hashed.length = 0;
     const responses = [];
@@ -135,7 +135,7 @@ test('a user logs in with another case of the name, unless there are several suc
       auth.verify((await auth.logIn(name, secret)).accessToken).user;
     await auth.register('lead', password);
     assert.is(await userOf('LEAD'), 'lead');
-    const { passwordHash } = catalog.fold.user('lead')!;
+    const { passwordHash } = catalog.state.user('lead')!;
     catalog.commitNow({ userDefined: { name: 'Lead', passwordHash } });
     assert.equal([await userOf('lead'), await userOf('Lead')], ['lead', 'Lead']);
     assert.is(await refusalOf(() => auth.logIn('LEAD', password)), 'invalid_credentials');
@@ -223,7 +223,7 @@ test('a correct password resets the throttle, unless the user is disabled', () =
       }
       await auth.logIn('ada', password);
     }
-    const { id, passwordHash } = catalog.fold.user('ada') ?? { id: 0, passwordHash: '' };
+    const { id, passwordHash } = catalog.state.user('ada') ?? { id: 0, passwordHash: '' };
     catalog.commitNow({ userDefined: { id, name: 'ada', passwordHash, disabled: true } });
     for (let count = 0; count < 10; count++) {
       await refusalOf(() => auth.logIn('ada', password));
@@ -322,7 +322,7 @@ test('a password change needs the current password and a valid new one, and coun
   withAuth(async ({ auth, catalog }) => {
     await auth.register('ada', password);
     const identity = auth.verify((await auth.logIn('ada', password)).accessToken);
-    const before = catalog.fold.user('ada');
+    const before = catalog.state.user('ada');
     assert.is(
       await refusalOf(() => auth.changePassword(identity, password, 'short')),
       'weak_password',
@@ -337,7 +337,7 @@ test('a password change needs the current password and a valid new one, and coun
       await refusalOf(() => auth.changePassword(identity, password, 'another horse')),
       'too_many_requests',
     );
-    assert.is(catalog.fold.user('ada'), before);
+    assert.is(catalog.state.user('ada'), before);
   }));
 
 test('of two changes of one password at once the second learns that the password has changed', () =>
@@ -372,7 +372,7 @@ test('a log-in whose password is changed under way opens no session', () =>
     await changed;
     assert.is(await late, 'invalid_credentials');
     assert.equal(
-      catalog.fold.sessions.of('ada').map(({ id }) => id),
+      catalog.state.sessions.of('ada').map(({ id }) => id),
       [identity.sessionId],
     );
   }));
@@ -383,7 +383,7 @@ test('the local admin is made once, has permissions, and its password is nowhere
     assert.is(hashed[0]?.length, 43);
     assert.is(await auth.ensureAdmin(), 'admin');
     assert.is(hashed.length, 1);
-    assert.is(catalog.fold.users.size, 1);
+    assert.is(catalog.state.users.size, 1);
     const tokens = await auth.openSessionFor('admin');
     assert.is(auth.verify(tokens.accessToken).admin, true);
     const refreshed = await auth.refresh(tokens.refreshToken ?? '');
@@ -393,7 +393,7 @@ test('the local admin is made once, has permissions, and its password is nowhere
 test('an admin of another name serves as the local admin; a disabled one does not', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.register('ada', password);
-    const { id, passwordHash } = catalog.fold.user('ada') ?? { id: 0, passwordHash: '' };
+    const { id, passwordHash } = catalog.state.user('ada') ?? { id: 0, passwordHash: '' };
     const ada = { id, name: 'ada', passwordHash, admin: true };
     catalog.commitNow({ userDefined: ada });
     assert.is(await auth.ensureAdmin(), 'ada');
@@ -409,7 +409,7 @@ test('an unknown user gets no machine session', () =>
 test('the signing key is made once', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.ensureSigningKey();
-    const keys = catalog.fold.signingKeys();
+    const keys = catalog.state.signingKeys();
     assert.is(keys.length, 1);
     assert.is(keys[0]?.algorithm, 'EdDSA');
   }));
@@ -473,7 +473,7 @@ test('an admin lists users, disables one, whose sessions end, and gives another 
 test('where admins have disabled each other, the owner of the machine is admin again', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.ensureAdmin();
-    const { id, passwordHash } = catalog.fold.user('admin')!;
+    const { id, passwordHash } = catalog.state.user('admin')!;
     catalog.commitNow({
       userDefined: { id, name: 'admin', passwordHash, admin: true, disabled: true },
     });

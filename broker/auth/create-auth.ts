@@ -205,7 +205,7 @@ export class NodeAuth implements Auth {
    * for the refusal.
    */
   connectAs(username: string, role: string): LoggedInConnection {
-    const user = this.#env.catalog.fold.users.find(username);
+    const user = this.#env.catalog.state.users.find(username);
     if (user?.disabled === false) {
       return this.#connectUser(user);
     }
@@ -285,7 +285,7 @@ export class NodeAuth implements Auth {
     };
     const user = skipsCheck ? this.#userOf(identity) : await this.#accounts.checkPassword(attempt);
     await this.#accounts.alter(user, { password: newPassword }, () => {
-      assertUnchanged(this.#env.catalog.fold, user);
+      assertUnchanged(this.#env.catalog.state, user);
       return this.#sessions.endAll(user.name, 'newPassword', identity.sessionId);
     });
   }
@@ -316,7 +316,7 @@ export class NodeAuth implements Auth {
     if (isKeyReplaced(this.#env.catalog, claims.keyId)) {
       return keyReplacedError();
     }
-    const user = this.#env.catalog.fold.user(claims.user);
+    const user = this.#env.catalog.state.user(claims.user);
     if (user && this.#live.covers(claims, user)) {
       return undefined;
     }
@@ -327,7 +327,7 @@ export class NodeAuth implements Auth {
 
   #identify(claims: AccessClaims): Identity {
     const { catalog } = this.#env;
-    const session = catalog.fold.sessions.get(claims.sessionId);
+    const session = catalog.state.sessions.get(claims.sessionId);
     if (session?.token !== undefined) {
       this.#neededTokens.used(session);
     } else if (session !== undefined) {
@@ -352,7 +352,7 @@ export class NodeAuth implements Auth {
     mustBeAllowed(by, 'manageUsers');
     const isWanted = (user: UserRecord) => (user.deleted ?? false) === deleted;
     const { items, ...page } = pageOfNames<UserRecord>(
-      this.#env.catalog.fold.users,
+      this.#env.catalog.state.users,
       query,
       isWanted,
     );
@@ -378,7 +378,7 @@ export class NodeAuth implements Auth {
     }
     const { catalog, clock } = this.#env;
     const tokens = this.serviceTokens.of(name);
-    const depending = dependingOn(catalog.fold, name);
+    const depending = dependingOn(catalog.state, name);
     const altered = await this.#accounts.alter(user, change, () => {
       if (change.disabled) {
         return this.#sessions.endAll(name, 'disabled');
@@ -389,10 +389,10 @@ export class NodeAuth implements Auth {
       return this.#sessions.endAll(name, by.user === name ? 'newPassword' : 'reset', by.sessionId);
     });
     this.catalogChanged();
-    const affected = affectedOf(catalog.fold, depending, clock.now()).filter(
+    const affected = affectedOf(catalog.state, depending, clock.now()).filter(
       ({ stopped }) => stopped,
     );
-    const ended = tokens.filter(({ id }) => catalog.fold.sessions.get(id) === undefined);
+    const ended = tokens.filter(({ id }) => catalog.state.sessions.get(id) === undefined);
     return {
       ...viewOf(altered),
       endedTokens: ended.length,
@@ -429,7 +429,7 @@ export class NodeAuth implements Auth {
         detail: `${successor.name} is disabled: choose an enabled user as the new owner.`,
       });
     }
-    const owned = ownedBy(catalog.fold, from.name).filter(
+    const owned = ownedBy(catalog.state, from.name).filter(
       ({ name, kind }) => isNamedBy(pattern, name) && kind === (only ?? kind),
     );
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
@@ -444,16 +444,16 @@ export class NodeAuth implements Auth {
       );
     }
     await catalog.propagate?.();
-    const handed = owned.flatMap(({ id }) => catalog.fold.definitionById(id) ?? []);
-    const affected = affectedOf(catalog.fold, handed, clock.now());
+    const handed = owned.flatMap(({ id }) => catalog.state.definitionById(id) ?? []);
+    const affected = affectedOf(catalog.state, handed, clock.now());
     return { ...counts, ...(affected.length > 0 && { affected }) };
   }
 
   async #changeOwner(id: number, owner: string): Promise<void> {
     const { catalog } = this.#env;
     // A webhook from an older store would otherwise go on with the permissions of the new owner.
-    while (ownerAsSetter(catalog.fold, id)) {
-      await catalog.append(ownerAsSetter(catalog.fold, id)!);
+    while (ownerAsSetter(catalog.state, id)) {
+      await catalog.append(ownerAsSetter(catalog.state, id)!);
     }
     await catalog.append({ ownerChanged: { id, owner } });
   }
@@ -486,7 +486,7 @@ export class NodeAuth implements Auth {
 
   /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
   async ensureSigningKey(): Promise<void> {
-    if (this.#env.catalog.fold.signingKeys().length === 0) {
+    if (this.#env.catalog.state.signingKeys().length === 0) {
       await createSigningKey(this.#env);
     }
   }
@@ -501,7 +501,7 @@ export class NodeAuth implements Auth {
 
   /** Opens a session without a password, for `--local-admin`. Its refresh token is reusable. */
   async openSessionFor(username: string): Promise<IssuedTokens> {
-    const user = this.#env.catalog.fold.user(username);
+    const user = this.#env.catalog.state.user(username);
     if (!user || user.disabled) {
       throw new BrokerError('invalid_credentials');
     }
@@ -515,7 +515,7 @@ export class NodeAuth implements Auth {
   neededTokens(): ExpiringToken[] {
     const { catalog, clock } = this.#env;
     for (const { sessionId } of this.#connections.open) {
-      const session = catalog.fold.sessions.get(sessionId);
+      const session = catalog.state.sessions.get(sessionId);
       if (session?.token !== undefined) {
         this.#neededTokens.used(session);
       }
@@ -543,7 +543,7 @@ export class NodeAuth implements Auth {
   }
 
   #userOf({ user }: Identity): UserRecord {
-    const record = this.#env.catalog.fold.user(user);
+    const record = this.#env.catalog.state.user(user);
     if (!record || record.disabled) {
       throw new BrokerError('invalid_token');
     }

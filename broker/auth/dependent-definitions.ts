@@ -1,5 +1,5 @@
 import type { Affected } from '../../proto/http/users.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord } from '../core/catalog/catalog-record.ts';
 import { ordersOf, type StandingOrder } from '../core/catalog/standing-orders.ts';
 import { webhookStop } from '../core/catalog/webhook-rights.ts';
@@ -10,7 +10,7 @@ import { destinationOf } from '../core/schedules/schedule-rights.ts';
  * user.
  */
 export function affectedOf(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   records: readonly DefinitionRecord[],
   now: number,
 ): Affected[] {
@@ -35,7 +35,7 @@ export function affectedOf(
 }
 
 /** The definitions with a standing order that runs on this user's permissions. */
-export const setUpBy = (catalog: CatalogFold, user: string): DefinitionRecord[] =>
+export const setUpBy = (catalog: CatalogState, user: string): DefinitionRecord[] =>
   [...catalog.definitions()].filter((record) =>
     ordersOf(catalog, record).some(({ setBy }) => setBy === user),
   );
@@ -44,7 +44,7 @@ export const setUpBy = (catalog: CatalogFold, user: string): DefinitionRecord[] 
  * The definitions that depend on a user: as their owner, or through a webhook or schedule that the
  * user set up.
  */
-export function dependingOn(catalog: CatalogFold, user: string): DefinitionRecord[] {
+export function dependingOn(catalog: CatalogState, user: string): DefinitionRecord[] {
   const isOwn = ({ use, setBy }: StandingOrder) => use !== 'dead_to' && setBy === user;
   return [...catalog.definitions()].filter(
     (record) => record.owner === user || ordersOf(catalog, record).some(isOwn),

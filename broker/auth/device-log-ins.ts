@@ -62,10 +62,10 @@ export class DeviceLogIns {
   /** Whether a user has this name. Looks for a missing name again in the up-to-date catalog. */
   async knows(name: string): Promise<boolean> {
     const { catalog } = this.#env;
-    if (catalog.fold.users.taken(name) === undefined) {
+    if (catalog.state.users.taken(name) === undefined) {
       await catalog.catchUp().catch(() => undefined);
     }
-    return catalog.fold.users.taken(name) !== undefined;
+    return catalog.state.users.taken(name) !== undefined;
   }
 
   /**
@@ -91,7 +91,7 @@ export class DeviceLogIns {
     if (isCorrect === false) {
       throw new BrokerError('invalid_credentials');
     }
-    return isCorrect && this.#env.catalog.fold.users.find(credentials.name);
+    return isCorrect && this.#env.catalog.state.users.find(credentials.name);
   }
 
   async #hash(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {
@@ -121,7 +121,7 @@ export class DeviceLogIns {
    * new password.
    */
   #digestOf({ name, password }: PasswordAttempt): string {
-    const user = this.#env.catalog.fold.users.find(name);
+    const user = this.#env.catalog.state.users.find(name);
     return this.#keyedHash([name, password, user?.passwordHash, user?.disabled]);
   }
 

@@ -46,7 +46,7 @@ export class FeedTickets {
     }
     const { catalog, clock, random } = this.#env;
     const passwordMark = isUnrecorded(sessionId)
-      ? passwordFingerprintOf(catalog.fold.user(user)!)
+      ? passwordFingerprintOf(catalog.state.user(user)!)
       : undefined;
     const claims: AccessClaims = { user, sessionId, expiresAt: tokenEnd, passwordMark };
     const expiresAt = Math.min(clock.now() + limits.feedTicketMs, tokenEnd);
@@ -77,7 +77,7 @@ export class FeedTickets {
     const detail = 'The ticket has expired: ask for a new one.';
     mustNotBeExpired(clock, expiresAt, () => new BrokerError('token_expired', { detail }));
     // Another node may have created the session a moment ago.
-    if (!isUnrecorded(claims.sessionId) && !catalog.fold.sessions.get(claims.sessionId)) {
+    if (!isUnrecorded(claims.sessionId) && !catalog.state.sessions.get(claims.sessionId)) {
       await catalog.catchUp();
     }
     return this.#identify({ ...claims, keyId });

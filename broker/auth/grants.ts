@@ -9,7 +9,7 @@ import {
   topicOfPattern,
 } from '../../proto/text/address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
 import { revocationOf } from '../core/catalog/complete-entry.ts';
 import { topicToBe } from '../core/catalog/creation.ts';
@@ -55,21 +55,25 @@ export class Grants {
    * see all.
    */
   list(by: Actor, username: string | undefined, { name, ...query }: ListGrants): Page<GrantView> {
-    const { fold } = this.#env.catalog;
-    const user = username && (fold.users.find(username)?.name ?? username);
+    const { state } = this.#env.catalog;
+    const user = username && (state.users.find(username)?.name ?? username);
     const seesAll = user === by.user || user === everyUser || may(by, 'manageGrants');
-    const records = fold.named(name ?? '');
+    const records = state.named(name ?? '');
     // The first owner of a name keeps seeing its grants when somebody else creates a namesake.
     const oldest = Math.min(...records.map(({ id }) => id));
-    const isFirst = mayManageAll(fold, by, name ?? '', oldest);
+    const isFirst = mayManageAll(state, by, name ?? '', oldest);
     if (!seesAll && !isFirst) {
-      mustShare(fold, by, name ?? '');
+      mustShare(state, by, name ?? '');
     }
     const isWanted = ({ pattern, owner }: GrantRecord) =>
       (seesAll || (owner ? owner === by.user : isFirst)) &&
       (name === undefined || appliesTo(pattern, name));
     const prefix = user === undefined ? '' : grantName(user, '');
-    const { items, cursor } = pageOfNames<GrantRecord>(fold.grants, { ...query, prefix }, isWanted);
+    const { items, cursor } = pageOfNames<GrantRecord>(
+      state.grants,
+      { ...query, prefix },
+      isWanted,
+    );
     return { items: items.map(viewOf), cursor };
   }
 
@@ -88,27 +92,27 @@ export class Grants {
     const { catalog, clock } = this.#env;
     checkPattern(pattern, rights);
     await catalog.catchUp();
-    const { fold } = catalog;
+    const { state } = catalog;
     const isAdmin = may(by, 'manageGrants');
     if (!isAdmin) {
-      mustShare(fold, by, pattern);
+      mustShare(state, by, pattern);
     }
-    const user = wanted === everyUser ? wanted : nameOfUser(fold, wanted);
-    const named = owner && nameOfUser(fold, owner);
+    const user = wanted === everyUser ? wanted : nameOfUser(state, wanted);
+    const named = owner && nameOfUser(state, owner);
     if (named && named !== by.user && !isAdmin) {
       throw refusalOf(by, 'manageGrants');
     }
-    const bound = named || (!isAdmin && fold.featureLevel >= teamsFeatureLevel && by.user);
+    const bound = named || (!isAdmin && state.featureLevel >= teamsFeatureLevel && by.user);
     const grant = { user, pattern, rights, createdAt: clock.now(), ...(bound && { owner: bound }) };
-    if (fold.grants.get(grantName(user, pattern, grant.owner)) === undefined) {
-      mustBeBelowLimits(fold, grant);
+    if (state.grants.get(grantName(user, pattern, grant.owner)) === undefined) {
+      mustBeBelowLimits(state, grant);
     }
-    const replaced = revocable(fold, by, user, pattern).filter(
+    const replaced = revocable(state, by, user, pattern).filter(
       (old) => old.owner !== grant.owner && !(named && old.owner),
     );
     await catalog.append(grantEntry(grant));
     await Promise.all(replaced.map((old) => catalog.append(revocationOf(old))));
-    const warning = rights.includes('admin') ? undefined : warningOf(fold, grant);
+    const warning = rights.includes('admin') ? undefined : warningOf(state, grant);
     return { ...viewOf(grant), ...(warning && { warning }) };
   }
 
@@ -117,13 +121,13 @@ export class Grants {
     const { catalog } = this.#env;
     checkPattern(pattern, []);
     await catalog.catchUp();
-    const { fold } = catalog;
-    const user = fold.users.find(username)?.name ?? username;
-    const grants = revocable(fold, by, user, pattern);
+    const { state } = catalog;
+    const user = state.users.find(username)?.name ?? username;
+    const grants = revocable(state, by, user, pattern);
     if (grants.length === 0 && !may(by, 'manageGrants')) {
-      mustShare(fold, by, pattern);
+      mustShare(state, by, pattern);
     }
-    if (grants.length === 0 && fold.grants.get(grantName(user, pattern)) !== undefined) {
+    if (grants.length === 0 && state.grants.get(grantName(user, pattern)) !== undefined) {
       throw refusalOf(by, 'manageGrants');
     }
     await Promise.all(grants.map((grant) => catalog.append(revocationOf(grant))));
@@ -133,7 +137,7 @@ export class Grants {
   async explain(by: Actor, query: AccessQuery): Promise<AccessExplanation> {
     const { catalog } = this.#env;
     await catalog.catchUp();
-    return explainAccess(catalog.fold, by, query);
+    return explainAccess(catalog.state, by, query);
   }
 }
 
@@ -150,8 +154,8 @@ export function checkPattern(pattern: string, permissions: readonly Permission[]
   }
 }
 
-function nameOfUser(fold: CatalogFold, wanted: string): string {
-  const user = fold.users.find(wanted);
+function nameOfUser(state: CatalogState, wanted: string): string {
+  const user = state.users.find(wanted);
   if (user === undefined) {
     throw new BrokerError('user_not_found');
   }
@@ -162,8 +166,8 @@ function nameOfUser(fold: CatalogFold, wanted: string): string {
 }
 
 /** Throws `forbidden` unless the caller may give permissions to own things with this pattern. */
-function mustShare(fold: CatalogFold, by: Actor, pattern: string): void {
-  if (mayShare(fold, by, pattern)) {
+function mustShare(state: CatalogState, by: Actor, pattern: string): void {
+  if (mayShare(state, by, pattern)) {
     return;
   }
   throw refusalOf(by, pattern === '' ? 'manageGrants' : 'share');
@@ -173,25 +177,27 @@ function mustShare(fold: CatalogFold, by: Actor, pattern: string): void {
  * Whether the caller owns everything that a pattern named at the catalog offset `upTo`, or that it
  * names now.
  */
-function mayManageAll(fold: CatalogFold, by: Actor, pattern: string, upTo: number): boolean {
-  const records = fold.namedBy(pattern);
+function mayManageAll(state: CatalogState, by: Actor, pattern: string, upTo: number): boolean {
+  const records = state.namedBy(pattern);
   const older = records.filter(({ id }) => id <= upTo);
-  return mayShareAll(fold, by, records) || mayShareAll(fold, by, older);
+  return mayShareAll(state, by, records) || mayShareAll(state, by, older);
 }
 
 /**
  * The grants for a user and a pattern that the caller may revoke. A newer namesake does not stop an
  * owner.
  */
-function revocable(fold: CatalogFold, by: Actor, user: string, pattern: string): GrantRecord[] {
+function revocable(state: CatalogState, by: Actor, user: string, pattern: string): GrantRecord[] {
   const mayRevoke = ({ id, owner }: GrantRecord) =>
     may(by, 'manageGrants') ||
-    (owner ? owner === by.user && !by.scope : mayManageAll(fold, by, pattern, id));
-  return fold.grants.givenTo(user).filter((grant) => grant.pattern === pattern && mayRevoke(grant));
+    (owner ? owner === by.user && !by.scope : mayManageAll(state, by, pattern, id));
+  return state.grants
+    .givenTo(user)
+    .filter((grant) => grant.pattern === pattern && mayRevoke(grant));
 }
 
 function mustBeBelowLimits(
-  { grants }: CatalogFold,
+  { grants }: CatalogState,
   { user, pattern, owner }: AccessGrant & { readonly user: string },
 ): void {
   const { grantsPerUserMax, addressGrantsPerOwnerMax } = limits;
@@ -222,9 +228,9 @@ function appliesTo(pattern: string, name: string): boolean {
  * Warns of a grant that changes nothing, because every user may use its public queue or topic
  * anyway.
  */
-function warningOf(fold: CatalogFold, { pattern, owner }: AccessGrant): string | undefined {
+function warningOf(state: CatalogState, { pattern, owner }: AccessGrant): string | undefined {
   const name = nameOfPattern(pattern);
-  const records = fold
+  const records = state
     .namedBy(pattern)
     .filter((record) => record.owner === (owner ?? record.owner));
   const [record] = records;
@@ -233,7 +239,7 @@ function warningOf(fold: CatalogFold, { pattern, owner }: AccessGrant): string |
   }
   const create = `chasqui topic create ${name} --private yes`;
   if (record === undefined) {
-    if (topicToBe(fold, name).options.private || !isAddressPattern(pattern)) {
+    if (topicToBe(state, name).options.private || !isAddressPattern(pattern)) {
       return undefined;
     }
     if (topicOfPattern(pattern)) {

@@ -14,11 +14,11 @@ test('grants and admin permissions are looked up in the catalog that the node ha
   after.commitNow(user(false));
   before.commitNow(grant('old'));
   after.commitNow(grant('new'));
-  const catalog = { fold: before.fold };
+  const catalog = { state: before.state };
   const ana = new KnownUser(catalog, undefined, { user: 'ana', sessionId: '', expiresAt: 0 });
   const patterns = () => ana.grants.map(({ pattern }) => pattern);
   assert.equal([ana.admin, patterns()], [true, ['old']]);
-  catalog.fold = after.fold;
+  catalog.state = after.state;
   assert.equal([ana.admin, patterns()], [false, ['new']]);
 });
 

@@ -29,7 +29,7 @@ export class KnownUser implements Identity {
   readonly scope: AccessGrant | undefined;
   readonly token: Identity['token'];
   client: string | undefined;
-  readonly #catalog: Pick<CatalogWriter, 'fold'>;
+  readonly #catalog: Pick<CatalogWriter, 'state'>;
   readonly #keyId: string | undefined;
 
   /**
@@ -37,7 +37,7 @@ export class KnownUser implements Identity {
    * store the log-in.
    */
   constructor(
-    catalog: Pick<CatalogWriter, 'fold'>,
+    catalog: Pick<CatalogWriter, 'state'>,
     session: SessionRecord | undefined,
     token: AccessClaims,
   ) {
@@ -59,7 +59,7 @@ export class KnownUser implements Identity {
   }
 
   get grants(): readonly AccessGrant[] {
-    const grants = this.#catalog.fold.grants.of(this.user);
+    const grants = this.#catalog.state.grants.of(this.user);
     return this.scope !== undefined && this.#isAdmin ? [this.scope, ...grants] : grants;
   }
 
@@ -68,6 +68,6 @@ export class KnownUser implements Identity {
   }
 
   get #isAdmin(): boolean {
-    return this.#catalog.fold.user(this.user)?.admin ?? false;
+    return this.#catalog.state.user(this.user)?.admin ?? false;
   }
 }

@@ -61,9 +61,9 @@ export class LiveSessions {
     if (isUnrecorded(sessionId)) {
       return !this.#loggedOut.has(sessionId);
     }
-    const { fold } = this.#env.catalog;
-    const session = fold.sessions.get(sessionId);
-    return session !== undefined && fold.user(session.user)?.disabled === false;
+    const { state } = this.#env.catalog;
+    const session = state.sessions.get(sessionId);
+    return session !== undefined && state.user(session.user)?.disabled === false;
   }
 
   /** Whether these claims belong to a valid session of `user`. */
@@ -74,7 +74,7 @@ export class LiveSessions {
     if (isUnrecorded(sessionId)) {
       return passwordMark === passwordFingerprintOf(user);
     }
-    return this.#env.catalog.fold.sessions.get(sessionId)?.user === user.name;
+    return this.#env.catalog.state.sessions.get(sessionId)?.user === user.name;
   }
 
   /**
@@ -86,7 +86,7 @@ export class LiveSessions {
     reason: keyof typeof endReasons,
   ): Promise<void> {
     for (const { id } of sessions) {
-      const user = this.#env.catalog.fold.sessions.get(id)?.user;
+      const user = this.#env.catalog.state.sessions.get(id)?.user;
       this.#reasons.set(id, { reason: endReasons[reason], user });
       if (this.#reasons.size > reasonsMax) {
         this.#reasons.delete(this.#reasons.keys().next().value as string);
@@ -101,10 +101,10 @@ export class LiveSessions {
   /** Explains why a session has ended. `claims` are from its access token, which may be expired. */
   whyEnded(sessionId: string, claims?: AccessClaims): string {
     const { catalog, clock } = this.#env;
-    const session = catalog.fold.sessions.get(sessionId);
+    const session = catalog.state.sessions.get(sessionId);
     const remembered = this.#reasons.get(sessionId);
     const name = claims?.user ?? session?.user ?? remembered?.user;
-    const user = name === undefined ? undefined : catalog.fold.user(name);
+    const user = name === undefined ? undefined : catalog.state.user(name);
     if (user?.deleted) {
       return loginDetails.deleted;
     }

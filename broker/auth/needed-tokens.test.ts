@@ -55,7 +55,7 @@ test('the expired key of a RedrivePolicy stays without permissions or warnings, 
       });
       clock.time += 2 * dayMs;
       await auth.removeExpiredSessions();
-      assert.equal([catalog.fold.sessions.get(key.id)?.id, auth.neededTokens()], [key.id, []]);
+      assert.equal([catalog.state.sessions.get(key.id)?.id, auth.neededTokens()], [key.id, []]);
       assert.is(await refusalOf(() => auth.accessKeys.find(key.accessKeyId!)), 'token_expired');
       assert.is(await refusalOf(() => auth.verify(key.token)), 'token_expired');
       const admin = await logIn(await auth.ensureAdmin());
@@ -70,7 +70,7 @@ test('the expired key of a RedrivePolicy stays without permissions or warnings, 
           how === 'reset' ? { password: 'another long one' } : { disabled: true },
         );
       }
-      assert.is(catalog.fold.sessions.get(key.id), undefined, how);
+      assert.is(catalog.state.sessions.get(key.id), undefined, how);
     });
   }
 });

@@ -1,4 +1,4 @@
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, SessionRecord } from '../core/catalog/catalog-record.ts';
 import { ordersOf } from '../core/catalog/standing-orders.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
@@ -15,14 +15,14 @@ const inUseMs = 8 * dayMs;
  * of this node.
  */
 export class NeededTokens {
-  readonly #catalog: { readonly fold: CatalogFold };
+  readonly #catalog: { readonly state: CatalogState };
   /**
    * Token id → the time of its last use, as `list` noticed it. 0 for a use since then, which saves
    * reading the clock.
    */
   readonly #usedAt = new Map<string, number>();
 
-  constructor(catalog: { readonly fold: CatalogFold }) {
+  constructor(catalog: { readonly state: CatalogState }) {
     this.#catalog = catalog;
   }
 
@@ -39,22 +39,22 @@ export class NeededTokens {
    * no longer use.
    */
   list(now: number): ExpiringToken[] {
-    const { fold } = this.#catalog;
+    const { state } = this.#catalog;
     const needed: ExpiringToken[] = [];
     const add: AddToken = (id, use, dependent) => {
-      const session = fold.sessions.get(id);
+      const session = state.sessions.get(id);
       const named = session?.token && { name: session.token.name, user: session.user };
       const { createdAt = 0, expiresAt: endsAt = 0 } = session ?? {};
       needed.push({ id, use, dependent, named, endsAt, lifetimeMs: endsAt - createdAt });
     };
-    for (const record of fold.definitions()) {
-      addTokensOf(fold, record, add);
+    for (const record of state.definitions()) {
+      addTokensOf(state, record, add);
     }
     for (const [id, usedAt] of this.#usedAt) {
       if (usedAt === 0) {
         this.#usedAt.set(id, now);
       }
-      if (fold.sessions.get(id) !== undefined && now - (usedAt || now) < inUseMs) {
+      if (state.sessions.get(id) !== undefined && now - (usedAt || now) < inUseMs) {
         add(id, 'client', 'a client');
       } else {
         this.#usedAt.delete(id);
@@ -69,7 +69,7 @@ const orderNames = { schedule: '', webhook: 'the webhook of ', dead_to: '--dead-
 type AddToken = (id: string, use: string, dependent: string) => void;
 
 /** Calls `add` for each token with whose permissions a definition works. */
-function addTokensOf(catalog: CatalogFold, record: DefinitionRecord, add: AddToken): void {
+function addTokensOf(catalog: CatalogState, record: DefinitionRecord, add: AddToken): void {
   if (record.kind === 'schedule' && record.paused) {
     return;
   }

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../core/catalog/catalog-fold.ts';
 import { admin, ana, withMqttNode } from '../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';
@@ -138,19 +138,19 @@ test('neither the topic of a will nor the session of a late device keeps a delet
   }));
 
 test('racing changes neither delete the last admin nor revive a deleted user, also after a checkpoint', () => {
-  const fold = new CatalogFold();
-  fold.apply(1, { userDefined: { name: 'a', admin: true, passwordHash: 'secret' } });
-  fold.apply(2, { userDefined: { name: 'b', admin: true } });
-  fold.apply(3, { clientAttached: { user: 'a', client: 'late', expiryMs: 1_000 } });
-  fold.apply(4, { userRemoved: { id: 1, name: 'a' } });
-  fold.apply(5, { userRemoved: { id: 2, name: 'b' } });
-  const restored = new CatalogFold();
-  restored.restore(fold.header(), fold.takeDirtyParts().filter(({ state }) => state) as never);
+  const state = new CatalogState();
+  state.apply(1, { userDefined: { name: 'a', admin: true, passwordHash: 'secret' } });
+  state.apply(2, { userDefined: { name: 'b', admin: true } });
+  state.apply(3, { clientAttached: { user: 'a', client: 'late', expiryMs: 1_000 } });
+  state.apply(4, { userRemoved: { id: 1, name: 'a' } });
+  state.apply(5, { userRemoved: { id: 2, name: 'b' } });
+  const restored = new CatalogState();
+  restored.restore(state.header(), state.takeDirtyParts().filter(({ state }) => state) as never);
   restored.apply(6, { userDefined: { id: 1, name: 'a', admin: true, passwordHash: 'secret' } });
   const { deleted, disabled, passwordHash } = restored.user('a')!;
   assert.equal([deleted, disabled, passwordHash, restored.clients.size], [true, true, '', 0]);
   assert.is(restored.user('b')?.admin, true);
-  assert.is(restored.hash(), fold.hash());
+  assert.is(restored.hash(), state.hash());
 });
 
 test.run();

@@ -1,7 +1,7 @@
 import type { RemovedUser } from '../../proto/http/users.ts';
 import { userRemovalFeatureLevel } from '../../proto/log/feature-level.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { clientsOf } from '../core/catalog/removed-user.ts';
 import { sleep } from '../runtime/time/clock.ts';
@@ -37,18 +37,18 @@ export async function removeUser(
   endClient: EndClient,
 ): Promise<RemovedUser> {
   const { catalog, clock } = env;
-  const { fold } = catalog;
+  const { state } = catalog;
   const { id, name } = user;
   mustOwnNothing(env, name);
   // The append would refuse this too, but only after the MQTT sessions have ended.
-  if (fold.featureLevel < userRemovalFeatureLevel) {
+  if (state.featureLevel < userRemovalFeatureLevel) {
     throw new BrokerError('upgrade_needed');
   }
-  const depending = dependingOn(fold, name);
-  const clients = clientsOf(fold, name);
+  const depending = dependingOn(state, name);
+  const clients = clientsOf(state, name);
   const ended = {
-    endedTokens: fold.sessions.of(name).filter(({ token }) => token !== undefined).length,
-    endedGrants: fold.grants.givenTo(name).length,
+    endedTokens: state.sessions.of(name).filter(({ token }) => token !== undefined).length,
+    endedGrants: state.grants.givenTo(name).length,
     endedClients: clients.length,
   };
   // The wills go first, while the user still has the permission to publish them.
@@ -60,21 +60,21 @@ export async function removeUser(
     );
   }
   await catalog.append({ userRemoved: { id, name } });
-  if (fold.user(name)?.disabled === false) {
+  if (state.user(name)?.disabled === false) {
     throw new BrokerError('forbidden', {
       detail: `${name} is the last admin. Promote another user first.`,
     });
   }
   // A will may have created a topic.
-  for (const owned of ownedBy(fold, name)) {
+  for (const owned of ownedBy(state, name)) {
     await catalog.append({ ownerChanged: { id: owned.id, owner: by } });
   }
   await catalog.propagate?.();
-  const reserved = fold.user(name);
+  const reserved = state.user(name);
   if (reserved) {
     deletedAt.set(reserved, clock.steady());
   }
-  const affected = affectedOf(fold, depending, clock.now());
+  const affected = affectedOf(state, depending, clock.now());
   return { username: name, ...ended, ...(affected.length > 0 && { affected }) };
 }
 
@@ -95,7 +95,7 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
     await sleep(env.after, waitMs);
   }
   mustOwnNothing(env, name);
-  const setUp = setUpBy(env.catalog.fold, name);
+  const setUp = setUpBy(env.catalog.state, name);
   if (setUp.length > 0) {
     const detail = `${name} set the webhook or the dead-letter target of ${listOf(setUp)}. Set it again, or remove it.`;
     throw new BrokerError('user_in_use', { detail });
@@ -104,14 +104,14 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
 }
 
 /** The definitions that a user owns. An automatic topic counts for its first user. */
-export function ownedBy(catalog: CatalogFold, user: string): DefinitionRecord[] {
+export function ownedBy(catalog: CatalogState, user: string): DefinitionRecord[] {
   return [...catalog.definitions()].filter(
     (one) => ('firstUser' in one ? one.firstUser : one.owner) === user,
   );
 }
 
 function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {
-  const owned = ownedBy(catalog.fold, name);
+  const owned = ownedBy(catalog.state, name);
   if (owned.length === 0) {
     return;
   }

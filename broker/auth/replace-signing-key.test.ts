@@ -89,7 +89,7 @@ test('connections and waiting calls end if the old key signed their token, even 
       log: { warn: () => {} },
     });
     const claims = { user: 'admin', expiresAt: clock.time + 60_000 };
-    const passwordMark = passwordFingerprintOf(catalog.fold.user('admin')!);
+    const passwordMark = passwordFingerprintOf(catalog.state.user('admin')!);
     const tokens = [
       backup.issue({ ...claims, sessionId: short.id }),
       backup.issue({ ...claims, sessionId: unrecordedSessionId('x'), passwordMark }),
@@ -118,9 +118,9 @@ test('connections and waiting calls end if the old key signed their token, even 
 test('a call that began with the old key gets no token, no ticket and no second replacement', () =>
   withAdmin(async ({ auth, catalog, admin, create }) => {
     await auth.replaceSigningKey(admin);
-    const sessions = catalog.fold.sessions.countOf('admin');
+    const sessions = catalog.state.sessions.countOf('admin');
     assert.is(await refusalOf(() => create('late', true)), 'invalid_token');
-    assert.is(catalog.fold.sessions.countOf('admin'), sessions);
+    assert.is(catalog.state.sessions.countOf('admin'), sessions);
     assert.is(await refusalOf(() => auth.feedTickets.issue(admin, feed)), 'invalid_token');
     assert.is(await refusalOf(() => auth.replaceSigningKey(admin)), 'invalid_token');
   }));
@@ -140,13 +140,13 @@ test('knowing the id of a short token or of a local session is not enough to end
 
 test('two replacements at once both succeed, and leave one new key', () =>
   withAdmin(async ({ auth, otherNode, catalog, admin }) => {
-    const [old] = catalog.fold.signingKeys();
+    const [old] = catalog.state.signingKeys();
     const [first, second] = await Promise.all(
       [auth, otherNode()].map((node) => node.replaceSigningKey(admin)),
     );
     assert.equal(first, second);
-    assert.is(catalog.fold.signingKeys().length, 1);
-    assert.not.ok(catalog.fold.hasSigningKey(old!.id));
+    assert.is(catalog.state.signingKeys().length, 1);
+    assert.not.ok(catalog.state.hasSigningKey(old!.id));
   }));
 
 test('a node that lags accepts the tokens and tickets of the new key', () =>

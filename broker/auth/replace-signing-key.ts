@@ -20,8 +20,8 @@ export async function replaceSigningKey(
   if (by.isKeyReplaced) {
     throw keyReplacedError();
   }
-  const kept = tokensOfPolicies(catalog.fold);
-  const sessions = [...catalog.fold.sessions.values()].filter(
+  const kept = tokensOfPolicies(catalog.state);
+  const sessions = [...catalog.state.sessions.values()].filter(
     ({ id, expiresAt }) => expiresAt > clock.now() || kept.has(id),
   );
   await createSigningKey(env, keyIdInUse(catalog));

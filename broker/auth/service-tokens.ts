@@ -57,11 +57,11 @@ export class ServiceTokens {
         'A short token outlives the signing key, and an SQS key does not. Create two tokens.';
       throw new BrokerError('invalid_options', { detail });
     }
-    if (request.sqs && env.catalog.fold.featureLevel < keyReplacementFeatureLevel) {
+    if (request.sqs && env.catalog.state.featureLevel < keyReplacementFeatureLevel) {
       const detail = `SQS keys need feature level ${keyReplacementFeatureLevel}. Upgrade every node.`;
       throw new BrokerError('upgrade_needed', { detail });
     }
-    if (request.short && env.catalog.fold.featureLevel < mqttFeatureLevel) {
+    if (request.short && env.catalog.state.featureLevel < mqttFeatureLevel) {
       const detail = `Short tokens need feature level ${mqttFeatureLevel}. Upgrade every node, or create an ordinary token.`;
       throw new BrokerError('upgrade_needed', { detail });
     }
@@ -77,9 +77,9 @@ export class ServiceTokens {
       const secret = randomText(env, 16);
       const session = { id, user: by.user, refreshHash: hashSecret(secret), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
-      const storesForm = env.catalog.fold.featureLevel >= keyReplacementFeatureLevel;
+      const storesForm = env.catalog.state.featureLevel >= keyReplacementFeatureLevel;
       const signed =
-        request.sqs && env.catalog.fold.featureLevel >= sqsFormFeatureLevel ? 'sqs' : 'signed';
+        request.sqs && env.catalog.state.featureLevel >= sqsFormFeatureLevel ? 'sqs' : 'signed';
       const form = storesForm && { form: request.short ? 'short' : signed };
       await env.catalog.append({
         sessionDefined: { ...session, createdAt, expiresAt, name, scope, ...form },
@@ -115,7 +115,7 @@ export class ServiceTokens {
 
   /** Lists a user's tokens, oldest first. It checks no permissions. */
   of(user: string): readonly ServiceTokenView[] {
-    return this.#deps.env.catalog.fold.sessions.of(user).flatMap(viewOf);
+    return this.#deps.env.catalog.state.sessions.of(user).flatMap(viewOf);
   }
 
   /** Revokes a token by its id or its `accessKeyId`. */
@@ -123,7 +123,7 @@ export class ServiceTokens {
     mustBeAllowed(by, 'manageTokens');
     const { env, live } = this.#deps;
     await env.catalog.catchUp();
-    const session = env.catalog.fold.sessions.get(tokenIdIn(id) ?? id);
+    const session = env.catalog.state.sessions.get(tokenIdIn(id) ?? id);
     const isOwn = session?.token !== undefined && session.user === by.user;
     if (!isOwn) {
       throw new BrokerError('token_not_found');

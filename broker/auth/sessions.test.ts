@@ -43,13 +43,13 @@ test('a refresh gives another refresh token and an access token of the same sess
 
 test('the secret of a refresh token is nowhere in the catalog, only its sha-256', () =>
   withSession(async ({ catalog, tokens }) => {
-    const parts = catalog.fold.takeDirtyParts().map(({ state }) => Buffer.from(state ?? []));
+    const parts = catalog.state.takeDirtyParts().map(({ state }) => Buffer.from(state ?? []));
     const all = Buffer.concat(parts).toString('latin1');
     const [id, secret] = (tokens.refreshToken ?? '').split('.') as [string, string];
     assert.ok(all.includes(id));
     assert.not(all.includes(secret));
     assert.not(all.includes(Buffer.from(secret, 'base64url').toString('latin1')));
-    assert.is(catalog.fold.sessions.get(id)?.refreshHash.length, 32);
+    assert.is(catalog.state.sessions.get(id)?.refreshHash.length, 32);
   }));
 
 test('for 60 seconds the previous refresh token gives the same successor', () =>
@@ -93,7 +93,7 @@ test('an older generation ends the session at once, even within 60 seconds, and 
     );
     assert.is(await refusalOf(() => auth.verify(accessToken)), 'invalid_token');
     assert.is(await refusalOf(() => auth.refresh(third)), 'invalid_refresh_token');
-    assert.equal(catalog.fold.sessions.of('ada'), []);
+    assert.equal(catalog.state.sessions.of('ada'), []);
     assert.is(ended, 1);
     assert.equal(warnings, [
       'an old refresh token was used again: its session is ended {"user":"ada"}',
@@ -146,7 +146,7 @@ test('a refresh that a log-out overtakes revives nothing', () =>
     release();
     await loggedOut;
     assert.is(await refreshed, 'invalid_refresh_token');
-    assert.equal(catalog.fold.sessions.of('ada'), []);
+    assert.equal(catalog.state.sessions.of('ada'), []);
   }));
 
 test('a session ends 30 days after its last refresh, and housekeeping then removes it', () =>
@@ -157,12 +157,12 @@ test('a session ends 30 days after its last refresh, and housekeeping then remov
     assert.is(await auth.removeExpiredSessions(), 0);
     clock.time += 1;
     assert.is(await refusalOf(() => auth.refresh(second)), 'invalid_refresh_token');
-    assert.is(catalog.fold.sessions.of('ada').length, 1);
+    assert.is(catalog.state.sessions.of('ada').length, 1);
     Object.assign(clock, { earliest: () => clock.time - 1 });
     assert.is(await auth.removeExpiredSessions(), 0, 'an unconfirmed clock may be ahead');
     clock.time += 1;
     assert.is(await auth.removeExpiredSessions(), 1);
-    assert.equal(catalog.fold.sessions.of('ada'), []);
+    assert.equal(catalog.state.sessions.of('ada'), []);
   }));
 
 test('a log-out invalidates both tokens at once, and no other session', () =>
@@ -187,7 +187,7 @@ test('logging out twice is not an error', () =>
 test('a disabled user cannot refresh with the current or the previous token', () =>
   withSession(async ({ auth, catalog, tokens, rotate }) => {
     const second = await rotate(tokens.refreshToken);
-    const { id, passwordHash } = catalog.fold.user('ada') ?? { id: 0, passwordHash: '' };
+    const { id, passwordHash } = catalog.state.user('ada') ?? { id: 0, passwordHash: '' };
     catalog.commitNow({ userDefined: { id, name: 'ada', passwordHash, disabled: true } });
     for (const token of [tokens.refreshToken ?? '', second]) {
       assert.is(await refusalOf(() => auth.refresh(token)), 'invalid_refresh_token');
@@ -210,7 +210,7 @@ test('a user keeps the 100 sessions used last: one that is refreshed outlives ne
     let ended = 0;
     auth.onSessionEnd(second, () => ended++);
     await open();
-    const ids = catalog.fold.sessions.of('ada').map(({ id }) => id);
+    const ids = catalog.state.sessions.of('ada').map(({ id }) => id);
     assert.is(ids.length, limits.sessionsPerUserMax);
     assert.is(ids[0], auth.verify(tokens.accessToken).sessionId);
     assert.not(ids.includes(second));
@@ -224,7 +224,7 @@ test('many log-ins at once never leave more sessions than a user may have', () =
       await auth.logIn('ada', password);
     }
     await Promise.all(Array.from({ length: 12 }, () => auth.logIn('ada', password)));
-    assert.is(catalog.fold.sessions.of('ada').length, limits.sessionsPerUserMax);
+    assert.is(catalog.state.sessions.of('ada').length, limits.sessionsPerUserMax);
   }));
 
 test('the token of a machine opens a session at each use, on any node, and outlives their log-out', () =>
@@ -239,7 +239,7 @@ test('the token of a machine opens a session at each use, on any node, and outli
     for (let count = 0; count < limits.sessionsPerUserMax; count++) {
       await auth.refresh(refreshToken);
     }
-    assert.is(catalog.fold.sessions.of('ada').length, limits.sessionsPerUserMax + 1);
+    assert.is(catalog.state.sessions.of('ada').length, limits.sessionsPerUserMax + 1);
     assert.is(auth.verify((await auth.refresh(refreshToken)).accessToken).user, 'ada');
     assert.equal(warnings, []);
   }));
@@ -380,7 +380,7 @@ test('an unrecorded token is good on every node until its user is disabled', () 
     const { catalog, otherNode } = rig;
     const token = await unrecordedToken(rig);
     assert.is(otherNode().verify(token).user, 'ada');
-    const { id, passwordHash } = catalog.fold.user('ada') ?? { id: 0, passwordHash: '' };
+    const { id, passwordHash } = catalog.state.user('ada') ?? { id: 0, passwordHash: '' };
     catalog.commitNow({ userDefined: { id, name: 'ada', passwordHash, disabled: true } });
     assert.is(await refusalOf(() => otherNode().verify(token)), 'invalid_token');
   }));

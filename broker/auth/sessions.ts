@@ -115,7 +115,7 @@ export class Sessions {
     }
     const hash = hashSecret(secret);
     const successor = nextSecret(refreshKey(env.catalog), secret);
-    const known = env.catalog.fold.sessions.get(sessionId);
+    const known = env.catalog.state.sessions.get(sessionId);
     const isCurrent = known !== undefined && timingSafeEqual(hash, known.refreshHash);
     // Another node may have opened the session or rotated its token. That must not count as reuse.
     if (!isCurrent) {
@@ -124,7 +124,7 @@ export class Sessions {
     const session = this.#livingSession(sessionId, lastAccessToken);
     if (timingSafeEqual(hash, session.refreshHash)) {
       return isMachineSession(session.id)
-        ? this.open(env.catalog.fold.user(session.user)!)
+        ? this.open(env.catalog.state.user(session.user)!)
         : this.#rotate(session, hash, successor);
     }
     if (this.#isInGrace(session, hash)) {
@@ -145,7 +145,7 @@ export class Sessions {
 
   #livingSession(id: string, lastAccessToken: string | undefined): SessionRecord {
     const { env, live } = this.#deps;
-    const session = env.catalog.fold.sessions.get(id);
+    const session = env.catalog.state.sessions.get(id);
     const ended = () => invalidRefreshToken(this.#whyEnded(id, lastAccessToken));
     if (session === undefined || !live.lives(id)) {
       throw ended();
@@ -172,7 +172,7 @@ export class Sessions {
     // Writes at most once per grace period, because the write invalidates the previous refresh
     // token.
     const { catalog, clock } = this.#deps.env;
-    if (session.token !== undefined || catalog.fold.sessions.countOf(session.user) < crowded) {
+    if (session.token !== undefined || catalog.state.sessions.countOf(session.user) < crowded) {
       return;
     }
     const now = clock.now();
@@ -190,7 +190,7 @@ export class Sessions {
     const { env, live } = this.#deps;
     if (isUnrecorded(sessionId)) {
       live.logOutUnrecorded(sessionId, expiresAt);
-    } else if (env.catalog.fold.sessions.get(sessionId)) {
+    } else if (env.catalog.state.sessions.get(sessionId)) {
       await live.end([{ id: sessionId }], 'loggedOut');
     }
   }
@@ -201,8 +201,8 @@ export class Sessions {
     const now = env.clock.now();
     await this.#prolongMachineSessions(now);
     const earliest = env.clock.earliest?.() ?? now;
-    const kept = tokensOfPolicies(env.catalog.fold);
-    const expired = [...env.catalog.fold.sessions.values()].filter(
+    const kept = tokensOfPolicies(env.catalog.state);
+    const expired = [...env.catalog.state.sessions.values()].filter(
       ({ id, expiresAt }) => expiresAt <= earliest && !kept.has(id),
     );
     expired.length = Math.min(expired.length, expiredPerSweep);
@@ -213,7 +213,7 @@ export class Sessions {
   async #prolongMachineSessions(now: number): Promise<void> {
     const { catalog } = this.#deps.env;
     for (const id of this.#machine) {
-      const session = catalog.fold.sessions.get(id);
+      const session = catalog.state.sessions.get(id);
       if (session === undefined) {
         this.#machine.delete(id);
       } else if (session.expiresAt < now + limits.refreshTokenMs / 2) {
@@ -241,12 +241,12 @@ export class Sessions {
       }
       return token === undefined ? id !== keptId : reason !== 'newPassword';
     };
-    return live.end(env.catalog.fold.sessions.of(user).filter(ends), reason);
+    return live.end(env.catalog.state.sessions.of(user).filter(ends), reason);
   }
 
   async #record(user: UserRecord, id: string, secret: string): Promise<void> {
     const { env, live } = this.#deps;
-    assertUnchanged(env.catalog.fold, user);
+    assertUnchanged(env.catalog.state, user);
     const now = env.clock.now();
     const expiresAt = now + limits.refreshTokenMs;
     const refreshHash = hashSecret(secret);
@@ -263,7 +263,7 @@ export class Sessions {
    * `ofMachine` selects the passwordless sessions of local commands, which are counted separately.
    */
   #surplusOf(user: string, ofMachine: boolean): SessionRecord[] {
-    const sessions = this.#deps.env.catalog.fold.sessions
+    const sessions = this.#deps.env.catalog.state.sessions
       .of(user)
       .filter(({ id, token }) => token === undefined && isMachineSession(id) === ofMachine);
     const surplus = Math.max(0, sessions.length + 1 - limits.sessionsPerUserMax);
@@ -294,7 +294,7 @@ export class Sessions {
       }
       return this.#issue(user, id, undefined);
     }
-    // The fold ignores the rotation if the session ended in the meantime.
+    // The state machine ignores the rotation if the session ended in the meantime.
     if (!live.lives(id)) {
       throw invalidRefreshToken();
     }

@@ -1,7 +1,7 @@
 // Measures the memory of a partition's leader with a million waiting messages or keys. Run it with
 // `node --expose-gc`.
 import type { IMessage } from '../../proto/log/log-messages.ts';
-import { GroupFold } from '../core/groups/group-fold.ts';
+import { DataPartitionState } from '../core/groups/group-fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { QueuePartition } from '../core/partition/queue-partition.ts';
 
@@ -24,23 +24,23 @@ function measure(
   fieldsOf: (index: number) => IMessage,
 ): void {
   const before = usedMiB();
-  const fold = new GroupFold();
+  const state = new DataPartitionState();
   const payloads = [100, 300, 900].map((size) => new Uint8Array(size));
-  fold.apply(0, { groupDefined: { id: 1, options: { ordered } } });
+  state.apply(0, { groupDefined: { id: 1, options: { ordered } } });
   for (let index = 0; index < count; index++) {
-    fold.apply(index + 1, {
+    state.apply(index + 1, {
       message: { stream: 1, payload: payloads[index % 3]!, ...fieldsOf(index) },
     });
   }
-  fold.endFlush(fold.beginFlush());
-  const leader = new QueuePartition(new PartitionLog(fold));
+  state.endFlush(state.beginFlush());
+  const leader = new QueuePartition(new PartitionLog(state));
   leader.becomeLeader(now);
   const used = (usedMiB() - before).toFixed(0);
-  const parts = fold
+  const parts = state
     .takeDirtyParts()
     .flatMap(({ group, state }) => (state ? [{ group, state }] : []));
   const since = process.cpuUsage();
-  new GroupFold().restore(fold.header(), parts);
+  new DataPartitionState().restore(state.header(), parts);
   const restoreSeconds = (process.cpuUsage(since).user / 1e6).toFixed(1);
   const timer = Number.isFinite(leader.nextDeadline)
     ? `next timer in ${(leader.nextDeadline - now) / 1000} s`

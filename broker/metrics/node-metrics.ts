@@ -188,7 +188,7 @@ export class NodeMetrics {
     setIfKnown(metrics.chasqui_webhook_connections, this.webhooks?.load.connections);
     setIfKnown(metrics.chasqui_webhook_connections_max, this.webhooks?.load.max);
     setIfKnown(metrics.chasqui_webhooks_waiting, this.webhooks?.load.waiting);
-    const { packedBytes, ...entries } = stats.fold;
+    const { packedBytes, ...entries } = stats.stateSize;
     setByLabel(metrics.chasqui_fold_entries, 'kind', entries);
     metrics.chasqui_fold_bytes.set(packedBytes);
     setTotal(metrics.chasqui_journal_bytes_total, journal.handedInBytes);

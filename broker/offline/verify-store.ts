@@ -7,9 +7,9 @@ import {
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
 import { fail } from '../core/assert.ts';
-import { CatalogFold } from '../core/catalog/catalog-fold.ts';
-import { GroupFold } from '../core/groups/group-fold.ts';
-import type { Fold } from '../core/log/fold.ts';
+import { CatalogState } from '../core/catalog/catalog-fold.ts';
+import { DataPartitionState } from '../core/groups/group-fold.ts';
+import type { StateMachine } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';
@@ -98,7 +98,7 @@ async function replay(
   signal: AbortSignal,
 ): Promise<number> {
   const { partition, floor, end } = state;
-  const replayUntil = async (log: PartitionLog<Fold>, until: number) => {
+  const replayUntil = async (log: PartitionLog<StateMachine>, until: number) => {
     const from = log.highWatermark;
     for await (const rows of storedLog(storage, partition, from, until)) {
       signal.throwIfAborted();
@@ -113,11 +113,11 @@ async function replay(
   };
   const newest = logAt(partition, await storage.loadCheckpoint(partition, 'newest'));
   const previous = logAt(partition, await storage.loadCheckpoint(partition, 'previous'));
-  const { fold, highWatermark: offset } = newest;
+  const { state: fold, highWatermark: offset } = newest;
   let replayed = 0;
   if (previous.highWatermark >= floor) {
     replayed = await replayUntil(previous, offset);
-    if (previous.fold.hash() !== fold.hash()) {
+    if (previous.state.hash() !== fold.hash()) {
       throw new StorageError(
         'corrupt',
         `The checkpoint of partition ${partition} at ${offset} does not match its log.`,
@@ -125,7 +125,7 @@ async function replay(
     }
   }
   // Reading an index block verifies its checksum.
-  if (fold instanceof GroupFold) {
+  if (fold instanceof DataPartitionState) {
     for await (const _ of storedBlocks(storage, partition, fold, offset)) {
       signal.throwIfAborted();
     }
@@ -133,9 +133,9 @@ async function replay(
   return replayed + (await replayUntil(newest, end));
 }
 
-function logAt(partition: number, checkpoint: Checkpoint | undefined): PartitionLog<Fold> {
-  const log = new PartitionLog<Fold>(
-    partition === catalogPartition ? new CatalogFold() : new GroupFold(),
+function logAt(partition: number, checkpoint: Checkpoint | undefined): PartitionLog<StateMachine> {
+  const log = new PartitionLog<StateMachine>(
+    partition === catalogPartition ? new CatalogState() : new DataPartitionState(),
   );
   if (checkpoint !== undefined) {
     log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);

@@ -19,7 +19,7 @@ function catalogWith(...ids: (number | undefined)[]): CatalogService {
     }
     ids.shift();
   };
-  const catalog = { log: { fold: { queues: { get } } } };
+  const catalog = { log: { state: { queues: { get } } } };
   const reach = { mustBeInContact: () => {} };
   return new CatalogService({
     cluster: { partitions: 1 },

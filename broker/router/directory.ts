@@ -4,7 +4,7 @@ import type { IEntry } from '../../proto/log/log-messages.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type {
   QueueRecord,
   SubscriptionRecord,
@@ -86,8 +86,8 @@ export class CatalogService {
     this.fullQuotas = new FullQuotas(runtime);
   }
 
-  get state(): CatalogFold {
-    return this.runtime.catalog.log.fold;
+  get state(): CatalogState {
+    return this.runtime.catalog.log.state;
   }
 
   /**

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../proto/log/log-messages.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import { NamedRecords } from '../core/catalog/named-records.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
@@ -15,7 +15,7 @@ const forever = new AbortController().signal;
 const start = { from: { offset: 0 }, order: 'oldest', filter: undefined, limit: 10 } as const;
 
 /** A frozen copy of the catalog. */
-function copyOf(catalog: CatalogFold): CatalogFold {
+function copyOf(catalog: CatalogState): CatalogState {
   const copied = <R extends { readonly name: string }>(records: NamedRecords<R>) => {
     const copy = new NamedRecords<R>();
     for (const record of records.values()) {
@@ -39,14 +39,14 @@ function copyOf(catalog: CatalogFold): CatalogFold {
     quotaIndex,
     settings,
     deletedTopics,
-  } as unknown as CatalogFold;
+  } as unknown as CatalogState;
 }
 
 /** A second router on the same partitions. Its catalog stays frozen until it catches up. */
 function secondNode({ runtime }: RuntimeRig) {
-  const log = { fold: copyOf(runtime.catalog.log.fold) };
+  const log = { state: copyOf(runtime.catalog.log.state) };
   const catchUp = async () => {
-    log.fold = runtime.catalog.log.fold;
+    log.state = runtime.catalog.log.state;
   };
   const append = (entry: IEntry) => runtime.sharedCatalog.append(entry).finally(catchUp);
   return new NodeRouter(

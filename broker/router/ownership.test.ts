@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
-import { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { Actor, Permission } from '../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
@@ -18,7 +18,7 @@ const tokenOf = (actor: Actor, ...rights: Permission[]) => ({
   scope: { pattern: '*', rights },
   token: { id: 't1', name: 'ci' },
 });
-const catalogOf = ({ runtime }: RuntimeRig) => runtime.catalog.log.fold;
+const catalogOf = ({ runtime }: RuntimeRig) => runtime.catalog.log.state;
 const close = ({ router }: RuntimeRig, closed = true) => router.updateSettings(root, { closed });
 
 /** Describes a topic as its privacy, its owner and its first user. */
@@ -210,17 +210,17 @@ test('a deleted private topic stays private across a restart, until somebody cre
 
 test('a checkpoint keeps the newest names of deleted private topics, and no public topic takes one by itself', () =>
   withLimits({ deletedTopicsMax: 2 }, async () => {
-    const fold = new CatalogFold();
-    const restored = new CatalogFold();
+    const state = new CatalogState();
+    const restored = new CatalogState();
     for (const [index, name] of ['a', 'b', 'c'].entries()) {
-      fold.apply(2 * index + 1, { topicDefined: { name, options: { private: true } } });
-      fold.apply(2 * index + 2, { topicRemoved: { id: 2 * index + 1, keepsPrivate: true } });
+      state.apply(2 * index + 1, { topicDefined: { name, options: { private: true } } });
+      state.apply(2 * index + 2, { topicRemoved: { id: 2 * index + 1, keepsPrivate: true } });
     }
-    const parts = fold
+    const parts = state
       .takeDirtyParts()
       .flatMap(({ group, state }) => (state ? { group, state } : []));
-    restored.restore(fold.header(), parts);
-    assert.is(restored.hash(), fold.hash());
+    restored.restore(state.header(), parts);
+    assert.is(restored.hash(), state.hash());
     for (const [index, name] of ['a', 'b', 'c'].entries()) {
       restored.apply(7 + index, { topicDefined: { name, automatic: true } });
     }

@@ -83,7 +83,7 @@ export class PartitionPort {
    * partition. Always false if another node leads the partition.
    */
   isEmpty(group: number): boolean {
-    const found = this.#ledHere()?.log.fold.groups.get(group);
+    const found = this.#ledHere()?.log.state.groups.get(group);
     return found !== undefined && found.live === found.scheduled.count;
   }
 
@@ -214,7 +214,7 @@ export class PartitionPorts {
     }
     const partitions = hostingPartitionsOf(
       record,
-      (name) => this.#runtime.catalog.log.fold.topics.get(name),
+      (name) => this.#runtime.catalog.log.state.topics.get(name),
       this.all.length,
     );
     return partitions.map((partition) => this.of(partition)!);

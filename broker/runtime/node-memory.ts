@@ -30,9 +30,9 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import { payerOf } from '../core/catalog/catalog-record.ts';
-import type { GroupFold } from '../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../core/groups/group-fold.ts';
 import { Budget, Tally } from '../core/memory/budget.ts';
 import type { QueuePartition } from '../core/partition/queue-partition.ts';
 import { type After, systemAfter } from './time/clock.ts';
@@ -50,7 +50,7 @@ const pressure = { full: 0.6, share: 0.1 };
 const waitingBytes = 30;
 
 interface Partition {
-  readonly log: { readonly fold: GroupFold };
+  readonly log: { readonly state: DataPartitionState };
   readonly machine?: Pick<QueuePartition, 'addLeaseBytesTo'> | undefined;
 }
 
@@ -91,7 +91,7 @@ export class NodeMemory {
   readonly outgoing: WaitingBudget;
   readonly answers: WaitingBudget;
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
-  readonly #catalog: (() => CatalogFold) | undefined;
+  readonly #catalog: (() => CatalogState) | undefined;
   readonly #usedUp = new UsedUpBudgets();
   #retained = new Tally();
   #measureAt = 0;
@@ -101,7 +101,7 @@ export class NodeMemory {
    */
   #overdrawn: Partial<Record<keyof typeof waysOut, string | undefined>> = {};
 
-  constructor(catalog?: () => CatalogFold, after: After = systemAfter) {
+  constructor(catalog?: () => CatalogState, after: After = systemAfter) {
     const unsentMax = Math.min(getHeapStatistics().heap_size_limit * 0.2, limits.unsentBytesMax);
     this.outgoing = new WaitingBudget('outgoing', unsentMax, after);
     this.answers = new WaitingBudget('answers', unsentMax, after);
@@ -153,7 +153,7 @@ export class NodeMemory {
     const ownerOf = (topic: number) => payerOf(this.#catalog?.().topicById(topic));
 
     this.#retained = new Tally();
-    for (const { retained } of partitions.map(({ log }) => log.fold)) {
+    for (const { retained } of partitions.map(({ log }) => log.state)) {
       for (const [topic, bytes] of retained.sizes()) {
         this.#retained.add(ownerOf(topic), bytes);
       }
@@ -184,7 +184,7 @@ export class NodeMemory {
     const sent = new Tally();
     const leased = new Tally();
     for (const { log, machine } of partitions) {
-      for (const { session, waiting } of log.fold.inboxes.bySession.values()) {
+      for (const { session, waiting } of log.state.inboxes.bySession.values()) {
         const user = this.#catalog?.().clientById(session)?.user ?? '';
         sent.add(user, waitingBytes * waiting.count);
       }

@@ -254,7 +254,7 @@ test('a queue deleted on a full disk is removed once there is space', () => {
     async ({ router, runtime, clock }) => {
       const { id } = await router.createQueue(owner, 'orders', {});
       const { groups } = runtime.runner(partitionOfQueue('orders', runtime.cluster.partitions))!.log
-        .fold;
+        .state;
       storage.isFull = true;
       assert.is(
         await refusalOf(router.deleteQueue(owner, 'orders', { ifEmpty: false })),

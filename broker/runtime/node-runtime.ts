@@ -94,7 +94,7 @@ export class NodeRuntime {
   readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
   readonly lines = new CallLines();
   readonly memory: NodeMemory = new NodeMemory(
-    () => this.catalog.log.fold,
+    () => this.catalog.log.state,
     (delayMs, callback) => this.after(delayMs, callback),
   );
   readonly backlogs: BacklogWatch = new BacklogWatch(this);
@@ -146,7 +146,7 @@ export class NodeRuntime {
       // The catalog may be stale on a cut-off node, and empty during a snapshot. Its limits might
       // then delete too much.
       limits: () =>
-        this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits,
+        this.reach.isCutOff || !this.catalog.log.state.cluster ? undefined : this.historyLimits,
       neededFrom: (partition) => this.#hosted.neededFrom(partition),
       hasLowMember: (partition) => this.#hosted.hasLowMember(partition),
       trimmedEarly: (trim) => this.#earlyTrims.record(trim, this.steadyNow),
@@ -277,7 +277,7 @@ export class NodeRuntime {
       isOverloaded: this.lines.sends.isOverloaded,
       // The event names the largest backlog, which a starting node does not know yet.
       isDiskFull: this.#state !== 'starting' && this.#spaceWatch.isFull,
-      findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.fold)),
+      findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.state)),
       freeBytes: this.freeBytes,
       clockAheadMs: this.membership.clocks.wrong.get(this.name),
       refusing:
@@ -287,7 +287,7 @@ export class NodeRuntime {
       isLeader: this.#hosted.data.some(({ leading }) => leading !== undefined),
       fetched: this.#hosted.fetched,
       fetching: this.#hosted.fetching,
-      miscounted: this.#hosted.data.flatMap(({ log }) => [...log.fold.miscounted]),
+      miscounted: this.#hosted.data.flatMap(({ log }) => [...log.state.miscounted]),
     };
   }
 
@@ -298,7 +298,7 @@ export class NodeRuntime {
   /** The cluster's id and settings. */
   get cluster(): ClusterIdentity {
     // Cached, because a snapshot in progress can leave the catalog empty.
-    this.#cluster ??= this.catalog.log.fold.cluster;
+    this.#cluster ??= this.catalog.log.state.cluster;
     return this.#cluster!;
   }
 
@@ -311,7 +311,7 @@ export class NodeRuntime {
    * The age and size of each data partition's history: an admin's settings, or else the defaults.
    */
   get historyLimits(): HistoryLimits {
-    const { historyMs, historyBytes } = this.catalog.log.fold.settings;
+    const { historyMs, historyBytes } = this.catalog.log.state.settings;
     const { ms, bytes } = this.#options.maintenance.history;
     return { ms: historyMs ?? ms, bytes: historyBytes ?? bytes };
   }
@@ -568,7 +568,7 @@ export class NodeRuntime {
     }
     const until = this.now + restMs;
     const isIdle = ({ machine, log }: QueueRunner) =>
-      Math.min(machine?.nextDeadline ?? 0, log.fold.schedules.earliest) > until;
+      Math.min(machine?.nextDeadline ?? 0, log.state.schedules.earliest) > until;
     return this.#hosted.data.every(isIdle);
   }
 

@@ -65,7 +65,7 @@ export class Startup {
   /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */
   createCluster(): void {
     const { catalog } = this.#tools.hosted;
-    if (!catalog.isServing || catalog.log.fold.cluster !== undefined || this.#isCreatingCluster) {
+    if (!catalog.isServing || catalog.log.state.cluster !== undefined || this.#isCreatingCluster) {
       return;
     }
     this.#isCreatingCluster = true;

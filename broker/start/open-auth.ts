@@ -30,9 +30,9 @@ export async function openAuth(
   adminPassword?: string,
 ) {
   const catalog: CatalogWriter = {
-    // A getter, because a snapshot can replace the fold.
-    get fold() {
-      return runtime.catalog.log.fold;
+    // A getter, because a snapshot can replace the catalog's state.
+    get state() {
+      return runtime.catalog.log.state;
     },
     append: (entry) => runtime.sharedCatalog.append(entry),
     catchUp: () => runtime.sharedCatalog.catchUp(),
@@ -41,7 +41,7 @@ export async function openAuth(
   const auth = createAuth({ ...settings, catalog });
   runtime.leaseRevoker.onChange = () => auth.catalogChanged();
   await retryUntilCommitted(runtime, async () => {
-    if (catalog.fold.signingKeys().length === 0) {
+    if (catalog.state.signingKeys().length === 0) {
       await catalog.catchUp();
     }
     await auth.ensureSigningKey();

@@ -38,7 +38,7 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
       requests: { succeeded: 0, failed: 0 },
       onOutOfFiles() {},
     };
-    const start = () => new Pusher(runtime.catalog.log.fold.queues.get('q')!, tools);
+    const start = () => new Pusher(runtime.catalog.log.state.queues.get('q')!, tools);
     let pusher: Pusher | undefined;
     const message = {
       queue: 'q',

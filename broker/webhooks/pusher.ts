@@ -156,7 +156,7 @@ export class Pusher {
     if (this.#whyStopped()) {
       return this.#sleep(retryMs);
     }
-    const actor = storedActor(runtime.catalog.log.fold, record.owner, undefined)!;
+    const actor = storedActor(runtime.catalog.log.state, record.owner, undefined)!;
     if (this.#heldElsewhere !== 0) {
       await this.#countHeldElsewhere(actor);
     }
@@ -210,7 +210,7 @@ export class Pusher {
       }
       // The target, the definition or the permissions may have changed during the wait.
       const isCurrent =
-        runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
+        runtime.catalog.log.state.groupById(record.id)?.catalogOffset === record.catalogOffset;
       const count =
         isCurrent && !this.#isStopping && !this.#whyStopped()
           ? Math.min(left.length, this.#requestsAllowed())
@@ -268,7 +268,7 @@ export class Pusher {
 
   #whyStopped(): WebhookStop | undefined {
     const { catalog, now } = this.#tools.runtime;
-    return webhookStop(catalog.log.fold, this.#record, now);
+    return webhookStop(catalog.log.state, this.#record, now);
   }
 
   /**

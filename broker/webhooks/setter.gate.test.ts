@@ -188,7 +188,7 @@ test('a webhook from an older store counts as set by its owner, also after a han
     const bob = await as('bob');
     await as('leo');
     await bob('POST', '/v1/queues', { json: { name: 'model' } });
-    const options = { ...runtime.catalog.log.fold.queues.get('model')!.options, webhook: stored };
+    const options = { ...runtime.catalog.log.state.queues.get('model')!.options, webhook: stored };
     await runtime.sharedCatalog.append({ groupDefined: { name: 'q', owner: 'leo', options } });
     await admin('PATCH', '/v1/users/leo', { json: { disabled: true } });
     const { affected } = (await admin('POST', '/v1/users/leo/handover', { json: { to: 'bob' } }))
@@ -208,7 +208,7 @@ test('a webhook stops at the moment when its token expires', () =>
     const json = { name: 'deploy', rights: ['admin', 'consume'], lifetimeMs: 60_000 };
     const { id, expiresAt } = (await bob('POST', '/v1/tokens', { json })).body;
     await bob('POST', '/v1/queues', { json: { name: 'q' } });
-    const queue = runtime.catalog.log.fold.queues.get('q')!;
+    const queue = runtime.catalog.log.state.queues.get('q')!;
     const options = { ...queue.options, webhook: { ...stored, setBy: 'bob', token: id } };
     await runtime.sharedCatalog.append({ groupDefined: { id: queue.id, name: 'q', options } });
     clock.tick(Date.parse(expiresAt) - clock.now() - 1);

@@ -149,17 +149,17 @@ export class Webhooks {
   }
 
   #readCatalog(): void {
-    const { fold, highWatermark } = this.#node.runtime.catalog.log;
+    const { state, highWatermark } = this.#node.runtime.catalog.log;
     if (this.#readUpTo === highWatermark - 1) {
       return;
     }
-    const changes = this.#readUpTo === undefined ? undefined : fold.changesSince(this.#readUpTo);
+    const changes = this.#readUpTo === undefined ? undefined : state.changesSince(this.#readUpTo);
     this.#readUpTo = highWatermark - 1;
     if (changes === undefined) {
       this.#records.clear();
     }
-    for (const { id } of changes ?? fold.definitions()) {
-      const record = fold.groupById(id);
+    for (const { id } of changes ?? state.definitions()) {
+      const record = state.groupById(id);
       if (record?.options.webhook) {
         this.#records.set(id, record);
       } else {

@@ -1,12 +1,12 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogWriter } from '../auth-environment.ts';
 import type { MemoryCatalog } from './memory-catalog.ts';
 
 /** A follower's catalog. It sees committed entries only when it catches up or writes. */
 export class LaggingCatalog implements CatalogWriter {
-  readonly fold = new CatalogFold();
+  readonly state = new CatalogState();
   /** Makes the leader unreachable. */
   isUnavailable = false;
   catchUps = 0;
@@ -37,7 +37,7 @@ export class LaggingCatalog implements CatalogWriter {
 
   #follow(): void {
     for (const entry of this.#leader.log.slice(this.#end)) {
-      this.fold.apply(this.#end++, entry);
+      this.state.apply(this.#end++, entry);
     }
   }
 }

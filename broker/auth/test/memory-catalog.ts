@@ -1,14 +1,14 @@
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogWriter } from '../auth-environment.ts';
 
 /**
- * An in-memory catalog with the real fold. Entries commit in order, one event loop turn after the
- * append.
+ * An in-memory catalog with the real state machine. Entries commit in order, one event loop tick
+ * after the append.
  */
 export class MemoryCatalog implements CatalogWriter {
-  readonly fold = new CatalogFold();
+  readonly state = new CatalogState();
   readonly log: IEntry[] = [];
   readonly #uncommitted: (() => void)[] = [];
   #end = 0;
@@ -70,7 +70,7 @@ export class MemoryCatalog implements CatalogWriter {
   #apply(entry: IEntry): number {
     const offset = this.#end++;
     this.log.push(entry);
-    this.fold.apply(offset, entry);
+    this.state.apply(offset, entry);
     return offset;
   }
 }

@@ -47,7 +47,7 @@ export type RemovableRecord = Exclude<CatalogRecord, FeatureLevelRecord | Settin
 
 /**
  * The records of the catalog, and the ways to find them: queues, topics, subscriptions, schedules,
- * MQTT clients, users, sessions, grants and signing keys. Only `CatalogFold` changes them.
+ * MQTT clients, users, sessions, grants and signing keys. Only `CatalogState` changes them.
  */
 export abstract class CatalogContents {
   readonly queues = new NamedRecords<QueueRecord>();

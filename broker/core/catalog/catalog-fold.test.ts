@@ -5,7 +5,7 @@ import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { isKnownEntry } from './catalog-entries.ts';
-import { CatalogFold } from './catalog-fold.ts';
+import { CatalogState } from './catalog-fold.ts';
 
 const options = defaultGroupOptions;
 const bytes = (...values: number[]) => Uint8Array.from(values);
@@ -36,18 +36,18 @@ const refreshed = (id: string, of: string, previous: number, refresh: number): I
 });
 const ended = (id: string): IEntry => ({ sessionRemoved: { id } });
 
-function foldOf(...entries: IEntry[]): CatalogFold {
-  const fold = new CatalogFold();
+function stateOf(...entries: IEntry[]): CatalogState {
+  const state = new CatalogState();
   entries.forEach((entry, offset) => {
-    fold.apply(offset, entry);
+    state.apply(offset, entry);
   });
-  return fold;
+  return state;
 }
 
-const namesOf = (fold: CatalogFold): string[] => fold.queues.sorted().map(({ name }) => name);
+const namesOf = (state: CatalogState): string[] => state.queues.sorted().map(({ name }) => name);
 
 test('a queue is known by its name and by the offset of its creation', () => {
-  const fold = foldOf({ epochStart: {} }, queue('orders'));
+  const state = stateOf({ epochStart: {} }, queue('orders'));
   const expected = {
     kind: 'queue',
     id: 1,
@@ -59,19 +59,19 @@ test('a queue is known by its name and by the offset of its creation', () => {
     filter: '',
     start: undefined,
   };
-  assert.equal(fold.queues.get('orders'), expected);
-  assert.equal(fold.groupById(1), expected);
-  assert.is(fold.groupById(0), undefined);
+  assert.equal(state.queues.get('orders'), expected);
+  assert.equal(state.groupById(1), expected);
+  assert.is(state.groupById(0), undefined);
 });
 
 test('altering a queue changes its options and nothing of its origin', () => {
   const altered = { ...options, leaseMs: 1000, maxAttempts: 2, ttlMs: 60_000, deadOnExpiry: true };
-  const fold = foldOf(
+  const state = stateOf(
     { epochStart: {} },
     queue('orders'),
     queue('orders', { id: 1, owner: 'eve', createdAt: 7, options: altered }),
   );
-  assert.equal(fold.queues.get('orders'), {
+  assert.equal(state.queues.get('orders'), {
     kind: 'queue',
     id: 1,
     name: 'orders',
@@ -82,11 +82,11 @@ test('altering a queue changes its options and nothing of its origin', () => {
     filter: '',
     start: undefined,
   });
-  assert.is(fold.groupById(1), fold.queues.get('orders'));
+  assert.is(state.groupById(1), state.queues.get('orders'));
 });
 
 test('a conditional removal is ignored after the queue has changed', () => {
-  const altered = foldOf({ epochStart: {} }, queue('orders'), queue('orders', { id: 1 }), {
+  const altered = stateOf({ epochStart: {} }, queue('orders'), queue('orders', { id: 1 }), {
     groupRemoved: { id: 1, ifDefinedAt: 1 },
   });
   assert.is(altered.queues.get('orders')?.catalogOffset, 2);
@@ -104,25 +104,25 @@ test('a conditional definition neither undoes a newer one nor restores a deleted
   const altered = { ...options, leaseMs: 7_000 };
   const update = queue('orders', { id: 1, options: altered });
   assert.is(
-    foldOf({ epochStart: {} }, queue('orders'), again).queues.get('orders')?.catalogOffset,
+    stateOf({ epochStart: {} }, queue('orders'), again).queues.get('orders')?.catalogOffset,
     2,
   );
-  const late = foldOf({ epochStart: {} }, queue('orders'), update, again).queues.get('orders');
+  const late = stateOf({ epochStart: {} }, queue('orders'), update, again).queues.get('orders');
   assert.is(late?.catalogOffset, 2);
   assert.is(late?.options.leaseMs, 7_000);
   const removal = { groupRemoved: { id: 1, ifDefinedAt: 1 } };
   assert.is(
-    foldOf({ epochStart: {} }, queue('orders'), removal, again).queues.get('orders'),
+    stateOf({ epochStart: {} }, queue('orders'), removal, again).queues.get('orders'),
     undefined,
   );
   assert.is(
-    foldOf({ epochStart: {} }, queue('orders'), again, removal).queues.get('orders')?.id,
+    stateOf({ epochStart: {} }, queue('orders'), again, removal).queues.get('orders')?.id,
     1,
   );
 });
 
 test('a queue removed and created again is another queue, and late changes of the first are void', () => {
-  const fold = foldOf(
+  const state = stateOf(
     { epochStart: {} },
     queue('orders'),
     { groupRemoved: { id: 1 } },
@@ -130,38 +130,44 @@ test('a queue removed and created again is another queue, and late changes of th
     queue('orders', { id: 1, options: { ...options, leaseMs: 1, maxAttempts: 1 } }),
     { groupRemoved: { id: 1 } },
   );
-  assert.is(fold.queues.get('orders')?.id, 3);
-  assert.equal(fold.queues.get('orders')?.options, options);
-  assert.is(fold.groupById(1), undefined);
-  assert.equal(namesOf(fold), ['orders']);
-  assert.is(fold.queues.size, 1);
+  assert.is(state.queues.get('orders')?.id, 3);
+  assert.equal(state.queues.get('orders')?.options, options);
+  assert.is(state.groupById(1), undefined);
+  assert.equal(namesOf(state), ['orders']);
+  assert.is(state.queues.size, 1);
 });
 
 test('the first of two creations of a name wins, and the id shows the second writer that it lost', () => {
-  const fold = foldOf(
+  const state = stateOf(
     { epochStart: {} },
     queue('orders', { owner: 'ada' }),
     queue('orders', { owner: 'bob' }),
     user('ada', { passwordHash: 'first' }),
     user('ada', { passwordHash: 'second' }),
   );
-  assert.is(fold.queues.get('orders')?.id, 1);
-  assert.is(fold.queues.get('orders')?.owner, 'ada');
-  assert.is(fold.user('ada')?.id, 3);
-  assert.is(fold.user('ada')?.passwordHash, 'first');
+  assert.is(state.queues.get('orders')?.id, 1);
+  assert.is(state.queues.get('orders')?.owner, 'ada');
+  assert.is(state.user('ada')?.id, 3);
+  assert.is(state.user('ada')?.passwordHash, 'first');
 });
 
 test('queues are iterated in order of creation and their names in code-unit order', () => {
-  const fold = foldOf(queue('b'), queue('a'), queue('B'), { groupRemoved: { id: 1 } }, queue('a'));
+  const state = stateOf(
+    queue('b'),
+    queue('a'),
+    queue('B'),
+    { groupRemoved: { id: 1 } },
+    queue('a'),
+  );
   assert.equal(
-    [...fold.queues.values()].map(({ name }) => name),
+    [...state.queues.values()].map(({ name }) => name),
     ['b', 'B', 'a'],
   );
-  assert.equal(namesOf(fold), ['B', 'a', 'b']);
-  fold.apply(5, queue('_'));
-  assert.equal(namesOf(fold), ['B', '_', 'a', 'b']);
-  assert.is(fold.queues.indexFrom('a'), 2);
-  assert.is(fold.queues.indexFrom('aa'), 3);
+  assert.equal(namesOf(state), ['B', 'a', 'b']);
+  state.apply(5, queue('_'));
+  assert.equal(namesOf(state), ['B', '_', 'a', 'b']);
+  assert.is(state.queues.indexFrom('a'), 2);
+  assert.is(state.queues.indexFrom('aa'), 3);
 });
 
 test('a topic with a subscription cannot be removed, and a subscription needs its topic', () => {
@@ -169,45 +175,45 @@ test('a topic with a subscription cannot be removed, and a subscription needs it
     topicDefined: { name: 'orders', owner: 'ada', options: {}, createdAt: 1, partitions: 2 },
   };
   const removed: IEntry = { topicRemoved: { id: 0 } };
-  const fold = foldOf(
+  const state = stateOf(
     topic,
     queue('audit', { filter: 'orders/#' }),
     queue('all', { filter: '*/new' }),
     removed,
   );
-  assert.is(fold.topics.get('orders')?.partitions, 2);
-  fold.apply(4, { groupRemoved: { id: 1 } });
-  fold.apply(5, removed);
-  assert.is(fold.topics.get('orders'), undefined);
-  fold.apply(6, queue('audit', { filter: 'orders/#' }));
-  assert.is(fold.subscriptions.get('audit'), undefined);
-  assert.is(fold.subscriptions.get('all')?.id, 2);
+  assert.is(state.topics.get('orders')?.partitions, 2);
+  state.apply(4, { groupRemoved: { id: 1 } });
+  state.apply(5, removed);
+  assert.is(state.topics.get('orders'), undefined);
+  state.apply(6, queue('audit', { filter: 'orders/#' }));
+  assert.is(state.subscriptions.get('audit'), undefined);
+  assert.is(state.subscriptions.get('all')?.id, 2);
 });
 
 test('names that mean something to JavaScript are names like any other', () => {
-  const fold = foldOf(
+  const state = stateOf(
     queue('__proto__'),
     user('constructor'),
     opened('toString', 'constructor', 1),
   );
-  assert.is(fold.queues.get('__proto__')?.id, 0);
-  assert.is(fold.queues.get('hasOwnProperty'), undefined);
-  assert.is(fold.user('constructor')?.id, 1);
-  assert.is(fold.user('toString'), undefined);
+  assert.is(state.queues.get('__proto__')?.id, 0);
+  assert.is(state.queues.get('hasOwnProperty'), undefined);
+  assert.is(state.user('constructor')?.id, 1);
+  assert.is(state.user('toString'), undefined);
   assert.equal(
-    fold.sessions.of('constructor').map(({ id }) => id),
+    state.sessions.of('constructor').map(({ id }) => id),
     ['toString'],
   );
 });
 
 test('a user is changed by name and id, and a change of a user that is not there is void', () => {
-  const fold = foldOf(
+  const state = stateOf(
     { epochStart: {} },
     user('ada'),
     user('ada', { id: 1, passwordHash: 'new', disabled: true, createdAt: 99 }),
     user('bob', { id: 1 }),
   );
-  assert.equal(fold.user('ada'), {
+  assert.equal(state.user('ada'), {
     kind: 'user',
     id: 1,
     name: 'ada',
@@ -216,12 +222,12 @@ test('a user is changed by name and id, and a change of a user that is not there
     disabled: true,
     createdAt: 1,
   });
-  assert.is(fold.user('bob'), undefined);
-  assert.is(fold.users.size, 1);
+  assert.is(state.user('bob'), undefined);
+  assert.is(state.users.size, 1);
 });
 
 test("a user's sessions keep the order in which they were opened, refreshed or not", () => {
-  const fold = foldOf(
+  const state = stateOf(
     user('ada'),
     user('bob'),
     opened('one', 'ada', 1),
@@ -230,26 +236,31 @@ test("a user's sessions keep the order in which they were opened, refreshed or n
     refreshed('one', 'ada', 1, 4),
   );
   assert.equal(
-    fold.sessions.of('ada').map(({ id }) => id),
+    state.sessions.of('ada').map(({ id }) => id),
     ['one', 'two'],
   );
-  fold.apply(6, ended('one'));
+  state.apply(6, ended('one'));
   assert.equal(
-    fold.sessions.of('ada').map(({ id }) => id),
+    state.sessions.of('ada').map(({ id }) => id),
     ['two'],
   );
-  assert.is(fold.sessions.get('one'), undefined);
-  assert.equal(fold.sessions.of('nobody'), []);
+  assert.is(state.sessions.get('one'), undefined);
+  assert.equal(state.sessions.of('nobody'), []);
 });
 
 test('a refresh does not revive a session that has ended', () => {
-  const fold = foldOf(user('ada'), opened('s', 'ada', 1), ended('s'), refreshed('s', 'ada', 1, 2));
-  assert.is(fold.sessions.get('s'), undefined);
-  assert.equal(fold.sessions.of('ada'), []);
+  const state = stateOf(
+    user('ada'),
+    opened('s', 'ada', 1),
+    ended('s'),
+    refreshed('s', 'ada', 1, 2),
+  );
+  assert.is(state.sessions.get('s'), undefined);
+  assert.equal(state.sessions.of('ada'), []);
 });
 
 test('the first of two refreshes with the same token wins', () => {
-  const fold = foldOf(
+  const state = stateOf(
     user('ada'),
     opened('s', 'ada', 1),
     refreshed('s', 'ada', 1, 2),
@@ -257,13 +268,13 @@ test('the first of two refreshes with the same token wins', () => {
     refreshed('s', 'bob', 2, 4),
     opened('s', 'ada', 5),
   );
-  assert.equal(fold.sessions.get('s')?.refreshHash, bytes(2));
-  assert.equal(fold.sessions.get('s')?.previousHash, bytes(1));
-  assert.is(fold.sessions.get('s')?.user, 'ada');
+  assert.equal(state.sessions.get('s')?.refreshHash, bytes(2));
+  assert.equal(state.sessions.get('s')?.previousHash, bytes(1));
+  assert.is(state.sessions.get('s')?.user, 'ada');
 });
 
 test('nobody has a session without being a user', () => {
-  assert.is(foldOf(opened('s', 'ghost', 1)).sessions.get('s'), undefined);
+  assert.is(stateOf(opened('s', 'ghost', 1)).sessions.get('s'), undefined);
 });
 
 test('the cluster is defined once, and signing keys are kept oldest first', () => {
@@ -276,17 +287,17 @@ test('the cluster is defined once, and signing keys are kept oldest first', () =
       createdAt: 1,
     },
   });
-  assert.is(foldOf().cluster, undefined);
-  const fold = foldOf(
+  assert.is(stateOf().cluster, undefined);
+  const state = stateOf(
     { clusterDefined: { id: 'c1', partitions: 32, leaseSecret: bytes(7) } },
     { clusterDefined: { id: 'c2', partitions: 1 } },
     key('k2', 2),
     key('k1', 1),
     key('k2', 3),
   );
-  assert.equal(fold.cluster, { id: 'c1', partitions: 32, leaseSecret: new Uint8Array(bytes(7)) });
+  assert.equal(state.cluster, { id: 'c1', partitions: 32, leaseSecret: new Uint8Array(bytes(7)) });
   assert.equal(
-    fold.signingKeys().map(({ id, privateKey }) => [id, ...privateKey]),
+    state.signingKeys().map(({ id, privateKey }) => [id, ...privateKey]),
     [
       ['k2', 2],
       ['k1', 1],
@@ -294,9 +305,9 @@ test('the cluster is defined once, and signing keys are kept oldest first', () =
   );
 });
 
-test('a replaced signing key leaves the fold and the checkpoint, and a late replacement is ignored', () => {
+test('a replaced signing key leaves the state and the checkpoint, and a late replacement is ignored', () => {
   const key = (id: string, replaces = ''): IEntry => ({ signingKeyDefined: { id, replaces } });
-  const fold = foldOf(
+  const state = stateOf(
     key('a'),
     key('b'),
     key('c', 'a'),
@@ -305,37 +316,37 @@ test('a replaced signing key leaves the fold and the checkpoint, and a late repl
     key('c', 'a'),
   );
   assert.equal(
-    fold.signingKeys().map(({ id }) => id),
+    state.signingKeys().map(({ id }) => id),
     ['d'],
   );
   assert.equal(
-    fold.takeDirtyParts().flatMap(({ group, state }) => (state ? group : [])),
+    state.takeDirtyParts().flatMap(({ group, state }) => (state ? group : [])),
     [4],
   );
 });
 
 test('an entry of a data partition has no place in the catalog', () => {
-  assert.throws(() => foldOf({ message: { stream: 1 } }), /entry 0 has no place in the catalog/);
-  foldOf({ epochStart: {} }, { trimmed: { below: 1 } });
+  assert.throws(() => stateOf({ message: { stream: 1 } }), /entry 0 has no place in the catalog/);
+  stateOf({ epochStart: {} }, { trimmed: { below: 1 } });
 });
 
 test('a record copies its bytes from the log row', () => {
   const row = Buffer.from(Entry.encode(opened('s', 'ada', 7)).finish());
-  const fold = foldOf(user('ada'));
-  fold.apply(1, Entry.decode(row));
+  const state = stateOf(user('ada'));
+  state.apply(1, Entry.decode(row));
   row.fill(0);
-  assert.equal(fold.sessions.get('s')?.refreshHash, bytes(7));
+  assert.equal(state.sessions.get('s')?.refreshHash, bytes(7));
 });
 
 test('only changed parts are taken, once, and what was removed has no state', () => {
-  const fold = foldOf(user('ada'), queue('a'), queue('b'));
-  fold.takeDirtyParts();
-  assert.equal(fold.takeDirtyParts(), []);
-  fold.apply(3, queue('b', { id: 2 }));
-  fold.apply(4, { groupRemoved: { id: 1 } });
-  fold.apply(5, queue('a', { id: 1 }));
+  const state = stateOf(user('ada'), queue('a'), queue('b'));
+  state.takeDirtyParts();
+  assert.equal(state.takeDirtyParts(), []);
+  state.apply(3, queue('b', { id: 2 }));
+  state.apply(4, { groupRemoved: { id: 1 } });
+  state.apply(5, queue('a', { id: 1 }));
   assert.equal(
-    fold.takeDirtyParts().map(({ group, state }) => [group, state !== undefined]),
+    state.takeDirtyParts().map(({ group, state }) => [group, state !== undefined]),
     [
       [1, false],
       [2, true],
@@ -372,17 +383,17 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
   fc.constant<IEntry>({ epochStart: {} }),
 );
 
-/** Returns the results of all queries of a fold. */
-function everythingOf(fold: CatalogFold) {
+/** Returns the results of all queries of a catalog state. */
+function everythingOf(state: CatalogState) {
   return {
-    cluster: fold.cluster,
-    featureLevel: fold.featureLevel,
-    queues: [...fold.queues.values()],
-    sorted: [...fold.queues.sorted()],
-    users: [...fold.users.values()],
-    sessions: [...fold.sessions.values()],
-    sessionsByUser: ['a', 'b', 'Z'].map((name) => fold.sessions.of(name)),
-    keys: fold.signingKeys(),
+    cluster: state.cluster,
+    featureLevel: state.featureLevel,
+    queues: [...state.queues.values()],
+    sorted: [...state.queues.sorted()],
+    users: [...state.users.values()],
+    sessions: [...state.sessions.values()],
+    sessionsByUser: ['a', 'b', 'Z'].map((name) => state.sessions.of(name)),
+    keys: state.signingKeys(),
   };
 }
 
@@ -391,9 +402,9 @@ class StoredCheckpoint {
   header = new Uint8Array();
   readonly parts = new Map<number, Uint8Array>();
 
-  save(fold: CatalogFold): void {
-    this.header = new Uint8Array(fold.header());
-    for (const { group, state } of fold.takeDirtyParts()) {
+  save(catalogState: CatalogState): void {
+    this.header = new Uint8Array(catalogState.header());
+    for (const { group, state } of catalogState.takeDirtyParts()) {
       if (state) {
         this.parts.set(group, new Uint8Array(state));
       } else {
@@ -402,27 +413,27 @@ class StoredCheckpoint {
     }
   }
 
-  load(): CatalogFold {
-    const fold = new CatalogFold();
-    fold.apply(0, queue('left over'));
-    fold.queues.sorted();
-    fold.restore(
+  load(): CatalogState {
+    const state = new CatalogState();
+    state.apply(0, queue('left over'));
+    state.queues.sorted();
+    state.restore(
       this.header,
       [...this.parts].reverse().map(([group, state]) => ({ group, state })),
     );
-    return fold;
+    return state;
   }
 }
 
-test('a checkpoint of changed parts and the rest of the log give the fold of the whole log', () => {
+test('a checkpoint of changed parts and the rest of the log give the state of the whole log', () => {
   const logged = fc.oneof({ arbitrary: anyEntry, weight: 10 }, fc.constant(raised(2)));
   fc.assert(
     fc.property(
       fc.array(logged, { maxLength: 60 }),
       fc.array(fc.nat(60)),
       (entries, checkpointsAt) => {
-        const whole = new CatalogFold();
-        let resumed = new CatalogFold();
+        const whole = new CatalogState();
+        let resumed = new CatalogState();
         const stored = new StoredCheckpoint();
         entries.forEach((entry, offset) => {
           const row = Entry.encode(entry).finish();
@@ -445,14 +456,14 @@ test('a checkpoint of changed parts and the rest of the log give the fold of the
   );
 });
 
-test('folds that differ in anything that can be asked have different hashes', () => {
+test('states that differ in anything that can be asked have different hashes', () => {
   fc.assert(
     fc.property(
       fc.array(anyEntry, { maxLength: 20 }),
       fc.array(anyEntry, { maxLength: 20 }),
       (left, right) => {
-        const a = foldOf(...left);
-        const b = foldOf(...right);
+        const a = stateOf(...left);
+        const b = stateOf(...right);
         const same = JSON.stringify(everythingOf(a)) === JSON.stringify(everythingOf(b));
         assert.is(a.hash() === b.hash(), same);
       },
@@ -463,15 +474,15 @@ test('folds that differ in anything that can be asked have different hashes', ()
 test('at most one queue has a name, and every view shows the same queues', () => {
   fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 60 }), (entries) => {
-      const fold = foldOf(...entries);
-      const queues = [...fold.queues.values()];
-      assert.equal(namesOf(fold), queues.map(({ name }) => name).sort());
+      const state = stateOf(...entries);
+      const queues = [...state.queues.values()];
+      assert.equal(namesOf(state), queues.map(({ name }) => name).sort());
       for (const record of queues) {
-        assert.is(fold.groupById(record.id), record);
-        assert.is(fold.queues.get(record.name), record);
+        assert.is(state.groupById(record.id), record);
+        assert.is(state.queues.get(record.name), record);
       }
-      for (const session of fold.sessions.values()) {
-        assert.ok(fold.sessions.of(session.user).includes(session));
+      for (const session of state.sessions.values()) {
+        assert.ok(state.sessions.of(session.user).includes(session));
       }
     }),
   );
@@ -480,29 +491,29 @@ test('at most one queue has a name, and every view shows the same queues', () =>
 const raised = (level: number): IEntry => ({ featureLevelRaised: { level } });
 
 test('the feature level begins at 1 and never falls', () => {
-  assert.is(foldOf().featureLevel, 1);
-  assert.is(foldOf(raised(2), raised(1)).featureLevel, 2);
+  assert.is(stateOf().featureLevel, 1);
+  assert.is(stateOf(raised(2), raised(1)).featureLevel, 2);
 });
 
-test('a feature level of a later release stops the fold, in the log and in a checkpoint', () => {
+test('a feature level of a later release stops the state machine, in the log and in a checkpoint', () => {
   const advice = /feature level 99.*Upgrade this node/;
   const part = { group: 3, state: Entry.encode(raised(99)).finish() };
-  assert.throws(() => foldOf(raised(99)), advice);
-  assert.throws(() => new CatalogFold().restore(new Uint8Array(), [part]), advice);
+  assert.throws(() => stateOf(raised(99)), advice);
+  assert.throws(() => new CatalogState().restore(new Uint8Array(), [part]), advice);
   assert.not(isKnownEntry(raised(99)));
 });
 
 test('a new owner needs feature level 2, and survives an update that was written before the change', () => {
-  const fold = new CatalogFold();
+  const state = new CatalogState();
   const changed = { ownerChanged: { id: 1, owner: 'bob' } };
   assert.is(levelNeededBy(changed), 2);
-  fold.apply(1, { groupDefined: { name: 'bills', owner: 'ada' } });
-  fold.apply(2, changed);
-  fold.apply(3, { groupDefined: { id: 1, name: 'bills', owner: 'ada' } });
-  assert.is(fold.queues.get('bills')?.owner, 'bob');
-  fold.apply(4, { groupRemoved: { id: 1 } });
-  fold.apply(5, changed);
-  assert.is(fold.queues.size, 0);
+  state.apply(1, { groupDefined: { name: 'bills', owner: 'ada' } });
+  state.apply(2, changed);
+  state.apply(3, { groupDefined: { id: 1, name: 'bills', owner: 'ada' } });
+  assert.is(state.queues.get('bills')?.owner, 'bob');
+  state.apply(4, { groupRemoved: { id: 1 } });
+  state.apply(5, changed);
+  assert.is(state.queues.size, 0);
 });
 
 test.run();

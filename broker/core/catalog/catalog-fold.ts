@@ -3,7 +3,7 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { assert } from '../assert.ts';
-import type { Fold, FoldPart } from '../log/fold.ts';
+import type { StateMachine, StatePart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
@@ -42,15 +42,15 @@ const recentChangesMax = 8_192;
  * changes, and writes the checkpoints. `CatalogContents` holds the records.
  *
  * Writers check before they append, so two writers can race. The order of the log decides, and the
- * fold ignores the loser. It ignores a creation whose name is taken, a subscription to a deleted
- * topic, and the removal of a topic with subscriptions. It also ignores changes to a record that
- * was deleted, recreated or redefined (`if_defined_at`), and the refresh of a session that has
+ * state machine ignores the loser. It ignores a creation whose name is taken, a subscription to a
+ * deleted topic, and the removal of a topic with subscriptions. It also ignores changes to a record
+ * that was deleted, recreated or redefined (`if_defined_at`), and the refresh of a session that has
  * ended or was refreshed already.
  *
  * A record's id is the offset of its creation, which tells a writer whether it won. An update
  * carries all options. It never changes the name, the owner or the creation time.
  */
-export class CatalogFold extends CatalogContents implements Fold {
+export class CatalogState extends CatalogContents implements StateMachine {
   /**
    * A cache of which MQTT sessions changed recently, so that partitions can catch up without
    * comparing all.
@@ -155,7 +155,7 @@ export class CatalogFold extends CatalogContents implements Fold {
     }
   }
 
-  takeDirtyParts(): FoldPart[] {
+  takeDirtyParts(): StatePart[] {
     const parts = [...this.#dirty].sort((a, b) => a - b);
     this.#dirty.clear();
     return parts.map((group) => {

@@ -4,7 +4,7 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
-import { CatalogFold } from './catalog-fold.ts';
+import { CatalogState } from './catalog-fold.ts';
 import { CatalogPartition } from './catalog-partition.ts';
 
 const queue = (more: object = {}): IEntry => ({
@@ -16,13 +16,13 @@ const grant = (user: string, pattern = 'bills'): IEntry => ({
 
 /** A leader whose entries are committed when the test says so. */
 class Leader {
-  readonly fold = new CatalogFold();
+  readonly state = new CatalogState();
   readonly #machine: CatalogPartition;
   readonly #replies = new Map<number, ReplyValue>();
   #id = 0;
 
   constructor() {
-    const log = new PartitionLog(this.fold);
+    const log = new PartitionLog(this.state);
     log.beginLeaderEpoch(1, 0);
     this.#machine = new CatalogPartition(log);
     this.commit();
@@ -43,7 +43,7 @@ class Leader {
   }
 
   get granted(): readonly string[] {
-    return this.fold.grants.sorted().map(({ name }) => name);
+    return this.state.grants.sorted().map(({ name }) => name);
   }
 
   #step(input: Parameters<CatalogPartition['step']>[0]): void {
@@ -68,7 +68,7 @@ test('a removal ends the grants for exactly the name, also those that were appen
   assert.equal(leader.replyTo(removal), { type: 'done', count: 5 }, 'the answer names the removal');
 });
 
-test('a removal that the fold will ignore ends no grants', () => {
+test('a removal that the state machine will ignore ends no grants', () => {
   const leader = new Leader();
   for (const entry of [queue(), grant('bob')]) {
     leader.append(entry);
@@ -77,7 +77,7 @@ test('a removal that the fold will ignore ends no grants', () => {
   leader.append(queue({ id: 1 }));
   leader.append({ groupRemoved: { id: 1, ifDefinedAt: 1 } });
   leader.commit();
-  assert.ok(leader.fold.queues.get('bills'));
+  assert.ok(leader.state.queues.get('bills'));
   assert.equal(leader.granted, ['bob/bills']);
 });
 
@@ -108,7 +108,7 @@ for (const { title, stored, uncommitted, granted } of [
       leader.append(entry);
     }
     leader.commit();
-    assert.is(leader.fold.topics.size, granted.length);
+    assert.is(leader.state.topics.size, granted.length);
     assert.equal(leader.granted, granted);
   });
 }
@@ -135,7 +135,7 @@ test('of two new users whose names differ only by case the second is refused, al
     assert.is(reply?.type === 'refused' && reply.refused, 'user_exists');
   }
   leader.commit();
-  assert.is(leader.fold.users.size, 1);
+  assert.is(leader.state.users.size, 1);
 });
 
 test.run();

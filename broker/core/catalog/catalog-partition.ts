@@ -3,7 +3,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { InputOf, PartitionEffect, Refused } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
 import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import { timeOfClientEntry } from './client-changes.ts';
 import { completeEntry } from './complete-entry.ts';
 import { refuseBeyondQuota } from './quotas.ts';
@@ -22,7 +22,7 @@ export type CatalogInput =
  * committed offset.
  */
 export class CatalogPartition {
-  readonly log: PartitionLog<CatalogFold>;
+  readonly log: PartitionLog<CatalogState>;
   /**
    * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
    * the step-down.
@@ -35,7 +35,7 @@ export class CatalogPartition {
   readonly #effects: PartitionEffect[] = [];
   #hasEnoughReplicas = true;
 
-  constructor(log: PartitionLog<CatalogFold>) {
+  constructor(log: PartitionLog<CatalogState>) {
     this.log = log;
     this.#leaderEpoch = log.leaderEpoch;
   }
@@ -91,7 +91,7 @@ export class CatalogPartition {
     }
     const dated = entries.map((entry) => ({
       ...entry,
-      timestamp: timeOfClientEntry(this.log.fold, entry, now, doubtMs),
+      timestamp: timeOfClientEntry(this.log.state, entry, now, doubtMs),
     }));
     const offsets = dated.map((entry) => this.log.append(entry, 0));
     this.#respondAfterCommit(id, offsets[0]!, offsets.at(-1)!);
@@ -116,7 +116,7 @@ export class CatalogPartition {
       return { refused: 'not_enough_replicas' };
     }
     if (isKnownEntry(entry)) {
-      return refuseBeyondQuota(this.log.fold, entry, () => this.log.suffix());
+      return refuseBeyondQuota(this.log.state, entry, () => this.log.suffix());
     }
     return {
       refused: 'catalog_unavailable',

@@ -56,9 +56,9 @@ export function clientChangeOf(
 }
 
 /**
- * The timestamp for a connect or a disconnect. The fold decides by it whether an absent client's
- * session has expired and its will is due, so an entry about such a client gets only a date that
- * has certainly passed.
+ * The timestamp for a connect or a disconnect. The state machine decides by it whether an absent
+ * client's session has expired and its will is due, so an entry about such a client gets only a
+ * date that has certainly passed.
  */
 export function timeOfClientEntry(
   catalog: Catalog,

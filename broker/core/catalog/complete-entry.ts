@@ -2,7 +2,7 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { Refused } from '../partition/partition-input.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import {
   type GrantRecord,
   type GroupRecord,
@@ -19,7 +19,7 @@ import { markOlderPolicies } from './dead-to-rights.ts';
  * revoked grants.
  */
 export function completeEntry(
-  log: PartitionLog<CatalogFold>,
+  log: PartitionLog<CatalogState>,
   entry: IEntry,
   now: number,
 ): readonly IEntry[] | Refused {
@@ -37,7 +37,7 @@ export function completeEntry(
     return endedGrants(log, entry);
   }
   if (entry.featureLevelRaised) {
-    return markOlderPolicies(log.fold, entry.featureLevelRaised.level ?? 0, now);
+    return markOlderPolicies(log.state, entry.featureLevelRaised.level ?? 0, now);
   }
   if (entry.ownerChanged) {
     return movedGrants(log, entry.ownerChanged);
@@ -51,23 +51,23 @@ export function completeEntry(
  * adopting an automatic topic: its new owner would also gain control of that grant.
  */
 function refuseSharedName(
-  log: PartitionLog<CatalogFold>,
+  log: PartitionLog<CatalogState>,
   definition: IEntry['groupDefined'] | IEntry['topicDefined'],
 ) {
   const { id, name = '', options } = definition ?? {};
-  const { fold } = log;
-  const isAdoption = Boolean(definition?.owner) && fold.topicById(id ?? 0)?.automatic;
+  const { state } = log;
+  const isAdoption = Boolean(definition?.owner) && state.topicById(id ?? 0)?.automatic;
   if (!(options?.private || isAdoption) || !name) {
     return undefined;
   }
   const appended = log.suffix().map(({ entry }) => entry);
-  if (!grantsFor(fold, appended, name).some(({ pattern, owner }) => pattern === name && !owner)) {
+  if (!grantsFor(state, appended, name).some(({ pattern, owner }) => pattern === name && !owner)) {
     return undefined;
   }
-  const existing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
+  const existing = id ? (state.groupById(id) ?? state.topicById(id)) : undefined;
   const owner = existing?.owner || definition?.owner;
   const namesakes = [
-    ...fold.named(name),
+    ...state.named(name),
     ...createdBy(appended).filter((record) => record.name === name),
   ];
   const other = namesakes.find((record) => record.owner !== owner && record.owner !== '');
@@ -79,10 +79,10 @@ function refuseSharedName(
 }
 
 /** Refuses a new user whose name differs from an existing one only by case. */
-function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): Refused | undefined {
+function refuseTakenName(log: PartitionLog<CatalogState>, name: string): Refused | undefined {
   const isSame = ({ entry }: { entry: IEntry }) =>
     entry.userDefined?.name?.toLowerCase() === name.toLowerCase() && !entry.userDefined.id;
-  const taken = log.fold.users.taken(name) ?? log.suffix().find(isSame)?.entry.userDefined?.name;
+  const taken = log.state.users.taken(name) ?? log.suffix().find(isSame)?.entry.userDefined?.name;
   return taken ? { refused: 'user_exists', detail: `There is a user named ${taken}.` } : undefined;
 }
 
@@ -90,17 +90,17 @@ function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): Refused 
  * The entries that revoke the grants for a deleted name. Otherwise they would apply to the next
  * owner of that name.
  */
-function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly IEntry[] {
-  const { fold } = log;
+function endedGrants(log: PartitionLog<CatalogState>, removal: IEntry): readonly IEntry[] {
+  const { state } = log;
   const id = removal.groupRemoved?.id ?? removal.topicRemoved?.id ?? 0;
-  const record = removal.groupRemoved ? fold.groupById(id) : fold.topicById(id);
+  const record = removal.groupRemoved ? state.groupById(id) : state.topicById(id);
   const appended = log.suffix().map(({ entry }) => entry);
-  if (record === undefined || isVoid(fold, appended, removal)) {
+  if (record === undefined || isVoid(state, appended, removal)) {
     return [];
   }
   // A grant that is older than the record was given for an older namesake. Otherwise any user could
   // end the grants for a queue by creating and deleting a topic of the same name.
-  const older = fold
+  const older = state
     .named(record.name)
     .filter((other) => other.id < id && !isRemoved(appended, other.id));
   const ends = (grant: GrantRecord) => {
@@ -112,18 +112,18 @@ function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly 
     }
     return grant.id > id || !older.some(({ owner }) => owner === (grant.owner ?? owner));
   };
-  return grantsFor(fold, appended, record.name).filter(ends).map(revocationOf);
+  return grantsFor(state, appended, record.name).filter(ends).map(revocationOf);
 }
 
 /**
  * The entries that move an owner's grants to the next owner of their queue, topic or subscription.
  */
 function movedGrants(
-  log: PartitionLog<CatalogFold>,
+  log: PartitionLog<CatalogState>,
   { id, owner }: NonNullable<IEntry['ownerChanged']>,
 ): IEntry[] {
-  const { fold } = log;
-  const record = fold.groupById(id ?? 0) ?? fold.topicById(id ?? 0);
+  const { state } = log;
+  const record = state.groupById(id ?? 0) ?? state.topicById(id ?? 0);
   if (record === undefined || !owner || owner === record.owner) {
     return [];
   }
@@ -132,8 +132,8 @@ function movedGrants(
     other.owner === record.owner &&
     other !== record &&
     !appended.some((one) => one.ownerChanged?.id === other.id);
-  return grantsFor(fold, appended, record.name).flatMap((grant) => {
-    const covered = fold.namedBy(grant.pattern);
+  return grantsFor(state, appended, record.name).flatMap((grant) => {
+    const covered = state.namedBy(grant.pattern);
     if (grant.owner !== record.owner || !covered.includes(record)) {
       return [];
     }
@@ -145,8 +145,8 @@ function movedGrants(
  * The grants for a name and for its addresses, as they will be once the `appended` entries are
  * applied.
  */
-function grantsFor(fold: CatalogFold, appended: readonly IEntry[], name: string): GrantRecord[] {
-  const grants = new Map(fold.grants.withKey(name).map((grant) => [grant.name, grant]));
+function grantsFor(state: CatalogState, appended: readonly IEntry[], name: string): GrantRecord[] {
+  const grants = new Map(state.grants.withKey(name).map((grant) => [grant.name, grant]));
   for (const { grantDefined } of appended) {
     if (!grantDefined || nameOfPattern(grantDefined.grant?.pattern ?? '') !== name) {
       continue;
@@ -165,12 +165,12 @@ export const revocationOf = (grant: GrantRecord): IEntry =>
  * topic is in use.
  */
 function isVoid(
-  fold: CatalogFold,
+  state: CatalogState,
   appended: readonly IEntry[],
   { groupRemoved, topicRemoved }: IEntry,
 ): boolean {
   if (topicRemoved) {
-    return isSubscribed(fold, appended, fold.topicById(topicRemoved.id ?? 0)?.name ?? '');
+    return isSubscribed(state, appended, state.topicById(topicRemoved.id ?? 0)?.name ?? '');
   }
   const { id, ifDefinedAt } = groupRemoved!;
   if (!ifDefinedAt) {
@@ -179,12 +179,12 @@ function isVoid(
   const isAltered = appended.some(
     ({ groupDefined, ownerChanged }) => (groupDefined ?? ownerChanged)?.id === id,
   );
-  return isAltered || fold.groupById(id ?? 0)?.catalogOffset !== ifDefinedAt;
+  return isAltered || state.groupById(id ?? 0)?.catalogOffset !== ifDefinedAt;
 }
 
 /** Whether a topic will have a subscription once the `appended` entries are applied. */
 function isSubscribed(
-  { subscriptions }: CatalogFold,
+  { subscriptions }: CatalogState,
   appended: readonly IEntry[],
   topic: string,
 ): boolean {

@@ -4,7 +4,7 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { refusalText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
 import { type Actor, may, type Thing } from './may.ts';
 
@@ -20,12 +20,12 @@ function controlsName({ user, admin, grants }: Actor, name: string): boolean {
  * Whether the actor's user may create something of this name. The limits of a token are checked by
  * `mayCreate`.
  */
-export function mayTakeName({ settings }: CatalogFold, actor: Actor, name: string): boolean {
+export function mayTakeName({ settings }: CatalogState, actor: Actor, name: string): boolean {
   return name === reservedTopic ? actor.admin : !settings.closed || controlsName(actor, name);
 }
 
 /** Throws `forbidden` unless the actor's user may create something of this name. */
-export function mustTakeName(catalog: CatalogFold, actor: Actor, name: string): void {
+export function mustTakeName(catalog: CatalogState, actor: Actor, name: string): void {
   if (mayTakeName(catalog, actor, name)) {
     return;
   }
@@ -40,7 +40,7 @@ export function mustTakeName(catalog: CatalogFold, actor: Actor, name: string): 
  * closed broker, or if a private topic had its name. It then belongs to a `publisher` who controls
  * the name.
  */
-export function topicToBe(catalog: CatalogFold, name: string, publisher?: Actor): Thing {
+export function topicToBe(catalog: CatalogState, name: string, publisher?: Actor): Thing {
   const topic = catalog.topics.get(name);
   if (topic !== undefined) {
     return topic;
@@ -61,7 +61,7 @@ export function topicToBe(catalog: CatalogFold, name: string, publisher?: Actor)
  * users. A grant to publish to a private topic does not give its first user that permission.
  */
 export function mayAdopt(
-  { featureLevel }: CatalogFold,
+  { featureLevel }: CatalogState,
   { user, admin }: Actor,
   topic: TopicRecord,
 ): boolean {

@@ -1,7 +1,7 @@
 import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { arnLabel, deadChainOf } from '../../../proto/options.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord, type QueueRecord } from './catalog-record.ts';
 import { type Actor, may } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
@@ -13,7 +13,7 @@ import { maySetWebhook } from './webhook-rights.ts';
  * permissions of a webhook too.
  */
 const maySetDeadTo = (
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   record: GroupRecord,
   target: QueueRecord,
@@ -22,7 +22,7 @@ const maySetDeadTo = (
 /**
  * The queue to which a record with `deadTo` moves its dead letters, or the reason why it may not.
  */
-export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: number) {
+export function deadTargetOf(catalog: CatalogState, record: GroupRecord, now: number) {
   const { deadTo = '', deadRoute } = record.options;
   const chain = deadChainOf(record.options, (name) => catalog.queues.get(name)?.options);
   if (record.kind === 'queue' && chain.has(record.name)) {
@@ -50,7 +50,7 @@ export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: num
  * of the target.
  */
 export function isDeadToOutdated(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   record: GroupRecord,
   now: number,
@@ -76,7 +76,7 @@ export function isDeadToOutdated(
  * Whether a record has a `deadTo` that cannot move letters, because a permission or the target is
  * missing.
  */
-export const isDeadToStopped = (catalog: CatalogFold, record: GroupRecord, now: number): boolean =>
+export const isDeadToStopped = (catalog: CatalogState, record: GroupRecord, now: number): boolean =>
   record.options.deadTo !== undefined && typeof deadTargetOf(catalog, record, now) === 'string';
 
 /**
@@ -84,7 +84,7 @@ export const isDeadToStopped = (catalog: CatalogFold, record: GroupRecord, now: 
  * stopped, or the target is gone.
  */
 export function sqsIgnoresMaxAttempts(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   record: GroupRecord,
   now: number,
 ): boolean {
@@ -100,7 +100,7 @@ export function sqsIgnoresMaxAttempts(
  * The ids of the tokens that set a RedrivePolicy. They stay after their expiry, so that they can
  * still be revoked.
  */
-export function tokensOfPolicies({ queues }: CatalogFold): ReadonlySet<string> {
+export function tokensOfPolicies({ queues }: CatalogState): ReadonlySet<string> {
   const routes = Array.from(queues.values(), ({ options }) => options.deadRoute);
   return new Set(
     routes.flatMap((route) => (route?.isSqsPolicy && route.token ? [route.token] : [])),
@@ -111,7 +111,7 @@ export function tokensOfPolicies({ queues }: CatalogFold): ReadonlySet<string> {
  * The entries that mark the older redrive policies when the feature level rises. A policy with an
  * expired key stays stopped.
  */
-export function markOlderPolicies(catalog: CatalogFold, level: number, now: number): IEntry[] {
+export function markOlderPolicies(catalog: CatalogState, level: number, now: number): IEntry[] {
   if (catalog.featureLevel >= sqsRulesFeatureLevel || level < sqsRulesFeatureLevel) {
     return [];
   }

@@ -5,7 +5,7 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { TestLeader } from '../partition/test/test-leader.ts';
 import { hostingPartitionsOf } from '../routing/place.ts';
-import { CatalogFold } from './catalog-fold.ts';
+import { CatalogState } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import { appliedOffset, type DefinitionChanges, definitionChanges } from './definition-changes.ts';
 
@@ -14,7 +14,7 @@ const partitions = 2;
 
 /** A leader's replica of the catalog, and how far the leader has compared it. */
 interface Leader {
-  readonly catalog: CatalogFold;
+  readonly catalog: CatalogState;
   catalogEnd: number;
   compared: number;
 }
@@ -40,20 +40,20 @@ class Rig {
     this.#leader = this.#lead(1, false);
   }
 
-  get fold() {
-    return this.#partition.fold;
+  get state() {
+    return this.#partition.state;
   }
 
-  get newest(): CatalogFold {
+  get newest(): CatalogState {
     return this.catalogAt(this.entries.length);
   }
 
-  catalogAt(end: number, recentMax = this.#recentMax): CatalogFold {
-    const fold = new CatalogFold({ recentMax });
+  catalogAt(end: number, recentMax = this.#recentMax): CatalogState {
+    const state = new CatalogState({ recentMax });
     for (const [offset, entry] of this.entries.slice(0, end).entries()) {
-      fold.apply(offset, entry);
+      state.apply(offset, entry);
     }
-    return fold;
+    return state;
   }
 
   /**
@@ -79,14 +79,14 @@ class Rig {
    * uncommitted.
    */
   follow(): boolean {
-    const since = Math.max(this.#leader.compared, this.fold.catalogApplied);
+    const since = Math.max(this.#leader.compared, this.state.catalogApplied);
     if (this.#leader.catalogEnd <= since + 1 || this.#partition.writes.length > 0) {
       return false;
     }
-    const catalog = { fold: this.#leader.catalog, highWatermark: this.#leader.catalogEnd };
+    const catalog = { state: this.#leader.catalog, highWatermark: this.#leader.catalogEnd };
     const next = definitionChanges(
       catalog,
-      { partition, partitions, fold: this.fold, since },
+      { partition, partitions, state: this.state, since },
       this.#slice,
     );
     assert.ok(next.changes.length <= this.#slice && next.upTo >= since);
@@ -107,7 +107,7 @@ class Rig {
   }
 
   /** The definitions of a catalog that live in this partition. */
-  own(catalog: CatalogFold): (GroupRecord | TopicRecord)[] {
+  own(catalog: CatalogState): (GroupRecord | TopicRecord)[] {
     const isHere = (record: GroupRecord | TopicRecord) =>
       hostingPartitionsOf(record, (name) => catalog.topics.get(name), partitions).includes(
         partition,
@@ -120,19 +120,19 @@ class Rig {
    * returns.
    */
   check(): void {
-    const { fold } = this;
-    const applied = this.catalogAt(fold.catalogApplied + 1);
+    const { state } = this;
+    const applied = this.catalogAt(state.catalogApplied + 1);
     const { newest } = this;
     for (const record of this.own(applied)) {
       const isGone = (newest.groupById(record.id) ?? newest.topicById(record.id)) === undefined;
       assert.ok(
-        isGone || appliedOffset(fold, record) >= record.catalogOffset,
+        isGone || appliedOffset(state, record) >= record.catalogOffset,
         `${record.name} is applied`,
       );
     }
-    for (const id of [...fold.groups.keys(), ...fold.topics.keys()]) {
+    for (const id of [...state.groups.keys(), ...state.topics.keys()]) {
       const isStanding = (applied.groupById(id) ?? applied.topicById(id)) !== undefined;
-      assert.ok(id > fold.catalogApplied || isStanding, `${id} was removed`);
+      assert.ok(id > state.catalogApplied || isStanding, `${id} was removed`);
     }
     const removed = new Set<number>();
     for (const entry of this.#partition.rows.map((row) => Entry.decode(row))) {
@@ -151,14 +151,14 @@ class Rig {
     while (this.follow()) {
       this.commit();
     }
-    const { fold } = this;
-    const known = [...fold.groups.values(), ...fold.topics.values()].map(
+    const { state } = this;
+    const known = [...state.groups.values(), ...state.topics.values()].map(
       ({ definition }) => definition,
     );
     const wanted = this.own(this.newest);
     assert.equal(known.map(({ id }) => id).sort(), wanted.map(({ id }) => id).sort());
     for (const record of wanted) {
-      assert.is(appliedOffset(fold, record), record.catalogOffset);
+      assert.is(appliedOffset(state, record), record.catalogOffset);
     }
   }
 
@@ -174,8 +174,8 @@ class Rig {
 class CheckpointParts {
   readonly parts: { readonly group: number; readonly state: Uint8Array }[] = [];
 
-  constructor(fold: CatalogFold) {
-    for (const { group, state } of fold.takeDirtyParts()) {
+  constructor(catalogState: CatalogState) {
+    for (const { group, state } of catalogState.takeDirtyParts()) {
       if (state) {
         this.parts.push({ group, state });
       }
@@ -312,20 +312,20 @@ test('a leader with an older catalog cannot restore a removed definition', () =>
   rig.learn(1);
   rig.follow();
   rig.commit();
-  assert.ok(rig.fold.groups.has(id));
-  const { definition } = rig.fold.groups.get(id)!;
+  assert.ok(rig.state.groups.has(id));
+  const { definition } = rig.state.groups.get(id)!;
   rig.entries.push(group(here, { id }), { groupRemoved: { id } });
   rig.learn(2);
   rig.follow();
   rig.commit();
-  assert.not(rig.fold.groups.has(id));
+  assert.not(rig.state.groups.has(id));
   rig.apply({
     changes: [{ type: 'define', definition: { ...definition, catalogOffset: 2 } }],
     upTo: 4,
   });
   rig.commit();
-  assert.not(rig.fold.groups.has(id));
-  assert.is(rig.fold.catalogApplied, 3, 'nothing was written');
+  assert.not(rig.state.groups.has(id));
+  assert.is(rig.state.catalogApplied, 3, 'nothing was written');
 });
 
 test('a leader checks recent changes only, where they reach back far enough', () => {
@@ -338,8 +338,8 @@ test('a leader checks recent changes only, where they reach back far enough', ()
     throw new Error('all of them were looked at');
   };
   const changesSince = (since: number) => {
-    const target = { partition, partitions, fold: rig.fold, since };
-    return definitionChanges({ fold: catalog, highWatermark: rig.entries.length }, target);
+    const target = { partition, partitions, state: rig.state, since };
+    return definitionChanges({ state: catalog, highWatermark: rig.entries.length }, target);
   };
   const all = changesSince(0);
   assert.ok(all.changes.length > 0);

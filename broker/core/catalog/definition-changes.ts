@@ -1,11 +1,11 @@
 import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { type GroupDefinition, identityOf } from '../groups/group-definition.ts';
-import type { GroupFold } from '../groups/group-fold.ts';
+import type { DataPartitionState } from '../groups/group-fold.ts';
 import { hostingPartitionsOf } from '../routing/place.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import type { TopicDefinition } from '../topics/topic-stream.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import type { DefinitionRecord as Record, SubscriptionStart } from './catalog-record.ts';
 import { inboxDefinitions } from './inbox-definitions.ts';
 
@@ -44,7 +44,7 @@ export interface DefinitionChanges {
 
 /** A node's replica of the catalog. It may lag behind. */
 export interface CatalogReplica {
-  readonly fold: CatalogFold;
+  readonly state: CatalogState;
   readonly highWatermark: number;
 }
 
@@ -53,7 +53,7 @@ export interface DefinitionTarget {
   /** Number of data partitions in the cluster. */
   readonly partitions: number;
   /** The partition's committed state, with the queues, topics and subscriptions that it knows. */
-  readonly fold: GroupFold;
+  readonly state: DataPartitionState;
   /** The catalog offset up to which the partition has already applied changes. */
   readonly since: number;
 }
@@ -75,7 +75,7 @@ export function definitionChanges(
   const inboxes: IInboxDefined[] = [];
   for (const inbox of inboxDefinitions(
     replica,
-    target.fold.inboxes,
+    target.state.inboxes,
     target.partition,
     target.since,
   )) {
@@ -92,7 +92,7 @@ function recentChanges(
   target: DefinitionTarget,
   max: number,
 ): DefinitionChanges {
-  const { fold: catalog, highWatermark } = replica;
+  const { state: catalog, highWatermark } = replica;
   const recent = catalog.changesSince(target.since);
   if (recent === undefined) {
     return compareAll(replica, target, max);
@@ -111,7 +111,7 @@ function recentChanges(
     const record = catalog.definitionById(id);
     if (record === undefined) {
       if (removedBy !== undefined) {
-        changes.push(...removalsOf([id], target.fold, offset, removedBy));
+        changes.push(...removalsOf([id], target.state, offset, removedBy));
       }
     } else if (!seen.has(id)) {
       seen.add(id);
@@ -128,24 +128,24 @@ function recentChanges(
  * cache of recent changes does not reach back far enough.
  */
 function compareAll(
-  { fold: catalog, highWatermark }: CatalogReplica,
+  { state: catalog, highWatermark }: CatalogReplica,
   target: DefinitionTarget,
   max: number,
 ): DefinitionChanges {
-  const { fold, since, partition } = target;
+  const { state, since, partition } = target;
   // The partition may have ids that are newer than this replica, from an earlier leader's
   // unfinished batch.
   const isGone = (id: number) => id < highWatermark && catalog.definitionById(id) === undefined;
-  const ids = [...fold.groups.keys(), ...fold.topics.keys(), ...fold.schedules.byId.keys()];
+  const ids = [...state.groups.keys(), ...state.topics.keys(), ...state.schedules.byId.keys()];
   const gone = ids.filter(isGone).sort((a, b) => a - b);
-  const positionOf = (record: Record) => (appliedOffset(fold, record) < 0 ? record.id : since);
+  const positionOf = (record: Record) => (appliedOffset(state, record) < 0 ? record.id : since);
   const missing = Array.from(catalog.definitions()).filter((record) =>
     isMissing(record, catalog, target),
   );
   missing.sort((a, b) => positionOf(a) - positionOf(b) || a.id - b.id);
   // Removals come first and do not advance `upTo`, because their offsets are unknown. Updates
   // follow, then new definitions in order of creation.
-  const changes = removalsOf(gone, fold, highWatermark - 1, '');
+  const changes = removalsOf(gone, state, highWatermark - 1, '');
   const isWhole = changes.length + missing.length <= max;
   const fitting = missing.slice(0, Math.max(0, max - changes.length));
   const upTo = isWhole ? highWatermark - 1 : Math.max(since, ...fitting.slice(-1).map(positionOf));
@@ -156,18 +156,18 @@ function compareAll(
 /** Builds a removal for each of these queues, topics or subscriptions that the partition has. */
 function removalsOf(
   ids: readonly number[],
-  fold: GroupFold,
+  state: DataPartitionState,
   catalogOffset: number,
   by: string,
 ): DefinitionChange[] {
   return ids.flatMap((id): DefinitionChange[] => {
-    if (fold.groups.has(id)) {
+    if (state.groups.has(id)) {
       return [{ type: 'remove', group: id, catalogOffset, by }];
     }
-    if (fold.schedules.byId.has(id)) {
+    if (state.schedules.byId.has(id)) {
       return [{ type: 'removeSchedule', schedule: id, catalogOffset }];
     }
-    return fold.topics.has(id) ? [{ type: 'removeTopic', topic: id, catalogOffset, by }] : [];
+    return state.topics.has(id) ? [{ type: 'removeTopic', topic: id, catalogOffset, by }] : [];
   });
 }
 
@@ -177,10 +177,10 @@ function removalsOf(
  */
 function isMissing(
   record: Record,
-  catalog: CatalogFold,
-  { fold, partition, partitions }: DefinitionTarget,
+  catalog: CatalogState,
+  { state, partition, partitions }: DefinitionTarget,
 ): boolean {
-  if (appliedOffset(fold, record) >= record.catalogOffset) {
+  if (appliedOffset(state, record) >= record.catalogOffset) {
     return false;
   }
   if (record.kind === 'schedule') {
@@ -195,9 +195,9 @@ function isMissing(
  * The version (catalog offset) of a queue, topic or subscription that a partition has applied, or
  * -1 if none.
  */
-export function appliedOffset(fold: GroupFold, { kind, id }: Record): number {
+export function appliedOffset(state: DataPartitionState, { kind, id }: Record): number {
   const known =
-    kind === 'schedule' ? fold.schedules.byId : kind === 'topic' ? fold.topics : fold.groups;
+    kind === 'schedule' ? state.schedules.byId : kind === 'topic' ? state.topics : state.groups;
   return known.get(id)?.definition.catalogOffset ?? -1;
 }
 

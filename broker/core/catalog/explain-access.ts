@@ -16,7 +16,7 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { coreFilters } from '../routing/filter.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import { mustTakeName, topicToBe } from './creation.ts';
 import { type Actor, may, refusalOf, ruleFor, type Thing } from './may.ts';
@@ -35,7 +35,7 @@ type Verdict = Pick<AccessDecision, 'allowed' | 'rule' | 'sentence'>;
 
 /** Admins ask about any user, owners about their own things, and everybody about themselves. */
 export function explainAccess(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   by: Actor,
   query: AccessQuery,
 ): AccessExplanation {
@@ -163,7 +163,7 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
   return no('none', sentences.join(' '));
 }
 
-function creation(catalog: CatalogFold, actor: Actor, name: string): Verdict {
+function creation(catalog: CatalogState, actor: Actor, name: string): Verdict {
   const refusal =
     refusalOfCall(() => mayCreate(actor, name)) ??
     refusalOfCall(() => mustTakeName(catalog, actor, name));

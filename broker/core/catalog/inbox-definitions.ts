@@ -4,14 +4,17 @@ import type { ClientRecord } from '../mqtt/client-record.ts';
 import { isPartitionOfRoute } from '../mqtt/client-records.ts';
 import type { Inbox } from '../mqtt/inbox.ts';
 import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 
 /**
  * Yields the log entries that create, update or remove a partition's inboxes (the message queues of
  * MQTT sessions), to match the sessions and settings in the catalog.
  */
 export function* inboxDefinitions(
-  { fold: catalog, highWatermark }: { readonly fold: CatalogFold; readonly highWatermark: number },
+  {
+    state: catalog,
+    highWatermark,
+  }: { readonly state: CatalogState; readonly highWatermark: number },
   inboxes: Inboxes,
   partition: number,
   since: number,
@@ -46,7 +49,7 @@ export function* inboxDefinitions(
   }
 }
 
-function qos0RuleOf({ featureLevel, settings }: CatalogFold): number {
+function qos0RuleOf({ featureLevel, settings }: CatalogState): number {
   if (featureLevel < teamsFeatureLevel) {
     return qos0Rules.keep;
   }
@@ -69,7 +72,7 @@ function isOutdated(inbox: Inbox | undefined, record: ClientRecord, qos0Rule: nu
 }
 
 function difference(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   record: ClientRecord,
   inbox: Inbox | undefined,
   partition: number,

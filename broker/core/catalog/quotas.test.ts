@@ -3,12 +3,12 @@ import * as assert from 'uvu/assert';
 import { levelNeededBy, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Quotas } from '../../../proto/quotas.ts';
-import { CatalogFold } from './catalog-fold.ts';
+import { CatalogState } from './catalog-fold.ts';
 import { payerOf } from './catalog-record.ts';
 import { refuseBeyondQuota } from './quotas.ts';
 
 /** A catalog with the user `ana`, whose id is 1. Entries pass through their stored form. */
-class Catalog extends CatalogFold {
+class Catalog extends CatalogState {
   #offset = 0;
 
   constructor(quotas: Quotas) {

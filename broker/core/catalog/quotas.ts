@@ -167,7 +167,7 @@ function changeOf(
     return undefined;
   }
   const before = catalog[`${after.kind}s`].get(after.name);
-  // The fold ignores a creation whose name is taken, and a change of a deleted definition.
+  // The state machine ignores a creation whose name is taken, and a change of a deleted definition.
   if ((before?.id ?? 0) !== ((group ?? topic ?? plan)!.id ?? 0)) {
     return undefined;
   }

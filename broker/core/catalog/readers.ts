@@ -19,7 +19,7 @@ import {
   oneLevel,
 } from '../routing/filter.ts';
 import { overlap, patternLevels } from './address-grants.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
 import {
   type Actor,
@@ -128,7 +128,7 @@ export function mustReadPart(
  */
 const privateTopicsCache = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
 
-export function privateTopicsByOwner({ permissionsVersion, topics }: CatalogFold) {
+export function privateTopicsByOwner({ permissionsVersion, topics }: CatalogState) {
   if (!privateTopicsCache.has(permissionsVersion)) {
     const all = [...topics.values()].filter(({ options }) => options.private);
     privateTopicsCache.set(
@@ -143,7 +143,7 @@ export function privateTopicsByOwner({ permissionsVersion, topics }: CatalogFold
  * The names and prefixes (`shop.*`) of the private topics that the actor's user may read as a
  * whole.
  */
-export function privateNamesOf(catalog: CatalogFold, actor: Actor, action: ReadAction): string[] {
+export function privateNamesOf(catalog: CatalogState, actor: Actor, action: ReadAction): string[] {
   if (actor.admin) {
     return [oneLevel];
   }
@@ -175,7 +175,7 @@ export function privateNamesOf(catalog: CatalogFold, actor: Actor, action: ReadA
  * delivery skips those messages.
  */
 export function routesOf(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   topic: Thing | undefined,
   filter: string,

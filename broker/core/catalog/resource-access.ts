@@ -3,7 +3,7 @@ import { BrokerError } from '../broker-error.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import { shareOwner } from '../groups/group-definition.ts';
 import { topicOfFilter } from '../routing/filter.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import {
   type Action,
@@ -16,7 +16,7 @@ import {
   type Thing,
 } from './may.ts';
 
-type Catalog = Pick<CatalogFold, 'topics' | 'user' | 'grants'>;
+type Catalog = Pick<CatalogState, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;
 
 /**
@@ -136,7 +136,7 @@ export function ownerMayRead(
  * name, or to a part of the topic. Below feature level 5 a grant applies by name alone, so all
  * three must be theirs.
  */
-export function mayShare(catalog: CatalogFold, actor: Actor, pattern: string): boolean {
+export function mayShare(catalog: CatalogState, actor: Actor, pattern: string): boolean {
   const records = catalog.namedBy(pattern);
   const isBound = catalog.featureLevel >= teamsFeatureLevel && !actor.admin;
   return mayShareAll(
@@ -151,7 +151,7 @@ export function mayShare(catalog: CatalogFold, actor: Actor, pattern: string): b
  * to a private topic that a subscription reads. False if there are none.
  */
 export function mayShareAll(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   all: readonly AnyRecord[],
 ): boolean {
@@ -187,7 +187,7 @@ export function mayCreate(actor: Actor, name: string): void {
 }
 
 /** Whether the holder of a lease still has permission to ack or nack its message. */
-export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHolder): boolean {
+export function maySettle(catalog: CatalogState, { group, user, token }: LeaseHolder): boolean {
   const record = catalog.groupById(group);
   // A user that the catalog does not know is an embedded program.
   if (record === undefined || catalog.user(user) === undefined) {
@@ -204,7 +204,7 @@ export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHol
  * Whether a holder's token is revoked, and the user has another token that may settle the holder's
  * leases.
  */
-export function hasOtherToken(catalog: CatalogFold, holder: LeaseHolder): boolean {
+export function hasOtherToken(catalog: CatalogState, holder: LeaseHolder): boolean {
   if (holder.token === undefined || catalog.sessions.get(holder.token) !== undefined) {
     return false;
   }
@@ -218,7 +218,7 @@ export function hasOtherToken(catalog: CatalogFold, holder: LeaseHolder): boolea
  * or the token is deleted.
  */
 export function storedActor(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   user: string,
   token?: string,
   client?: string,

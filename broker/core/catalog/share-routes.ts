@@ -12,7 +12,7 @@ import {
   oneLevel,
   parseFilter,
 } from '../routing/filter.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import { type Actor, may, type Thing } from './may.ts';
 import { privateTopicsByOwner, routesOf } from './readers.ts';
 
@@ -26,7 +26,7 @@ export function storedFilterOf(filter: string): string {
 }
 
 /** Whether a route can match a private topic. */
-function isPrivateRoute({ topics }: CatalogFold, route: string): boolean {
+function isPrivateRoute({ topics }: CatalogState, route: string): boolean {
   const name = firstLevel(route);
   return name !== oneLevel && name !== anyLevels && topics.get(name)?.options.private !== false;
 }
@@ -34,7 +34,7 @@ function isPrivateRoute({ topics }: CatalogFold, route: string): boolean {
 /**
  * Whether the actor may read everything that a route matches, also in topics that do not exist yet.
  */
-export function coversRoute(catalog: CatalogFold, actor: Actor, route: string): boolean {
+export function coversRoute(catalog: CatalogState, actor: Actor, route: string): boolean {
   if (!isPrivateRoute(catalog, route)) {
     return true;
   }
@@ -52,7 +52,7 @@ export function coversRoute(catalog: CatalogFold, actor: Actor, route: string): 
 }
 
 /** The routes that collect the private messages which the actor may read through a filter. */
-export function privateRoutesOf(catalog: CatalogFold, actor: Actor, filter: string): string[] {
+export function privateRoutesOf(catalog: CatalogState, actor: Actor, filter: string): string[] {
   // A group with routes cannot seek, and only admins read it over REST. So it gets none without
   // need.
   if (!catalog.settings.closed && privateTopicsByOwner(catalog).size === 0) {
@@ -65,7 +65,7 @@ export function privateRoutesOf(catalog: CatalogFold, actor: Actor, filter: stri
 
 /** Selects the routes that any member may read. */
 export function readableRoutes(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   members: readonly Actor[],
   routes: readonly string[],
 ): string[] {
@@ -77,7 +77,7 @@ export function readableRoutes(
  * the public topics.
  */
 export function widenedRoutes(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   filter: string,
   members: readonly Actor[],
   before: string[],

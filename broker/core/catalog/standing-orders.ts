@@ -1,6 +1,6 @@
 // A delegation is work that the broker does by itself, with the permissions of the user or token
 // that set it up.
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import type { DefinitionRecord } from './catalog-record.ts';
 import type { Actor } from './may.ts';
 import { storedActor } from './resource-access.ts';
@@ -24,7 +24,7 @@ export interface StandingOrder {
 }
 
 /** The standing orders of a definition, read from its stored fields. */
-export function ordersOf({ sessions }: CatalogFold, record: DefinitionRecord): StandingOrder[] {
+export function ordersOf({ sessions }: CatalogState, record: DefinitionRecord): StandingOrder[] {
   if (record.kind === 'topic') {
     return [];
   }
@@ -46,7 +46,7 @@ export function ordersOf({ sessions }: CatalogFold, record: DefinitionRecord): S
 }
 
 export const orderOf = (
-  catalog: CatalogFold,
+  catalog: CatalogState,
   record: DefinitionRecord,
   use: OrderUse,
 ): StandingOrder | undefined => ordersOf(catalog, record).find((order) => order.use === use);
@@ -56,7 +56,7 @@ export const orderOf = (
  * sweep.
  */
 export const hasTokenEnded = (
-  { sessions }: CatalogFold,
+  { sessions }: CatalogState,
   token: string | undefined,
   now: number,
 ): boolean => token !== undefined && (sessions.get(token)?.expiresAt ?? 0) <= now;
@@ -66,7 +66,7 @@ export const hasTokenEnded = (
  * permissions the delegation needs.
  */
 export function setterProblem(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   { setBy, token, survivesExpiry }: StandingOrder,
   now: number,
   hasPermissions: (actor: Actor) => boolean,
@@ -86,7 +86,7 @@ export function setterProblem(
  * name or no shorter life.
  */
 export function replacesToken(
-  { sessions }: CatalogFold,
+  { sessions }: CatalogState,
   actor: Actor,
   order: StandingOrder | undefined,
 ): boolean {

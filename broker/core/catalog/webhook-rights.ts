@@ -3,14 +3,14 @@
 import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { CatalogFold } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord } from './catalog-record.ts';
 import type { Action, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 import { orderOf, setterProblem } from './standing-orders.ts';
 
 function mayAll(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor | undefined,
   actions: readonly Action[],
   record: GroupRecord,
@@ -25,14 +25,14 @@ function mayAll(
  * enough to read messages.
  */
 export const maySetWebhook = (
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor | undefined,
   record: GroupRecord,
 ): boolean => mayAll(catalog, actor, ['alter', 'receive'], record);
 
 /** The reason why a webhook may not push. Undefined if it may, or if the record has no webhook. */
 export function webhookStop(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   record: GroupRecord,
   now: number,
 ): WebhookStop | undefined {
@@ -60,7 +60,7 @@ export function webhookStop(
  * The entry that records the owner as the user who set a webhook's URL. Undefined if none is needed
  * or possible.
  */
-export function ownerAsSetter(catalog: CatalogFold, id: number): IEntry | undefined {
+export function ownerAsSetter(catalog: CatalogState, id: number): IEntry | undefined {
   const record = catalog.groupById(id);
   const webhook = record?.options.webhook;
   if (!webhook || webhook.setBy || catalog.featureLevel < teamsFeatureLevel) {

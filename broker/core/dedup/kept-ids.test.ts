@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addFoldSize, noFold } from '../groups/fold-size.ts';
+import { addStateSize, emptyStateSize } from '../groups/fold-size.ts';
 import { TableBlock } from '../packed/sorted-table.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
@@ -47,10 +47,10 @@ test('a send is a duplicate during and after the commit of the ack, and after a 
   leader.failOver();
   assert.is(outcomeOf(leader.send(plain)), offset);
 
-  const hash = leader.fold.hash();
+  const hash = leader.state.hash();
   leader.checkpoint();
   leader.restart();
-  assert.is(leader.fold.hash(), hash);
+  assert.is(leader.state.hash(), hash);
   assert.is(outcomeOf(leader.send(plain)), offset);
 });
 
@@ -114,10 +114,10 @@ for (const [cause, cut] of Object.entries(historyCuts)) {
 test('a kept id is replaced only by those who could replace its job, also after a restart', () => {
   const leader = new OneQueueLeader(keeping);
   const offset = finishJob(leader, ack, 'ann');
-  const hash = leader.fold.hash();
+  const hash = leader.state.hash();
   leader.checkpoint();
   leader.restart();
-  assert.is(leader.fold.hash(), hash);
+  assert.is(leader.state.hash(), hash);
 
   assert.is(outcomeOf(leader.send({ ...replacing, user: 'bob' })), 'forbidden');
   assert.is(
@@ -187,8 +187,8 @@ test('kept ids do not count as jobs, are measured, and go with their queue', () 
   leader.settle(leader.receive(1), ack);
   assert.is(leader.group.uniqueIds?.count, 0);
 
-  const size = { ...noFold };
-  addFoldSize(size, leader.fold);
+  const size = { ...emptyStateSize };
+  addStateSize(size, leader.state);
   assert.is(size.senders, 2);
   assert.ok(size.packedBytes > leader.group.uniqueIds!.memoryBytes);
 

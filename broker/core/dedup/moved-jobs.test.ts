@@ -55,7 +55,7 @@ test('a job that still waits is not stored again after a long move has pushed ou
   for (let first = 1; first <= limits.oneShotKeysMax + 500; first += 500) {
     copy(leader, ...Array.from({ length: 500 }, (_, at) => first + at));
   }
-  assert.is(leader.fold.senders.moveKeys.get(`${copyKeyPrefix}0`), undefined);
+  assert.is(leader.state.senders.moveKeys.get(`${copyKeyPrefix}0`), undefined);
 
   leader.restart();
   assert.equal(outcomesOf(leader, copy(leader, 0, 1)), ['duplicate', 'duplicate']);

@@ -3,11 +3,11 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { GroupFoldState, type IEntry } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
-import { GroupFold } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/group-fold.ts';
 
 /** A partition's state with the queues 1 to 3, and its checkpoint. */
 class Partition {
-  fold = new GroupFold();
+  state = new DataPartitionState();
   now = 1_700_000_000_000;
   readonly #parts = new Map<number, { group: number; state: Uint8Array }>();
   #end = 0;
@@ -22,11 +22,11 @@ class Partition {
   }
 
   get ids() {
-    return this.fold.packedIds!;
+    return this.state.packedIds!;
   }
 
   apply(entry: IEntry): number {
-    this.fold.apply(this.#end, { ...entry, timestamp: this.now });
+    this.state.apply(this.#end, { ...entry, timestamp: this.now });
     return this.#end++;
   }
 
@@ -50,8 +50,8 @@ class Partition {
 
   /** Returns the number of bytes written. */
   checkpoint(): number {
-    let bytes = this.fold.header().length;
-    for (const { group, state } of this.fold.takeDirtyParts()) {
+    let bytes = this.state.header().length;
+    for (const { group, state } of this.state.takeDirtyParts()) {
       if (state === undefined) {
         this.#parts.delete(group);
       } else {
@@ -64,16 +64,16 @@ class Partition {
 
   restart(): void {
     this.checkpoint();
-    const header = this.fold.header();
-    this.fold = new GroupFold();
-    this.fold.restore(header, [...this.#parts.values()].reverse());
+    const header = this.state.header();
+    this.state = new DataPartitionState();
+    this.state.restore(header, [...this.#parts.values()].reverse());
   }
 }
 
 test('without the switch, a partition keeps the last 50,000 ids in the header of its checkpoint', () => {
   const partition = new Partition();
   partition.send(1, 0, 50_001);
-  const { dedup, dedupRule } = GroupFoldState.decode(partition.fold.header());
+  const { dedup, dedupRule } = GroupFoldState.decode(partition.state.header());
   assert.equal([dedup.length, dedup[0]!.id, dedupRule], [50_000, 'id-1', null]);
 });
 
@@ -159,7 +159,7 @@ test('of two equally large queues, a replica that restarted cuts the same one', 
       partition.restart();
     }
     partition.send(3, 0, 5);
-    return partition.fold.hash();
+    return partition.state.hash();
   });
   assert.is(hashes[0], hashes[1]);
 });
@@ -217,7 +217,7 @@ for (const idsMax of [1_500, 100_000]) {
         replica.define(stream, windows[stream]!);
       }
       replicas[1].restart();
-      assert.is(replicas[1].fold.hash(), replicas[0].fold.hash());
+      assert.is(replicas[1].state.hash(), replicas[0].state.hash());
       assert.ok(replicas[0].ids.size <= idsMax);
     }
   });

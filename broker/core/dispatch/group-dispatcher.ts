@@ -2,7 +2,7 @@ import { BusyMap } from '../../../proto/busy-map.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Choice } from '../groups/delivery-lane.ts';
-import { type GroupFold, messageSize } from '../groups/group-fold.ts';
+import { type DataPartitionState, messageSize } from '../groups/group-fold.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
@@ -66,7 +66,7 @@ export class GroupDispatcher {
   purgedBelow = 0;
   /** When the last read for a delivery ended. */
   readAt = 0;
-  readonly #fold: GroupFold;
+  readonly #state: DataPartitionState;
   readonly #picker: MessagePicker;
   /** Invariant: at most one read runs, for delivery and the expiry check together. */
   #reading: Reading | undefined;
@@ -76,13 +76,13 @@ export class GroupDispatcher {
   /** The actions of the running step. */
   #actions: DispatchAction[] | undefined;
 
-  constructor(group: DeliveryGroup, fold: GroupFold) {
+  constructor(group: DeliveryGroup, state: DataPartitionState) {
     const act: Act = (action) => this.#act(action);
     this.group = group;
     this.leases = new LeaseTable(group);
     this.receiveMemory = new ReceiveMemory(this.waiters, act);
-    this.#fold = fold;
-    this.#picker = new MessagePicker(this, fold.knownOffsets, act);
+    this.#state = state;
+    this.#picker = new MessagePicker(this, state.knownOffsets, act);
   }
 
   get isIdle(): boolean {
@@ -417,7 +417,9 @@ export class GroupDispatcher {
   }
 
   #wholeBacklog(): BacklogReader {
-    return new BacklogReader(this.group, this.#fold.knownOffsets, (offset) => this.isTaken(offset));
+    return new BacklogReader(this.group, this.#state.knownOffsets, (offset) =>
+      this.isTaken(offset),
+    );
   }
 
   /** Pairs picked messages with their rows, and removes the offsets that have no message. */

@@ -16,7 +16,7 @@ import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { type Exception, ExceptionSet } from './exception-set.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
-import type { FoldSize } from './fold-size.ts';
+import type { StateSize } from './fold-size.ts';
 import type { EndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupHandOver } from './group-hand-over.ts';
@@ -58,7 +58,13 @@ export interface Seal {
   readonly at: number;
 }
 
-export type FoldedState = 'waiting' | 'scheduled' | 'dead' | 'acked' | 'expired' | 'dropped';
+export type CommittedMessageState =
+  | 'waiting'
+  | 'scheduled'
+  | 'dead'
+  | 'acked'
+  | 'expired'
+  | 'dropped';
 
 /** The fields of a log entry that say when a message expires. */
 type MessageTimes = Pick<IMessage, 'expiresAt' | 'followsTtl' | 'ttlFrom'>;
@@ -80,16 +86,17 @@ const droppedReasons: readonly number[] = [
 
 /**
  * The committed state of one group (a queue or subscription): which messages wait, and how the
- * others ended. Part of the fold. Groups share a log, so a group's offsets have gaps between them.
+ * others ended. Part of the partition state. Groups share a log, so a group's offsets have gaps
+ * between them.
  *
  * A message is *live* until it ends or becomes a dead letter. A live message is either *in log
- * order* (at or above `cursor`, outside `settled`) or in an exception set: `returned` (ready again)
+ * order* (at or above `cursor`, outside `settled`) or in a state table: `returned` (ready again)
  * or `scheduled` (not due yet). Entries name a message by its interval [previous offset + 1,
  * offset + 1), so intervals merge across the offsets of other groups.
  *
  * Invariants:
- * - Every message below `cursor` has ended or is in an exception set.
- * - The interval of every message in an exception set is settled.
+ * - Every message below `cursor` has ended or is in a state table.
+ * - The interval of every message in a state table is settled.
  * - Every message in `expiries` is live, and live ≥ returned + scheduled.
  * - accepted = live + dead + acked + expired + dropped
  */
@@ -176,7 +183,7 @@ export class DeliveryGroup {
   }
 
   /** Adds the memory use of this group to `size`. Must be cheap: there may be 100,000 of them. */
-  addSize(size: FoldSize): void {
+  addSize(size: StateSize): void {
     if (!this.settled.isEmpty) {
       size.intervals += this.settled.count;
       size.packedBytes += this.settled.memoryBytes;
@@ -194,8 +201,8 @@ export class DeliveryGroup {
   }
 
   /**
-   * The scheduled messages that failed. `at` is the entry with the error. No rule of the fold may
-   * read this set.
+   * The scheduled messages that failed. `at` is the entry with the error. No rule of the state
+   * machine may read this set.
    */
   get retrying(): Readable<ExceptionSet> {
     return this.#sets.retrying ?? noExceptions;
@@ -257,7 +264,7 @@ export class DeliveryGroup {
   }
 
   /** The delivery state of a message, which must belong to this group. */
-  stateOf(offset: number): FoldedState {
+  stateOf(offset: number): CommittedMessageState {
     if (this.scheduled.has(offset)) {
       return 'scheduled';
     }
@@ -280,8 +287,8 @@ export class DeliveryGroup {
   }
 
   /**
-   * When a message expires, as far as the fold knows without its publish time. Undefined if only
-   * that time decides.
+   * When a message expires, as far as the partition state knows without its publish time. Undefined
+   * if only that time decides.
    */
   storedDeadlineOf(offset: number): number | undefined {
     const deadline = this.deadlineOf(offset, Number.POSITIVE_INFINITY);

@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { Random } from '../../test/simulation/random.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { isExceptionPart } from './exception-parts.ts';
-import { GroupFold } from './group-fold.ts';
+import { DataPartitionState } from './group-fold.ts';
 
-function allowSmallBlocks({ fold: { exceptionParts } }: OneQueueLeader): void {
+function allowSmallBlocks({ state: { exceptionParts } }: OneQueueLeader): void {
   exceptionParts.isAllowed = () => true;
   exceptionParts.sizes = { splitFrom: 6, rowsMax: 4 };
 }
@@ -20,8 +20,8 @@ function withReminders(): OneQueueLeader {
   return leader;
 }
 
-const writtenBlocks = ({ fold }: OneQueueLeader) =>
-  fold.takeDirtyParts().filter(({ group, state }) => state && isExceptionPart(group));
+const writtenBlocks = ({ state }: OneQueueLeader) =>
+  state.takeDirtyParts().filter(({ group, state }) => state && isExceptionPart(group));
 
 test('an ack writes no block of reminders, and a reminder that is due writes only its own', () => {
   const leader = withReminders();
@@ -41,11 +41,11 @@ test('no block is written while a node of the cluster could not read it', () => 
 test('a part that an interrupted checkpoint has left behind is ignored and deleted', () => {
   const leader = withReminders();
   allowSmallBlocks(leader);
-  const parts = leader.fold.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
+  const parts = leader.state.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
   const left = { ...parts.at(-1)!, group: parts.at(-1)!.group + 1 };
-  const loaded = new GroupFold();
-  loaded.restore(leader.fold.header(), [...parts, left]);
-  assert.is(loaded.hash(), leader.fold.hash());
+  const loaded = new DataPartitionState();
+  loaded.restore(leader.state.header(), [...parts, left]);
+  assert.is(loaded.hash(), leader.state.hash());
   assert.equal(loaded.takeDirtyParts(), [{ group: left.group, state: undefined }]);
 });
 
@@ -71,7 +71,7 @@ test('checkpoints with blocks give the state of a full replay, also after failed
       }),
     () => leader.reject(leader.receive(some())),
     () => leader.checkpoint(),
-    () => leader.fold.markDirty(leader.fold.takeDirtyParts().map(({ group }) => group)),
+    () => leader.state.markDirty(leader.state.takeDirtyParts().map(({ group }) => group)),
   ];
   const purge = () => leader.ask({ type: 'purge', group: leader.group.id, scope: 'all', by: 'u' });
   for (let count = 1; count <= 400; count++) {

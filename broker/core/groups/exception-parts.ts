@@ -1,7 +1,7 @@
 import { findBlock } from '../../../proto/binary-search.ts';
 import { PartState } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
-import type { FoldPart } from '../log/fold.ts';
+import type { StatePart } from '../log/fold.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 import { ExceptionSet } from './exception-set.ts';
 import { type ExceptionKind, exceptionKinds } from './group-sets.ts';
@@ -81,7 +81,7 @@ export class ExceptionParts {
    * its state is first read. So a checkpoint after a change of a million rows spreads that work
    * over its writes.
    */
-  partOf(part: number): FoldPart | undefined {
+  partOf(part: number): StatePart | undefined {
     const { set, from, until } = this.#byPart.get(part) ?? {};
     if (set === undefined) {
       return undefined;

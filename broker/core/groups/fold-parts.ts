@@ -31,94 +31,94 @@ interface Parts {
  * if the part is gone.
  */
 export function encodePart(
-  fold: Parts,
+  parts: Parts,
   id: number,
   storedUntil: number,
   isHashed = false,
 ): Uint8Array | undefined {
-  const group = fold.groups.get(id);
+  const group = parts.groups.get(id);
   if (group) {
     return PartState.encode({
-      group: encodeGroupState(group, storedUntil, isHashed, fold.exceptionParts),
+      group: encodeGroupState(group, storedUntil, isHashed, parts.exceptionParts),
     }).finish();
   }
-  const inbox = fold.inboxes.bySession.get(id);
+  const inbox = parts.inboxes.bySession.get(id);
   if (inbox !== undefined) {
     return PartState.encode({ inbox: inbox.encode() }).finish();
   }
-  const retained = fold.retained.parts.get(id);
+  const retained = parts.retained.parts.get(id);
   if (retained !== undefined) {
     return PartState.encode({ retained }).finish();
   }
-  const schedule = fold.schedules.encode(id);
+  const schedule = parts.schedules.encode(id);
   if (schedule !== undefined) {
     return PartState.encode({ schedule }).finish();
   }
-  const order = fold.orderIndexes.encode(id);
+  const order = parts.orderIndexes.encode(id);
   if (order !== undefined) {
     return PartState.encode({ order }).finish();
   }
-  const uniqueIds = fold.uniqueIds.encode(id);
+  const uniqueIds = parts.uniqueIds.encode(id);
   if (uniqueIds !== undefined) {
     return PartState.encode({ uniqueIds }).finish();
   }
-  const keptIds = fold.keptIds.encode(id);
+  const keptIds = parts.keptIds.encode(id);
   if (keptIds !== undefined) {
     return PartState.encode({ keptIds }).finish();
   }
-  const dedup = fold.packedIds?.parts.get(id)?.encode();
+  const dedup = parts.packedIds?.parts.get(id)?.encode();
   if (dedup !== undefined) {
     return PartState.encode({ dedup }).finish();
   }
-  const topic = fold.topics.get(id);
-  const withTimeOrder = !isHashed && fold.storesTimeOrder?.();
+  const topic = parts.topics.get(id);
+  const withTimeOrder = !isHashed && parts.storesTimeOrder?.();
   return topic && PartState.encode({ topic: topic.encode(storedUntil, withTimeOrder) }).finish();
 }
 
 /** Loads a part of a checkpoint into its table. Returns false if the part is a group or a topic. */
 export function restoreTablePart(
-  fold: Parts,
+  parts: Parts,
   id: number,
   part: ReturnType<typeof PartState.decode>,
 ): boolean {
   const { retained, inbox, order, schedule, dedup, uniqueIds, keptIds, exceptions } = part;
   if (inbox) {
-    fold.inboxes.restore(id, inbox);
+    parts.inboxes.restore(id, inbox);
   } else if (retained) {
-    fold.retained.restore(id, retained);
+    parts.retained.restore(id, retained);
   } else if (schedule) {
-    fold.schedules.restore(schedule);
+    parts.schedules.restore(schedule);
   } else if (order) {
-    fold.orderIndexes.restore(id, order);
+    parts.orderIndexes.restore(id, order);
   } else if (uniqueIds) {
-    fold.uniqueIds.restore(id, uniqueIds);
+    parts.uniqueIds.restore(id, uniqueIds);
   } else if (keptIds) {
-    fold.keptIds.restore(id, keptIds);
+    parts.keptIds.restore(id, keptIds);
   } else if (exceptions?.length) {
-    fold.exceptionParts.restore(id, exceptions);
+    parts.exceptionParts.restore(id, exceptions);
   } else if (dedup?.length) {
-    fold.packedIds!.restorePart(id, dedup);
+    parts.packedIds!.restorePart(id, dedup);
   } else {
     return false;
   }
   return true;
 }
 
-/** Continues the hash of a fold's header over all its parts. */
-export function hashParts(fold: Parts, headerHash: number): number {
+/** Continues the hash of a partition state's header over all its parts. */
+export function hashParts(parts: Parts, headerHash: number): number {
   let hash = headerHash;
   for (const id of [
-    ...fold.groups.keys(),
-    ...fold.topics.keys(),
-    ...fold.inboxes.bySession.keys(),
-    ...fold.schedules.byId.keys(),
-    ...fold.retained.parts.keys(),
-    ...fold.orderIndexes.parts.keys(),
-    ...fold.uniqueIds.parts.keys(),
-    ...fold.keptIds.parts.keys(),
-    ...(fold.packedIds?.parts.keys() ?? []),
+    ...parts.groups.keys(),
+    ...parts.topics.keys(),
+    ...parts.inboxes.bySession.keys(),
+    ...parts.schedules.byId.keys(),
+    ...parts.retained.parts.keys(),
+    ...parts.orderIndexes.parts.keys(),
+    ...parts.uniqueIds.parts.keys(),
+    ...parts.keptIds.parts.keys(),
+    ...(parts.packedIds?.parts.keys() ?? []),
   ].sort((a, b) => a - b)) {
-    const state = encodePart(fold, id, 0, true)!;
+    const state = encodePart(parts, id, 0, true)!;
     // The key and length are included, so that moving bytes from one part to another changes the
     // hash.
     hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));

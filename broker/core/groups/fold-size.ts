@@ -1,5 +1,5 @@
 /** The memory use of the partitions' delivery state, for metrics. */
-export interface FoldSize {
+export interface StateSize {
   groups: number;
   /**
    * The number of offset ranges kept for messages that were acked out of order, expired or dropped.
@@ -18,7 +18,7 @@ export interface FoldSize {
   packedBytes: number;
 }
 
-export const noFold: Readonly<FoldSize> = {
+export const emptyStateSize: Readonly<StateSize> = {
   groups: 0,
   intervals: 0,
   exceptions: 0,
@@ -27,18 +27,18 @@ export const noFold: Readonly<FoldSize> = {
   packedBytes: 0,
 };
 
-type MeasuredFold = {
+type MeasuredState = {
   readonly senders: { readonly size: number; readonly packedBytes: number };
   readonly dedup: { readonly size: number };
   readonly packedIds: { readonly size: number; readonly memoryBytes: number } | undefined;
   readonly keptIds: { readonly count: number; readonly memoryBytes: number };
-  readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
+  readonly groups: ReadonlyMap<number, { addSize(size: StateSize): void }>;
 };
 
 /** Adds the memory use of one partition's state to `size`. Visits every group. */
-export function addFoldSize(
-  size: FoldSize,
-  { groups, senders, dedup, packedIds, keptIds }: MeasuredFold,
+export function addStateSize(
+  size: StateSize,
+  { groups, senders, dedup, packedIds, keptIds }: MeasuredState,
 ): void {
   size.groups += groups.size;
   size.senders += senders.size + (packedIds ?? dedup).size + keptIds.count;

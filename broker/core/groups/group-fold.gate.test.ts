@@ -10,11 +10,11 @@ import {
   type NaiveQueue,
 } from '../../test/simulation/naive-queue.ts';
 import { unpackOffsets } from '../packed/offset-pack.ts';
-import { GroupFold } from './group-fold.ts';
+import { DataPartitionState } from './group-fold.ts';
 
 /*
- * A naive leader writes random logs. The real fold and a model of plain arrays both apply them, and
- * must give the same answer to every question.
+ * A naive leader writes random logs. The real state machine and a model of plain arrays both apply
+ * them, and must give the same result for every query.
  */
 
 const QUEUES = 3;
@@ -290,8 +290,8 @@ function intervalsOf(queue: NaiveQueue, messages: readonly NaiveMessage[]): numb
   return flat;
 }
 
-function countsInFold(fold: GroupFold, id: number) {
-  const group = fold.groups.get(id)!;
+function countsInState(state: DataPartitionState, id: number) {
+  const group = state.groups.get(id)!;
   return {
     accepted: group.accepted,
     waiting: group.live - group.scheduled.count,
@@ -307,10 +307,10 @@ function sumOfSizes(messages: readonly NaiveMessage[]): number {
   return messages.reduce((sum, { size }) => sum + size, 0);
 }
 
-function assertSameQueue(fold: GroupFold, queue: NaiveQueue): void {
-  const group = fold.groups.get(queue.id)!;
+function assertSameQueue(state: DataPartitionState, queue: NaiveQueue): void {
+  const group = state.groups.get(queue.id)!;
   const counts = countsOf(queue);
-  assert.equal(countsInFold(fold, queue.id), counts);
+  assert.equal(countsInState(state, queue.id), counts);
   const { accepted, ...states } = counts;
   assert.is(
     Object.values(states).reduce((sum, count) => sum + count, 0),
@@ -325,17 +325,21 @@ function assertSameQueue(fold: GroupFold, queue: NaiveQueue): void {
   );
   assert.is(group.expiries.count, live.filter(({ expiresAt }) => expiresAt > 0).length);
   for (const message of queue.messages) {
-    assertSameMessage(fold, queue, message);
+    assertSameMessage(state, queue, message);
   }
 }
 
-function assertSameMessage(fold: GroupFold, queue: NaiveQueue, message: NaiveMessage): void {
-  const group = fold.groups.get(queue.id)!;
+function assertSameMessage(
+  actual: DataPartitionState,
+  queue: NaiveQueue,
+  message: NaiveMessage,
+): void {
+  const group = actual.groups.get(queue.id)!;
   const { offset, state } = message;
   const isLive = state === 'waiting' || state === 'scheduled';
   const where = `message ${offset} of queue ${queue.id}, ${state}`;
   // Below the trimmed history it is only known that a message has ended.
-  if (isHeld(message) || offset >= fold.trimmed) {
+  if (isHeld(message) || offset >= actual.trimmed) {
     assert.is(group.stateOf(offset), state, where);
   }
   assert.is(
@@ -344,7 +348,7 @@ function assertSameMessage(fold: GroupFold, queue: NaiveQueue, message: NaiveMes
     where,
   );
   assert.is(group.attemptsOfLive(offset), isLive ? message.attempts : undefined, where);
-  assert.is(fold.isRetained(offset, queue.id), isHeld(message), where);
+  assert.is(actual.isRetained(offset, queue.id), isHeld(message), where);
   const deadline = isLive && message.expiresAt > 0 ? message.expiresAt : Number.POSITIVE_INFINITY;
   assert.is(group.deadlineOf(offset, message.publishedAt), deadline, where);
   if (state === 'scheduled') {
@@ -367,29 +371,33 @@ class NaiveStore {
     { readonly from: number; readonly offsets: readonly number[] }[]
   >();
 
-  save(fold: GroupFold, offset: number): void {
-    const blocks = fold.beginFlush();
+  save(actual: DataPartitionState, offset: number): void {
+    const blocks = actual.beginFlush();
     for (const { group, from, offsets } of blocks) {
       const known = this.#blocks.get(group) ?? [];
       this.#blocks.set(group, [...known, { from, offsets: unpackOffsets(offsets) }]);
     }
     const storedUntil = new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1]));
-    for (const { group, state } of fold.takeDirtyParts(storedUntil)) {
+    for (const { group, state } of actual.takeDirtyParts(storedUntil)) {
       if (state === undefined) {
         this.#parts.delete(group);
       } else {
         this.#parts.set(group, state);
       }
     }
-    this.checkpoint = { offset, header: fold.header(), parts: new Map(this.#parts) };
-    fold.endFlush(blocks);
+    this.checkpoint = { offset, header: actual.header(), parts: new Map(this.#parts) };
+    actual.endFlush(blocks);
   }
 
   /**
-   * Every match ≥ `from` that the store or the fold's memory knows of, with the start of its
+   * Every match ≥ `from` that the store or the state's memory knows of, with the start of its
    * interval.
    */
-  matches(fold: GroupFold, group: number, from: number): { from: number; offset: number }[] {
+  matches(
+    state: DataPartitionState,
+    group: number,
+    from: number,
+  ): { from: number; offset: number }[] {
     const found: { from: number; offset: number }[] = [];
     const add = (run: { from: number; offsets: readonly number[] }) => {
       let start = run.from;
@@ -403,8 +411,8 @@ class NaiveStore {
     for (const block of this.#blocks.get(group) ?? []) {
       add(block);
     }
-    for (let next = Math.max(from, fold.knownOffsets.storedUntil(group)); ; ) {
-      const run = fold.knownOffsets.after(group, next, 2);
+    for (let next = Math.max(from, state.knownOffsets.storedUntil(group)); ; ) {
+      const run = state.knownOffsets.after(group, next, 2);
       if (run === undefined || run === 'stored') {
         return found;
       }
@@ -418,10 +426,10 @@ class NaiveStore {
  * Messages in the order of the log can all be found from the cursor on, ascending, each with its
  * interval's start.
  */
-function assertOrder(fold: GroupFold, store: NaiveStore, queue: NaiveQueue): void {
-  const group = fold.groups.get(queue.id)!;
+function assertOrder(state: DataPartitionState, store: NaiveStore, queue: NaiveQueue): void {
+  const group = state.groups.get(queue.id)!;
   const waiting = store
-    .matches(fold, queue.id, group.cursor)
+    .matches(state, queue.id, group.cursor)
     .filter(({ offset }) => group.live > 0 && group.isWaitingInOrder(offset));
   const expected = queue.messages.filter((one) => one.state === 'waiting' && !one.isException);
   assert.equal(
@@ -439,44 +447,44 @@ function assertOrder(fold: GroupFold, store: NaiveStore, queue: NaiveQueue): voi
   }
 }
 
-function fold(log: readonly IEntry[]): GroupFold {
-  const folded = new GroupFold();
+function replay(log: readonly IEntry[]): DataPartitionState {
+  const applied = new DataPartitionState();
   for (const [offset, entry] of log.entries()) {
-    folded.apply(offset, entry);
+    applied.apply(offset, entry);
   }
-  return folded;
+  return applied;
 }
 
-function restore(saved: SavedCheckpoint, log: readonly IEntry[]): GroupFold {
-  const folded = new GroupFold();
+function restore(saved: SavedCheckpoint, log: readonly IEntry[]): DataPartitionState {
+  const applied = new DataPartitionState();
   const parts = [...saved.parts].map(([group, state]) => ({ group, state }));
-  folded.restore(saved.header, parts);
+  applied.restore(saved.header, parts);
   for (const [offset, entry] of log.entries()) {
     if (offset >= saved.offset) {
-      folded.apply(offset, entry);
+      applied.apply(offset, entry);
     }
   }
-  return folded;
+  return applied;
 }
 
-/** Applies each operation to a log, the model, the fold and a store. */
+/** Applies each operation to a log, the model, the state and a store. */
 class Run {
   readonly leader = new NaiveLeader();
-  readonly folded = new GroupFold();
+  readonly applied = new DataPartitionState();
   readonly store = new NaiveStore();
   #applied = 0;
 
   carryOut(operation: Operation): void {
     this.leader.carryOut(operation);
     for (; this.#applied < this.leader.log.length; this.#applied++) {
-      this.folded.apply(this.#applied, this.leader.log[this.#applied]!);
+      this.applied.apply(this.#applied, this.leader.log[this.#applied]!);
     }
     if (operation.kind === 'flush') {
-      this.store.save(this.folded, this.#applied);
+      this.store.save(this.applied, this.#applied);
     }
   }
 
-  assertFoldIs(expected: GroupFold): void {
+  assertStateIs(expected: DataPartitionState): void {
     for (const queue of this.leader.partition.queues.values()) {
       if (queue.isRemoved) {
         assert.not(expected.groups.has(queue.id));
@@ -494,7 +502,7 @@ test('for any log, counts, states, attempts and order match the model', () => {
       const run = new Run();
       for (const operation of sequence) {
         run.carryOut(operation);
-        run.assertFoldIs(run.folded);
+        run.assertStateIs(run.applied);
       }
     }),
     { numRuns: 200 },
@@ -511,9 +519,9 @@ test('a checkpoint and the entries after it give the same hash and the same resu
           continue;
         }
         const restored = restore(run.store.checkpoint, run.leader.log);
-        assert.is(restored.hash(), fold(run.leader.log).hash());
-        assert.is(restored.hash(), run.folded.hash());
-        run.assertFoldIs(restored);
+        assert.is(restored.hash(), replay(run.leader.log).hash());
+        assert.is(restored.hash(), run.applied.hash());
+        run.assertStateIs(restored);
       }
     }),
     { numRuns: 100 },
@@ -528,15 +536,15 @@ test('a log that differs in one outcome gives another hash', () => {
     settled: { group: 1, outcome, intervals: [0, log.length], exceptions: [], count: 1, bytes: 3 },
   });
   assert.is.not(
-    fold([...log, settled(Outcome.ACKED)]).hash(),
-    fold([...log, settled(Outcome.EXPIRED)]).hash(),
+    replay([...log, settled(Outcome.ACKED)]).hash(),
+    replay([...log, settled(Outcome.EXPIRED)]).hash(),
   );
 });
 
 test('of 31 queues in a partition the one acked in order keeps one interval at most, whatever the others do', () => {
-  const folded = new GroupFold();
+  const applied = new DataPartitionState();
   let offset = 0;
-  const append = (entry: IEntry) => folded.apply(offset++, entry);
+  const append = (entry: IEntry) => applied.apply(offset++, entry);
   for (let id = 1; id <= 31; id++) {
     append({
       groupDefined: {
@@ -556,7 +564,7 @@ test('of 31 queues in a partition the one acked in order keeps one interval at m
       append({ message: { stream: id, payload: new Uint8Array(1) } });
     }
   }
-  const group = folded.groups.get(7)!;
+  const group = applied.groups.get(7)!;
   // All but the first, in order: the intervals meet across the other queues' offsets.
   for (let index = 1; index < sent.length; index++) {
     const interval = [sent[index - 1]! + 1, sent[index]! + 1];
@@ -572,22 +580,22 @@ test('of 31 queues in a partition the one acked in order keeps one interval at m
   assert.is(group.live, 0);
 });
 
-test('an entry that settles more than there is counts nothing, and one about an unknown thing stops the fold', () => {
+test('an entry that settles more than there is counts nothing, and one about an unknown thing stops the state machine', () => {
   const leader = new NaiveLeader();
   leader.carryOut({ kind: 'send', queue: 0, size: 3, delay: 0, ttl: 0, producer: 0 });
   const end = leader.log.length;
   const ack = {
     settled: { group: 1, outcome: Outcome.ACKED, intervals: [0, end], count: 1, bytes: 3 },
   };
-  const { live, acked, miscountedAt } = fold([...leader.log, ack, ack]).groups.get(1)!;
+  const { live, acked, miscountedAt } = replay([...leader.log, ack, ack]).groups.get(1)!;
   assert.equal([live, acked, miscountedAt], [0, 1, end + 1]);
   const exception = {
     settled: { group: 1, outcome: Outcome.ACKED, exceptions: [end - 1], count: 1, bytes: 3 },
   };
-  assert.throws(() => fold([...leader.log, exception]), /is not scheduled/);
-  assert.throws(() => fold([...leader.log, { message: { stream: 77 } }]), /does not have/);
+  assert.throws(() => replay([...leader.log, exception]), /is not scheduled/);
+  assert.throws(() => replay([...leader.log, { message: { stream: 77 } }]), /does not have/);
   assert.throws(
-    () => fold([...leader.log, { purged: { group: 77, scope: PurgeScope.PURGE_ALL } }]),
+    () => replay([...leader.log, { purged: { group: 77, scope: PurgeScope.PURGE_ALL } }]),
     /does not have/,
   );
 });

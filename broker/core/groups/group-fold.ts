@@ -22,7 +22,7 @@ import { KeptIds, keptIdsCutOf } from '../dedup/kept-ids.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { SenderTables } from '../dedup/sender-tables.ts';
 import { UniqueIdTables } from '../dedup/unique-ids.ts';
-import type { Fold, FoldPart } from '../log/fold.ts';
+import type { StateMachine, StatePart } from '../log/fold.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import { Inboxes } from '../mqtt/inboxes.ts';
 import { RetainedIndex } from '../mqtt/retained-addresses.ts';
@@ -48,13 +48,13 @@ import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
  * The version of the rules that compute state from the log. Raise it when they change. A log entry
  * must switch the new version on, never a restart.
  */
-const foldVersion = 1;
+const stateVersion = 1;
 
 /**
  * A data partition's state, computed from its committed entries: queues, subscriptions, topics and
  * producers.
  */
-export class GroupFold implements Fold {
+export class DataPartitionState implements StateMachine {
   /**
    * Queues and subscriptions by id. Invariant: the sets of groups below hold only members of this
    * map.
@@ -83,7 +83,7 @@ export class GroupFold implements Fold {
    */
   lastMove = 0;
   /**
-   * The names of the groups that an entry has contradicted since this fold was loaded
+   * The names of the groups that an entry has contradicted since this state was loaded
    * (miscounts.ts).
    */
   readonly miscounted = new Set<string>();
@@ -336,7 +336,7 @@ export class GroupFold implements Fold {
     }
   }
 
-  takeDirtyParts(storedUntil: ReadonlyMap<number, number> = new Map()): FoldPart[] {
+  takeDirtyParts(storedUntil: ReadonlyMap<number, number> = new Map()): StatePart[] {
     this.exceptionParts.prepare(this.groups);
     const parts = [...this.#dirty].map((id) => {
       const block = this.exceptionParts.partOf(id);
@@ -352,7 +352,7 @@ export class GroupFold implements Fold {
 
   header(): Uint8Array {
     return GroupFoldState.encode({
-      foldVersion,
+      foldVersion: stateVersion,
       catalogApplied: this.catalogApplied,
       removedEarly: [...this.#removedEarly].sort((a, b) => a - b),
       trimmed: this.trimmed,
@@ -373,8 +373,8 @@ export class GroupFold implements Fold {
   ): void {
     const state = GroupFoldState.decode(header);
     assert(
-      state.foldVersion === foldVersion,
-      `a checkpoint of fold version ${state.foldVersion}, not ${foldVersion}`,
+      state.foldVersion === stateVersion,
+      `a checkpoint of fold version ${state.foldVersion}, not ${stateVersion}`,
     );
 
     this.catalogApplied = state.catalogApplied;

@@ -2,7 +2,7 @@ import { assert } from '../assert.ts';
 import { EndedIntervals } from '../packed/interval-set.ts';
 import { type Exception, type ExceptionDetails, ExceptionSet } from './exception-set.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
-import type { FoldSize } from './fold-size.ts';
+import type { StateSize } from './fold-size.ts';
 import { type LifetimeKind, Lifetimes } from './lifetimes.ts';
 
 export const exceptionKinds = ['returned', 'scheduled', 'retrying', 'dead'] as const;
@@ -123,7 +123,7 @@ export class GroupSets {
     }
   }
 
-  addSize(size: FoldSize): void {
+  addSize(size: StateSize): void {
     const { returned, scheduled, retrying, dead, ended, expiries } = this;
     for (const set of [returned, scheduled, dead]) {
       size.exceptions += set?.count ?? 0;

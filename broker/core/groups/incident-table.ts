@@ -7,7 +7,7 @@ import { erased, noIncidents, type StoredIncident, withChange } from './incident
 const countExamined = (incidents: readonly StoredIncident[]): number =>
   incidents.filter(({ findings }) => findings !== '').length;
 
-/** The part of a fold that changes the incidents of its groups. */
+/** The part of a partition state that changes the incidents of its groups. */
 export class IncidentTable {
   /** The groups that have incidents. */
   readonly groups = new Set<DeliveryGroup>();

@@ -11,7 +11,7 @@ export const isMoveKey = (producer: string | null | undefined): boolean =>
   producer?.startsWith(moveKeyPrefix) === true;
 
 interface MovingLog {
-  readonly fold: { readonly lastMove: number };
+  readonly state: { readonly lastMove: number };
   readonly epochs: { at(offset: number): number };
   readonly leaderEpoch: number;
   readonly trimmed: number;
@@ -22,7 +22,7 @@ interface MovingLog {
  * were not sent again since. Their target may have come from an older backup, and lack them.
  */
 export function mustMoveAgain({
-  fold: { lastMove },
+  state: { lastMove },
   epochs,
   leaderEpoch,
   trimmed,

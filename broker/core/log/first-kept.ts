@@ -1,10 +1,10 @@
 interface TrimmedLog {
   readonly floor: number;
-  readonly fold: { readonly trimmed: number };
+  readonly state: { readonly trimmed: number };
 }
 
 /**
  * The offset from which the log's history is complete: no later entry was pruned or left out of a
  * snapshot.
  */
-export const firstKept = ({ floor, fold }: TrimmedLog): number => Math.max(floor, fold.trimmed);
+export const firstKept = ({ floor, state }: TrimmedLog): number => Math.max(floor, state.trimmed);

@@ -1,6 +1,6 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 
-export interface FoldPart {
+export interface StatePart {
   /**
    * The id of the object, such as a queue or user, whose state this piece of a checkpoint holds.
    */
@@ -14,10 +14,10 @@ export interface FoldPart {
 /**
  * The state of a partition: a pure function of its committed entries, applied in order. It is
  * serialised in parts, so a checkpoint writes only the changes. Equal logs give equal hashes on
- * every replica, also after a restore. Anything that the fold cannot derive must be in the entry:
- * the leader decides, and the entry states the outcome.
+ * every replica, also after a restore. Anything that the state machine cannot derive must be in the
+ * entry: the leader decides, and the entry states the outcome.
  */
-export interface Fold {
+export interface StateMachine {
   /** An estimate of the bytes of the entries that a snapshot must contain. Absent if it has none. */
   readonly retainedBytes?: number;
   /** An upper estimate of the same bytes. */
@@ -27,7 +27,7 @@ export interface Fold {
    * Serialises the objects, such as queues, that changed since the last call, for a checkpoint.
    * `stored` maps each id to the offset at which its stored message index will end.
    */
-  takeDirtyParts(stored?: ReadonlyMap<number, number>): FoldPart[];
+  takeDirtyParts(stored?: ReadonlyMap<number, number>): StatePart[];
   /**
    * Marks pieces of the state as unsaved again after a failed checkpoint, so that the next one
    * writes them.

@@ -2,16 +2,16 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { Fold } from './fold.ts';
+import type { StateMachine } from './fold.ts';
 import { PartitionLog, type StoredLog } from './partition-log.ts';
 
-/** A log whose fold lists the timestamps of its entries. */
+/** A log whose state machine lists the timestamps of its entries. */
 function open(stored?: StoredLog) {
-  const folded: unknown[] = [];
-  const fold = {
-    apply: (_offset: number, entry: IEntry): void => void folded.push(entry.timestamp),
+  const applied: unknown[] = [];
+  const state = {
+    apply: (_offset: number, entry: IEntry): void => void applied.push(entry.timestamp),
   };
-  return { log: new PartitionLog(fold as Fold, stored), folded };
+  return { log: new PartitionLog(state as StateMachine, stored), applied };
 }
 
 function batch(baseOffset: number, leaderEpoch: number, timestamps: number[]) {
@@ -26,8 +26,8 @@ const positions = (log: PartitionLog) => [
   log.logEnd,
 ];
 
-test("a leader's entry is appended, written, synced and then folded once", () => {
-  const { log, folded } = open();
+test("a leader's entry is appended, written, synced and then applied once", () => {
+  const { log, applied } = open();
   log.beginLeaderEpoch(1, 7);
   assert.equal(positions(log), [0, 0, 0, 1]);
   log.write([{ ...log.takeBatch()!, crcs: [] }]);
@@ -35,16 +35,16 @@ test("a leader's entry is appended, written, synced and then folded once", () =>
   log.written();
   assert.equal(positions(log), [0, 1, 1, 1]);
   log.advance(1);
-  assert.equal([positions(log), folded, log.unconfirmedBytes], [[1, 1, 1, 1], [7], 0]);
+  assert.equal([positions(log), applied, log.unconfirmedBytes], [[1, 1, 1, 1], [7], 0]);
 });
 
-test('truncated entries are never folded, and folded entries are never truncated', () => {
-  const { log, folded } = open();
+test('truncated entries are never applied, and applied entries are never truncated', () => {
+  const { log, applied } = open();
   log.write([batch(0, 1, [1, 2, 3])]);
   log.writeTruncation(1);
   log.write([batch(1, 2, [4])]);
   log.advance(2);
-  assert.equal([folded, log.tail], [[1, 4], { lastEpoch: 2, end: 2 }]);
+  assert.equal([applied, log.tail], [[1, 4], { lastEpoch: 2, end: 2 }]);
   assert.throws(() => log.writeTruncation(1), /below the high watermark/);
 });
 

@@ -3,7 +3,7 @@ import { Entry, type IEntry, ReplicaState } from '../../../proto/log/log-message
 import { sumOf } from '../../../proto/sum.ts';
 import { assert, fail } from '../assert.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
-import type { Fold } from './fold.ts';
+import type { StateMachine } from './fold.ts';
 import { LogHistory } from './log-history.ts';
 import { endOf, type RowBatch } from './row-batch.ts';
 
@@ -40,17 +40,17 @@ const appliedSlotsMax = 1024;
 export const emptyLog: StoredLog = { floor: 0, end: 0, highWatermark: 0, starts: [] };
 
 /**
- * One partition's log on this node: its positions, its fold, and the entries that are not folded
- * yet (the suffix). Each position is the offset after its last entry. A new entry passes them from
- * right to left:
+ * One partition's log on this node: its positions, its state machine, and the entries that are not
+ * applied yet (the suffix). Each position is the offset after its last entry. A new entry passes
+ * them from right to left:
  *
  *     floor ≤ highWatermark ≤ committed ≤ durableEnd ≤ writeEnd ≤ logEnd
  *
  * The log decides nothing. The leader's machine appends entries, and `ReplicaMachine` writes,
  * truncates and commits them.
  */
-export class PartitionLog<F extends Fold = Fold> {
-  readonly fold: F;
+export class PartitionLog<F extends StateMachine = StateMachine> {
+  readonly state: F;
   readonly span = new LogHistory();
   /** The date of the newest applied entry, apart from the starts of epochs. 0 if it is unknown. */
   writtenAt = 0;
@@ -112,10 +112,10 @@ export class PartitionLog<F extends Fold = Fold> {
   #batch: { baseOffset: number; entries: IEntry[]; streams: number[] } | undefined;
 
   constructor(
-    fold: F,
+    state: F,
     { floor, end, highWatermark, leaderEpoch = 0, starts }: StoredLog = emptyLog,
   ) {
-    this.fold = fold;
+    this.state = state;
     this.floor = floor;
     this.committed = highWatermark;
     this.writeEnd = end;
@@ -199,12 +199,12 @@ export class PartitionLog<F extends Fold = Fold> {
 
   /** An estimate of the bytes of the entries that a snapshot contains. */
   get retainedBytes(): number {
-    return this.fold.retainedBytes ?? 0;
+    return this.state.retainedBytes ?? 0;
   }
 
   /** An upper estimate of the same bytes. It shows whether the backlog has shrunk. */
   get retainedBytesMax(): number {
-    return this.fold.retainedBytesMax ?? this.retainedBytes;
+    return this.state.retainedBytesMax ?? this.retainedBytes;
   }
 
   /** An estimate of the bytes of the stored entries: the backlog and the history, which overlap. */
@@ -340,7 +340,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.#pendingWrites = replaced.#pendingWrites.map(withEpoch);
   }
 
-  // Folding. Only committed entries are folded (docs/internals/replication.md, rule 15).
+  // Applying. Only committed entries are applied (docs/internals/replication.md, rule 15).
 
   /**
    * Applies the in-memory log entries below offset `end` to the state, and calls `visit` after
@@ -395,7 +395,7 @@ export class PartitionLog<F extends Fold = Fold> {
   checkpointHeader(): Uint8Array {
     const points = this.span.pointsAt(this.highWatermark);
     return ReplicaState.encode({
-      fold: this.fold.header(),
+      fold: this.state.header(),
       spanOffsets: points.map((point) => point.offset),
       spanBytes: points.map((point) => point.bytes),
       spanTimes: points.map((point) => point.at),
@@ -410,7 +410,7 @@ export class PartitionLog<F extends Fold = Fold> {
     parts: Iterable<{ group: number; state: Uint8Array }>,
   ): void {
     const { fold, trimmed, spanOffsets, spanBytes, spanTimes } = ReplicaState.decode(header);
-    this.fold.restore(fold, parts);
+    this.state.restore(fold, parts);
 
     this.trimmed = trimmed;
     const points = spanOffsets.map((offset, i) => ({
@@ -455,7 +455,7 @@ export class PartitionLog<F extends Fold = Fold> {
   }
 
   #apply(offset: number, entry: IEntry, bytes: number): void {
-    this.fold.apply(offset, entry);
+    this.state.apply(offset, entry);
 
     // Trim entries do not count as history. Otherwise an idle node would trim its own trims for
     // ever.

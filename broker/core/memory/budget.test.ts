@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { CatalogFold } from '../catalog/catalog-fold.ts';
+import { CatalogState } from '../catalog/catalog-fold.ts';
 import { Budget, Tally } from './budget.ts';
 import { growthOf } from './catalog-bytes.ts';
 
@@ -37,7 +37,7 @@ test('stored bytes count, and a user over the share may still do what needs no m
 });
 
 function catalogOf8() {
-  const catalog = new CatalogFold();
+  const catalog = new CatalogState();
   let offset = 0;
   /** Applies an entry. Returns its offset, and the bytes that it adds for ana. */
   const apply = (entry: IEntry) => {

@@ -25,8 +25,8 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
 
   /**
    * Whether this change of an MQTT session's filters would exceed the user's share of the sessions
-   * with a leading wildcard. The fold names no user, and so checks the whole limit, as every
-   * release does.
+   * with a leading wildcard. The state machine names no user, and so checks the whole limit, as
+   * every release does.
    */
   exceedsWildcards(
     before: readonly SessionFilter[],

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
-import { GroupFold } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/group-fold.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { parseFilter } from '../routing/filter.ts';
 
@@ -13,18 +13,18 @@ const defined: IEntry = { topicDefined: { id: topic, name: 't' } };
 // The two emoji share the first half of their surrogate pairs.
 const letters = ['a', 'b', '/', ' ', 'é', '😀', '😁'];
 
-/** A fold that is restored from its own checkpoints. */
+/** A state that is restored from its own checkpoints. */
 class Restarted {
-  fold = new GroupFold();
+  state = new DataPartitionState();
   readonly #parts = new Map<number, Uint8Array | undefined>();
 
   restart(): void {
-    for (const { group, state } of this.fold.takeDirtyParts()) {
+    for (const { group, state } of this.state.takeDirtyParts()) {
       this.#parts.set(group, state);
     }
-    const header = this.fold.header();
-    this.fold = new GroupFold();
-    this.fold.restore(
+    const header = this.state.header();
+    this.state = new DataPartitionState();
+    this.state.restore(
       header,
       [...this.#parts].flatMap(([group, state]) => (state ? [{ group, state }] : [])).reverse(),
     );
@@ -68,19 +68,19 @@ function nextEntry(random: Random, offset: number, model: Model): IEntry {
 test('the index agrees with a map, and a replica that restarts has the same state as one that does not', () => {
   const agrees = (seed: number) => {
     const random = new Random(seed);
-    const steady = new GroupFold();
+    const steady = new DataPartitionState();
     const restarted = new Restarted();
     const model = new Map() as Model;
     for (let offset = 0; offset < 3_000; offset++) {
       const entry = offset === 0 ? defined : nextEntry(random, offset, model);
-      for (const fold of [steady, restarted.fold]) {
-        fold.apply(offset, entry);
+      for (const state of [steady, restarted.state]) {
+        state.apply(offset, entry);
       }
       if (random.chance(0.02)) {
         restarted.restart();
       }
     }
-    const { retained } = restarted.fold;
+    const { retained } = restarted.state;
     assert.equal(
       [...retained.from(topic, '')],
       [...model.keys()].sort().map((address) => model.get(address)),
@@ -89,40 +89,40 @@ test('the index agrees with a map, and a replica that restarts has the same stat
       assert.equal(retained.get(topic, address), expected);
     }
     assert.is(retained.count(topic), model.size);
-    assert.is(restarted.fold.hash(), steady.hash());
+    assert.is(restarted.state.hash(), steady.hash());
   };
   fc.assert(fc.property(fc.nat(), agrees), { numRuns: 10, endOnFailure: true });
 });
 
 test('a publish rewrites one small block, and deleting the topic deletes all blocks', () => {
-  const fold = new GroupFold();
+  const state = new DataPartitionState();
   const retain = (offset: number, address: string) =>
-    fold.apply(offset, { message: { stream: topic, address, retain: true, payload } });
-  fold.apply(0, defined);
+    state.apply(offset, { message: { stream: topic, address, retain: true, payload } });
+  state.apply(0, defined);
   for (let offset = 1; offset <= 5_000; offset++) {
     retain(offset, `t/${offset}`);
   }
-  const all = fold.takeDirtyParts();
+  const all = state.takeDirtyParts();
   retain(5_001, 't/77');
-  const blocks = fold.takeDirtyParts().filter(({ group }) => group !== topic);
+  const blocks = state.takeDirtyParts().filter(({ group }) => group !== topic);
   assert.equal(
     blocks.map(({ state }) => state!.length < 3_000),
     [true],
   );
-  fold.apply(5_002, { topicRemoved: { id: topic } });
+  state.apply(5_002, { topicRemoved: { id: topic } });
   assert.equal(
-    fold.takeDirtyParts().map(({ state }) => state),
+    state.takeDirtyParts().map(({ state }) => state),
     all.map(() => undefined),
   );
 });
 
 function indexOf(addresses: readonly string[]) {
-  const fold = new GroupFold();
+  const state = new DataPartitionState();
   for (const [offset, address] of addresses.entries()) {
-    fold.retained.retain(offset, { stream: topic, address, payload });
+    state.retained.retain(offset, { stream: topic, address, payload });
   }
   return (filter: string) =>
-    Array.from(fold.retained.from(topic, '', parseFilter(filter)), ({ address }) => address);
+    Array.from(state.retained.from(topic, '', parseFilter(filter)), ({ address }) => address);
 }
 
 test('a search by filter misses no address that matches', () => {

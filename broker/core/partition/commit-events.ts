@@ -1,7 +1,7 @@
 // Turns committed entries into events for the parts of a partition's leader.
 //
 // A part declares the events that it needs by overriding their methods of `CommitListener`. It gets
-// each event right after the fold has applied the entry, in the order of `createParts`.
+// each event right after the state machine has applied the entry, in the order of `createParts`.
 import type {
   IEntry,
   IFilledMessage,
@@ -29,7 +29,7 @@ export abstract class CommitListener {
   onOffered?(group: DeliveryGroup, offsets: readonly number[]): void;
   /** Messages are ready after a failure, a delay or a redrive. `onOffered` comes first. */
   onRequeued?(group: DeliveryGroup, offsets: readonly number[]): void;
-  /** The fold has ignored an entry that settles or returns messages (`miscounts.ts`). */
+  /** The state machine has ignored an entry that settles or returns messages (`miscounts.ts`). */
   onIgnored?(group: DeliveryGroup): void;
   /** A group's rule of postponement was set or ended. */
   onRuleChanged?(group: number): void;
@@ -55,7 +55,7 @@ export class CommitEvents {
     this.#listeners = listeners;
   }
 
-  /** Emits the events of an entry that the fold has just applied. */
+  /** Emits the events of an entry that the state machine has just applied. */
   committed(offset: number, entry: IEntry): void {
     if (entry.message) {
       this.#published(offset, entry.message, entry);
@@ -102,7 +102,7 @@ export class CommitEvents {
     }
 
     const publishedAt = entry.timestamp ?? 0;
-    for (const group of this.#leader.fold.reached) {
+    for (const group of this.#leader.state.reached) {
       for (const handle of this.#handlers.onArrived ?? this.#bind('onArrived')) {
         handle(group, offset, message, publishedAt);
       }
@@ -146,7 +146,7 @@ export class CommitEvents {
   }
 
   #group(id: GroupId): DeliveryGroup | undefined {
-    return this.#leader.fold.groups.get(id ?? 0);
+    return this.#leader.state.groups.get(id ?? 0);
   }
 
   #emit<Name extends EventName>(name: Name, ...args: EventArguments[Name]): void {

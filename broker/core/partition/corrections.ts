@@ -73,6 +73,6 @@ export function lockOriginal(
   { stream, replaces }: IMessage,
   entryOffset: number,
 ): void {
-  const dispatcher = leader.dispatcherOf(leader.fold.groups.get(stream ?? 0)!);
+  const dispatcher = leader.dispatcherOf(leader.state.groups.get(stream ?? 0)!);
   leader.locks.lockUntil(entryOffset, dispatcher, { deletes: replaces!.offset ?? 0 });
 }

@@ -56,15 +56,15 @@ export class Counting extends PartitionPart {
   }
 
   override onPublished(_offset: number, { stream, address, dedupId }: IMessage): void {
-    const { fold, now } = this.leader;
+    const { state, now } = this.leader;
     this.totals.in.add(1, now);
 
     if (dedupId) {
-      this.totals.forgottenIds += fold.packedIds?.displaced ?? 0;
+      this.totals.forgottenIds += state.packedIds?.displaced ?? 0;
     }
     if (address) {
       this.activity.of(stream ?? 0).in.add(1, now);
-      this.totals.sessionDrops += fold.inboxes.displaced;
+      this.totals.sessionDrops += state.inboxes.displaced;
     }
   }
 

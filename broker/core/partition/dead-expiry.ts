@@ -28,9 +28,9 @@ interface Watch {
 }
 
 /**
- * Deletes the dead letters of groups with `deadTtlMs`. The fold knows the entry of each death but
- * not its time, so the leader reads the entries of the oldest deaths. A clock that went back makes
- * letters expire late, and never early.
+ * Deletes the dead letters of groups with `deadTtlMs`. The partition state knows the entry of each
+ * death but not its time, so the leader reads the entries of the oldest deaths. A clock that went
+ * back makes letters expire late, and never early.
  */
 export class DeadExpiry extends PartitionPart {
   /** The groups whose next entry of expiry is about dead letters. The entry does not say so. */
@@ -38,7 +38,7 @@ export class DeadExpiry extends PartitionPart {
   readonly #watches = new Map<DeliveryGroup, Watch>();
 
   override restore(): void {
-    for (const group of this.leader.fold.groups.values()) {
+    for (const group of this.leader.state.groups.values()) {
       this.#restart(group);
     }
   }
@@ -48,7 +48,7 @@ export class DeadExpiry extends PartitionPart {
   }
 
   override onSettled(group: number): void {
-    this.#watch(this.leader.fold.groups.get(group));
+    this.#watch(this.leader.state.groups.get(group));
   }
 
   /** Checks a group's dead letters at once, because their deadlines may have changed. */
@@ -85,7 +85,7 @@ export class DeadExpiry extends PartitionPart {
     }
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const [group, watch] of this.#watches) {
-      if (group.dead.isEmpty || this.leader.fold.groups.get(group.id) !== group) {
+      if (group.dead.isEmpty || this.leader.state.groups.get(group.id) !== group) {
         this.#watches.delete(group);
       } else if (watch.checkAt > now) {
         this.#plan(watch, watch.checkAt);
@@ -141,7 +141,7 @@ export class DeadExpiry extends PartitionPart {
   ) {
     const { leader } = this;
     const { now } = leader;
-    const isGone = leader.fold.groups.get(group.id) !== group;
+    const isGone = leader.state.groups.get(group.id) !== group;
     if (isGone || leader.locks.isShifting(group)) {
       return this.#plan(watch, now + recheckDelayMs);
     }

@@ -52,7 +52,7 @@ test('a partition with few ids logs nothing about them, and packs nothing', () =
   const leader = new OneQueueLeader({ dedupRule: packingFrom(10) });
   leader.send(...ids(0, 9));
   leader.pass(600_000);
-  assert.equal([ruleEntries(leader), leader.fold.packedIds], [0, undefined]);
+  assert.equal([ruleEntries(leader), leader.state.packedIds], [0, undefined]);
 });
 
 test('ids from before and after the switch are remembered, also from a checkpoint', () => {
@@ -65,7 +65,7 @@ test('ids from before and after the switch are remembered, also from a checkpoin
   leader.checkpoint();
   first.push(...outcomesOf(leader.send(...all.slice(10))));
   assert.equal(
-    [ruleEntries(leader), leader.fold.dedup.size, leader.group.accepted],
+    [ruleEntries(leader), leader.state.dedup.size, leader.group.accepted],
     [1, 0, all.length],
   );
   for (const _ of ['replayed', 'restored']) {
@@ -88,7 +88,7 @@ test('uncommitted ids count towards the switch, and a switch that was not stored
   }
   const kinds = leader.log.slice(-31).map(({ dedupRule }) => Boolean(dedupRule));
   assert.equal(
-    [kinds.indexOf(true), ruleEntries(leader), leader.fold.packedIds?.size],
+    [kinds.indexOf(true), ruleEntries(leader), leader.state.packedIds?.size],
     [10, 1, 30],
   );
 });
@@ -99,7 +99,7 @@ test('a partition that has many ids switches without a send, once the feature le
   leader.send(...ids(0, 20));
   min = 10;
   leader.pass(1_000);
-  assert.is(leader.fold.packedIds?.size, 20);
+  assert.is(leader.state.packedIds?.size, 20);
 });
 
 test('expired ids free their memory and their checkpoint parts without a send', () => {
@@ -109,9 +109,9 @@ test('expired ids free their memory and their checkpoint parts without a send', 
   leader.checkpoint();
   leader.restart();
   leader.pass(4_999);
-  assert.is(leader.fold.packedIds?.size, 2_500);
+  assert.is(leader.state.packedIds?.size, 2_500);
   leader.pass(12_000);
-  const { size, memoryBytes, parts } = leader.fold.packedIds!;
+  const { size, memoryBytes, parts } = leader.state.packedIds!;
   assert.equal(
     [size, memoryBytes, parts.size, leader.partition.nextDeadline],
     [0, 0, 0, Number.POSITIVE_INFINITY],
@@ -126,7 +126,7 @@ test('the leader counts the ids that a full partition forgets', () => {
   const leader = new OneQueueLeader({ dedupRule: packingFrom(1, 79) });
   leader.send(...ids(0, 1));
   leader.send(...ids(1, 85), {});
-  assert.equal([leader.partition.totals.forgottenIds, leader.fold.packedIds?.size], [10, 75]);
+  assert.equal([leader.partition.totals.forgottenIds, leader.state.packedIds?.size], [10, 75]);
 });
 
 test.run();

@@ -44,26 +44,26 @@ export function applyDefinitions(
 }
 
 function changesSomething(leader: LeaderState, change: DefinitionChange): boolean {
-  const { fold, locks } = leader;
+  const { state, locks } = leader;
   if (change.type === 'removeTopic') {
-    return fold.topics.has(change.topic) && !locks.isRemoving(change.topic);
+    return state.topics.has(change.topic) && !locks.isRemoving(change.topic);
   }
   if (change.type === 'removeSchedule') {
-    return fold.schedules.byId.has(change.schedule);
+    return state.schedules.byId.has(change.schedule);
   }
   if (change.type === 'remove') {
     return leader.liveGroup(change.group) !== undefined;
   }
   const { id, catalogOffset } = change.definition;
   const known = {
-    define: fold.groups,
-    defineTopic: fold.topics,
-    defineSchedule: fold.schedules.byId,
+    define: state.groups,
+    defineTopic: state.topics,
+    defineSchedule: state.schedules.byId,
   }[change.type].get(id);
   // The change may come from a catalog replica that is older than this log. It must not bring back
   // a removed id.
   return known === undefined
-    ? !fold.hasRemoved(id)
+    ? !state.hasRemoved(id)
     : known.definition.catalogOffset < catalogOffset;
 }
 
@@ -107,7 +107,7 @@ function appendRemoval(leader: LeaderState, change: Removal, catalogApplied: num
     return;
   }
 
-  const dispatcher = leader.dispatcherOf(leader.fold.groups.get(id)!);
+  const dispatcher = leader.dispatcherOf(leader.state.groups.get(id)!);
   leader.endLeasesWith(dispatcher.leases.values(), 'remove', offset);
   leader.locks.removeAt(offset, id, dispatcher);
 }
@@ -120,12 +120,12 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
   // The seal is an entry because the next leader must know of it. Seal and removal both name the
   // definition that the caller saw. A newer definition cancels both, and the order of the catalog
   // decides which came first.
-  const { fold } = leader;
+  const { state } = leader;
   const queue = leader.liveGroup(group);
   const appended = leader.sealing.get(group);
   const tryLater = (detail: string) => leader.refuse(id, 'partition_unavailable', detail);
   const respondAt = (offset: number) => leader.respondWhenCommitted(id, offset, () => 0);
-  if (queue === undefined && (fold.groups.has(group) || fold.hasRemoved(group))) {
+  if (queue === undefined && (state.groups.has(group) || state.hasRemoved(group))) {
     leader.refuse(id, 'queue_not_found');
   } else if (queue === undefined) {
     tryLater('The queue is being created.');
@@ -147,8 +147,8 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
  * concurrent publish.
  */
 export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
-  const { fold, log, locks } = leader;
-  const hasMessages = fold.topics.get(group)!.hasMessages || fold.retained.count(group) > 0;
+  const { state, log, locks } = leader;
+  const hasMessages = state.topics.get(group)!.hasMessages || state.retained.count(group) > 0;
   if (locks.isRemoving(group)) {
     leader.refuse(id, 'topic_not_found');
   } else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {
@@ -162,8 +162,8 @@ export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf
  * Whether a queue has messages or dead letters. Uncommitted ones count, because their senders may
  * get a receipt.
  */
-function holdsMessages({ fold, log }: LeaderState, id: number): boolean {
-  const { live, dead } = fold.groups.get(id)!;
+function holdsMessages({ state, log }: LeaderState, id: number): boolean {
+  const { live, dead } = state.groups.get(id)!;
   return live + dead.count > 0 || log.suffix().some(({ entry }) => entry.message?.stream === id);
 }
 

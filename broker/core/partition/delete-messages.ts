@@ -7,8 +7,8 @@ import type { InputOf, UnleasedState } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /**
- * Whether a message of the group is in a state, as far as the fold knows. A leased message counts
- * as ready.
+ * Whether a message of the group is in a state, as far as the partition state knows. A leased
+ * message counts as ready.
  */
 export function isInState(group: DeliveryGroup, state: UnleasedState, offset: number): boolean {
   if (isStaged(group, offset)) {

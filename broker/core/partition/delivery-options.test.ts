@@ -213,7 +213,7 @@ test('blocked keys take under 64 bytes each, need no timer or read, and a checkp
   );
   assert.ok(memoryBytes / keys < 64, `${memoryBytes / keys} bytes per key`);
   leader.settle(leader.receive(1), ack);
-  assert.is(leader.fold.takeDirtyParts().length, 2);
+  assert.is(leader.state.takeDirtyParts().length, 2);
 });
 
 test('delayed messages of one key keep the order of their due times after an outage', () => {

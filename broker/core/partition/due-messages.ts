@@ -127,7 +127,7 @@ export class DueMessages extends PartitionPart {
 
   #add(dueAt: number, group: number, offset: number): void {
     const timers = this.#timersOf(group);
-    const scheduled = this.leader.fold.groups.get(group)?.scheduled;
+    const scheduled = this.leader.state.groups.get(group)?.scheduled;
     // The timer of a message that has left early would stay until its date, which may never come.
     if (scheduled !== undefined && timers.heap.size > 2 * scheduled.count + heapItemsMax) {
       timers.reset(scheduled, (message) => timers.movedOf(message));
@@ -151,10 +151,10 @@ export class DueMessages extends PartitionPart {
    * from `now`.
    */
   #addReturned(dueAt: number, group: number, offset: number): void {
-    const { now, delayStart, fold } = this.leader;
+    const { now, delayStart, state } = this.leader;
     this.#groups.get(group)?.forgetMove(offset);
 
-    const message = now === delayStart ? undefined : fold.groups.get(group)?.scheduled.get(offset);
+    const message = now === delayStart ? undefined : state.groups.get(group)?.scheduled.get(offset);
     if (message === undefined || !this.#isRetryDelay(group, message)) {
       this.#add(dueAt, group, offset);
     } else {
@@ -216,7 +216,7 @@ export class DueMessages extends PartitionPart {
    * has ended that one.
    */
   #unblock(id: number): void {
-    const group = this.leader.fold.groups.get(id);
+    const group = this.leader.state.groups.get(id);
     for (const offset of group?.uniqueIds?.unblocked ?? []) {
       const at = group!.scheduled.get(offset)?.at;
       if (at !== undefined) {
@@ -226,7 +226,7 @@ export class DueMessages extends PartitionPart {
   }
 
   override restore(): void {
-    for (const group of this.leader.fold.groups.values()) {
+    for (const group of this.leader.state.groups.values()) {
       for (const { offset, at } of group.scheduled) {
         this.#add(at, group.id, offset);
       }
@@ -247,9 +247,9 @@ export class DueMessages extends PartitionPart {
   }
 
   #estimateInheritedDelays(): void {
-    const { fold, inheritedShiftMs } = this.leader;
+    const { state, inheritedShiftMs } = this.leader;
     this.#resetTimers((group, { offset, at, attempts }) => {
-      const isRetryDelay = attempts > 0 || fold.groups.get(group)!.retrying.has(offset);
+      const isRetryDelay = attempts > 0 || state.groups.get(group)!.retrying.has(offset);
       return isRetryDelay ? { at, dueAt: at + inheritedShiftMs, isEstimate: true } : undefined;
     });
   }
@@ -286,7 +286,7 @@ export class DueMessages extends PartitionPart {
   ): void {
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const [id, timers] of this.#groups) {
-      const scheduled = this.leader.fold.groups.get(id)?.scheduled ?? [];
+      const scheduled = this.leader.state.groups.get(id)?.scheduled ?? [];
       timers.reset(scheduled, (message) => correct(id, message, timers.movedOf(message)));
       this.tickAt = Math.min(this.tickAt, timers.heap.next);
     }
@@ -314,7 +314,7 @@ export class DueMessages extends PartitionPart {
         break;
       }
       this.#groups.delete(id);
-      const group = this.leader.fold.groups.get(id);
+      const group = this.leader.state.groups.get(id);
       if (group === undefined || group.scheduled.isEmpty) {
         continue;
       }

@@ -158,7 +158,7 @@ export class EarlierTokens extends PartitionPart {
   /** Starts the check's next read, or finishes it. */
   #continue(check: Check): void {
     const { group } = check.input;
-    const { knownOffsets } = this.leader.fold;
+    const { knownOffsets } = this.leader.state;
 
     while (check.unlocated.length > 0) {
       const first = check.unlocated[0]!;

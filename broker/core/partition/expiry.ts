@@ -41,7 +41,7 @@ export class Expiry extends PartitionPart {
   }
 
   override restore(): void {
-    for (const group of this.leader.fold.groups.values()) {
+    for (const group of this.leader.state.groups.values()) {
       if (group.live > 0) {
         this.#changed(group);
       }
@@ -103,10 +103,10 @@ export class Expiry extends PartitionPart {
   }
 
   #findExpired(): void {
-    const { now, fold } = this.leader;
+    const { now, state } = this.leader;
     this.#sweptAt = now;
     this.leader.sweepAt = Number.POSITIVE_INFINITY;
-    for (const group of fold.groups.values()) {
+    for (const group of state.groups.values()) {
       if (!this.leader.locks.isRemoving(group.id)) {
         this.#sweepGroup(group);
       }
@@ -149,7 +149,7 @@ export class Expiry extends PartitionPart {
 
   /** Expires one batch of messages, shared among groups. The least recently served goes first. */
   #endSlice(): void {
-    const { fold, locks } = this.leader;
+    const { state, locks } = this.leader;
     const behind = [...this.#behind];
     for (const [index, group] of behind.entries()) {
       const share = Math.ceil(this.leader.sliceBudget / (behind.length - index));
@@ -157,7 +157,7 @@ export class Expiry extends PartitionPart {
         return;
       }
       this.#behind.delete(group);
-      const isPresent = fold.groups.get(group.id) === group && !locks.isRemoving(group.id);
+      const isPresent = state.groups.get(group.id) === group && !locks.isRemoving(group.id);
       if (isPresent && this.#endDue(group, share)) {
         this.#behind.add(group);
       }

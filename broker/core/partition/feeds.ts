@@ -21,7 +21,7 @@ export class Feeds extends PartitionPart {
     }
 
     const groups: number[] = [];
-    for (const { id } of this.leader.fold.reached) {
+    for (const { id } of this.leader.state.reached) {
       if (this.#watched.has(id)) {
         groups.push(id);
       }
@@ -35,7 +35,7 @@ export class Feeds extends PartitionPart {
 
   /** Reports a gap for the uncommitted messages. The next leader commits them without any event. */
   override stepDown(): void {
-    const { log, fold } = this.leader;
+    const { log, state } = this.leader;
     const uncommitted = this.#watched.size === 0 ? [] : log.suffix();
     const messages = uncommitted.flatMap(({ entry }) => entry.message ?? []);
     if (messages.length === 0) {
@@ -44,7 +44,7 @@ export class Feeds extends PartitionPart {
 
     const addresses = [...new Set(messages.flatMap(({ address }) => address || []))];
     const queues = messages.flatMap(({ address, stream }) => (address ? [] : (stream ?? 0)));
-    const subscriptions = addresses.flatMap((address) => fold.subscriptionsOf(address));
+    const subscriptions = addresses.flatMap((address) => state.subscriptionsOf(address));
     const groups = new Set([...queues, ...subscriptions.map(({ id }) => id)]);
     this.leader.emit({ type: 'feedGap', groups: [...groups], addresses });
   }

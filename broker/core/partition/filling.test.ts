@@ -27,7 +27,7 @@ const subscription: GroupDefinition = {
   fill: { from: 0, time: 0 },
 };
 
-const groupOf = (leader: TestLeader) => leader.fold.groups.get(subscription.id);
+const groupOf = (leader: TestLeader) => leader.state.groups.get(subscription.id);
 
 function publish(leader: TestLeader): void {
   const message = { stream: topic.id, address: 't/x', payload: new Uint8Array(1) };
@@ -56,7 +56,7 @@ test('many parallel fills all finish, even if a slice has fewer rows than there 
     leader.read(3);
     leader.store();
   }
-  const { groups, filling } = leader.fold;
+  const { groups, filling } = leader.state;
   assert.is(filling.size, 0);
   assert.equal(
     ids.map((id) => groups.get(id)?.live),
@@ -128,7 +128,7 @@ function purge(leader: TestLeader): { count?: number } {
   );
   return result;
 }
-const kept = (leader: TestLeader) => leader.fold.topics.get(topic.id)?.kept;
+const kept = (leader: TestLeader) => leader.state.topics.get(topic.id)?.kept;
 
 test('a topic purge includes uncommitted messages, and keeps later ones', () => {
   const leader = withTopic(2);
@@ -183,7 +183,7 @@ test('a topic purge waits for a running fill, and a later subscription gets noth
   leader.store();
   leader.read();
   leader.store();
-  assert.is(leader.fold.groups.get(3)?.accepted, 0);
+  assert.is(leader.state.groups.get(3)?.accepted, 0);
 });
 
 test.run();

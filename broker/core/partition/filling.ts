@@ -24,7 +24,7 @@ export class Filling extends PartitionPart {
   /** Resumes the backfill of all subscriptions that start in the past and have not caught up. */
   override restore(): void {
     this.tickAt = Number.POSITIVE_INFINITY;
-    for (const group of this.leader.fold.filling) {
+    for (const group of this.leader.state.filling) {
       this.#resume(group.id);
     }
   }
@@ -52,7 +52,9 @@ export class Filling extends PartitionPart {
     const until = this.leader.log.highWatermark;
     const { fill } = group.definition;
     const isFirstRead = group.fillFrom === fill?.from;
-    const skip = isFirstRead ? olderMessages(this.leader.fold, group, fill.time, until) : undefined;
+    const skip = isFirstRead
+      ? olderMessages(this.leader.state, group, fill.time, until)
+      : undefined;
     this.leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until, skip });
   }
 
@@ -101,14 +103,14 @@ export class Filling extends PartitionPart {
     { timestamp, message }: IEntry,
     kept: ReadonlyMap<number, number>,
   ): IFilledMessage[] {
-    const { fold, earliest } = this.leader;
+    const { state, earliest } = this.leader;
     if (!message?.address || (timestamp ?? 0) < (group.definition.fill?.time ?? 0)) {
       return [];
     }
     if (offset < (kept.get(message.stream ?? 0) ?? Number.POSITIVE_INFINITY)) {
       return [];
     }
-    if (!fold.subscriptionsOf(message.address).includes(group)) {
+    if (!state.subscriptionsOf(message.address).includes(group)) {
       return [];
     }
     const dueAt = (message.dueAt ?? 0) > earliest ? message.dueAt! : 0;

@@ -6,8 +6,8 @@ import { PendingOperations } from './pending-operations.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
 function createLocks() {
-  const { group, fold } = new OneQueueLeader();
-  const dispatcher = new GroupDispatcher(group, fold);
+  const { group, state } = new OneQueueLeader();
+  const dispatcher = new GroupDispatcher(group, state);
   const pending = new PendingOperations(() => {});
   const unlocked: number[] = [];
   const locks = new GroupLocks(pending, (one) => unlocked.push(one.group.id));

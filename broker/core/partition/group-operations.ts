@@ -205,7 +205,7 @@ export class GroupOperations extends PartitionPart {
 
   /**
    * Redrives the next batch of dead letters. The ids of unique jobs are read first, because the
-   * fold has freed them.
+   * state machine has freed them.
    */
   #redriveNext(redrive: Redrive): void {
     const { leader } = this;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Grant } from '../dispatch/lease.ts';
-import { GroupFold } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/group-fold.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
@@ -207,7 +207,7 @@ test('the leader after the next one has nothing to adopt, and the state says so'
   leader.failOver();
   const { handOver } = leader.group;
   assert.equal(
-    [handOver.adopted.length, handOver.handedOver.length, leader.fold.leasing.size],
+    [handOver.adopted.length, handOver.handedOver.length, leader.state.leasing.size],
     [0, 0, 0],
   );
   assert.is(leader.receive(9).length, 2);
@@ -282,12 +282,12 @@ test('a checkpoint preserves handed-over and adopted leases', () => {
       for (const index of chosen) {
         deeds[index]!(leader);
       }
-      const { fold } = leader;
-      fold.markDirty(fold.groups.keys());
-      const parts = fold.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
-      const restored = new GroupFold();
-      restored.restore(fold.header(), parts);
-      assert.is(restored.hash(), fold.hash());
+      const { state } = leader;
+      state.markDirty(state.groups.keys());
+      const parts = state.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
+      const restored = new DataPartitionState();
+      restored.restore(state.header(), parts);
+      assert.is(restored.hash(), state.hash());
       const { handedOver, adopted } = leader.group.handOver;
       assert.is(restored.leasing.size, handedOver.length + adopted.length > 0 ? 1 : 0);
       const { accepted, live, acked, droppedTotal, dead } = leader.group;

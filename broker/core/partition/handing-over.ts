@@ -138,7 +138,7 @@ export class HandOver extends PartitionPart {
 
   /** Adopts the previous leader's leases, unless they have ended since. */
   override restore(): void {
-    for (const group of this.leader.fold.leasing) {
+    for (const group of this.leader.state.leasing) {
       for (const state of group.handOver.adopted) {
         // No field is missing, because protobuf decodes an absent one as 0 or ''.
         const stored = stateOf(state as Lease);

@@ -123,7 +123,7 @@ export class Holding extends PartitionPart {
 
   /** Leaves out the returned messages whose nacks have begun or joined a hold. */
   withoutHolding(id: number, messages: readonly IReturnedMessage[]): IReturnedMessage[] {
-    const group = this.leader.fold.groups.get(id);
+    const group = this.leader.state.groups.get(id);
     return messages.filter(({ offset }) => !group || !this.#holds.askedBy(group, offset ?? 0));
   }
 

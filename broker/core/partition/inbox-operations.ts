@@ -69,7 +69,7 @@ export class InboxOperations extends PartitionPart {
   }
 
   #resultOf({ session, epoch, sequence }: IInboxChange): ChangedInbox {
-    const inbox = this.leader.fold.inboxes.bySession.get(session ?? 0);
+    const inbox = this.leader.state.inboxes.bySession.get(session ?? 0);
     const isFenced = (inbox?.epoch ?? 0) > (epoch ?? 0);
     if (inbox === undefined || sequence !== 1) {
       return { isFenced };
@@ -83,7 +83,7 @@ export class InboxOperations extends PartitionPart {
    */
   judge(message: IMessage): PublishOutcome | undefined {
     const uncommitted = this.#uncommitted.get(message.session ?? 0);
-    const inbox = this.leader.fold.inboxes.bySession.get(message.session ?? 0);
+    const inbox = this.leader.state.inboxes.bySession.get(message.session ?? 0);
     if ((message.sessionEpoch ?? 0) < Math.max(uncommitted?.epoch ?? 0, inbox?.epoch ?? 0)) {
       return { refused: 'stale_lease', detail: 'A newer connection has taken over the session.' };
     }
@@ -133,7 +133,7 @@ export class InboxOperations extends PartitionPart {
    * poll for them.
    */
   override onPublished(offset: number, { address }: IMessage): void {
-    const inboxes = this.leader.fold.inboxes.reached;
+    const inboxes = this.leader.state.inboxes.reached;
     if (!address || inboxes.length === 0) {
       return;
     }
@@ -168,11 +168,11 @@ export class InboxOperations extends PartitionPart {
   }
 
   #respond(id: number, from: number): void {
-    const { fold, log } = this.leader;
+    const { state, log } = this.leader;
     const first = this.#arrivals.findLastIndex(({ offset }) => offset < from) + 1;
     const reached =
       from < this.#arrivalsFrom
-        ? [...fold.inboxes.bySession.values()].filter(
+        ? [...state.inboxes.bySession.values()].filter(
             ({ waiting }) => waiting.indexFrom(from) < waiting.count,
           )
         : new Set(this.#arrivals.slice(first).flatMap(({ inboxes }) => inboxes));

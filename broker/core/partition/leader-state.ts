@@ -23,7 +23,7 @@ import { RateLimits } from '../dispatch/rate-limits.ts';
 import type { RuleTest } from '../dispatch/rule-test.ts';
 import type { StagedGate } from '../dispatch/staged-gate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { GroupFold } from '../groups/group-fold.ts';
+import type { DataPartitionState } from '../groups/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { GroupLocks } from './group-locks.ts';
 import { LastEnds } from './last-ends.ts';
@@ -92,7 +92,7 @@ export interface PartitionSizes {
  * the current step's effects.
  */
 export class LeaderState implements DispatchContext {
-  readonly log: PartitionLog<GroupFold>;
+  readonly log: PartitionLog<DataPartitionState>;
   /**
    * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
    * the step-down.
@@ -154,7 +154,7 @@ export class LeaderState implements DispatchContext {
   /** The newest entry of this step that may wait to share a commit. */
   #mayWait: { readonly offset: number; readonly waitMs: number } | undefined;
 
-  constructor(log: PartitionLog<GroupFold>, sizes: PartitionSizes) {
+  constructor(log: PartitionLog<DataPartitionState>, sizes: PartitionSizes) {
     const {
       deadMax,
       sliceMax,
@@ -177,8 +177,8 @@ export class LeaderState implements DispatchContext {
     this.sliceBudget = sliceMax;
   }
 
-  get fold(): GroupFold {
-    return this.log.fold;
+  get state(): DataPartitionState {
+    return this.log.state;
   }
 
   /**
@@ -348,7 +348,7 @@ export class LeaderState implements DispatchContext {
       }
       this.#deferredDrops.delete(id);
 
-      const group = this.fold.groups.get(id);
+      const group = this.state.groups.get(id);
       if (group === undefined) {
         continue;
       }
@@ -417,13 +417,14 @@ export class LeaderState implements DispatchContext {
 
   /** Whether an entry is an ack whose kept ids can remember their users (kept-ids.ts). */
   #keepsOwners({ group, outcome }: ISettled): boolean {
-    const keepsIds = this.fold.groups.get(group ?? 0)?.definition.keepAckedIds === true;
+    const keepsIds = this.state.groups.get(group ?? 0)?.definition.keepAckedIds === true;
     return keepsIds && outcome === Outcome.ACKED && this.featureLevel() >= keptOwnersFeatureLevel;
   }
 
   /**
-   * Appends an entry whose timestamp tells the fold to drop everything that has expired by then.
-   * Under an unconfirmed clock the entry gets no timestamp, so the fold drops nothing.
+   * Appends an entry whose timestamp tells the state machine to drop everything that has expired by
+   * then. Under an unconfirmed clock the entry gets no timestamp, so the state machine drops
+   * nothing.
    */
   appendSweep(entry: IEntry): number {
     return this.doubtMs === 0 ? this.append(entry) : this.log.append(entry, 0);
@@ -437,7 +438,7 @@ export class LeaderState implements DispatchContext {
   }
 
   liveGroup(id: number): DeliveryGroup | undefined {
-    return this.locks.isRemoving(id) ? undefined : this.fold.groups.get(id);
+    return this.locks.isRemoving(id) ? undefined : this.state.groups.get(id);
   }
 
   /**
@@ -445,13 +446,13 @@ export class LeaderState implements DispatchContext {
    * yet.
    */
   isSealed(id: number): boolean {
-    return this.sealing.has(id) || this.fold.groups.get(id)?.seal !== undefined;
+    return this.sealing.has(id) || this.state.groups.get(id)?.seal !== undefined;
   }
 
   dispatcherOf(group: DeliveryGroup): GroupDispatcher {
     let dispatcher = this.dispatchers.get(group.id);
     if (dispatcher === undefined) {
-      dispatcher = new GroupDispatcher(group, this.fold);
+      dispatcher = new GroupDispatcher(group, this.state);
       this.dispatchers.set(group.id, dispatcher);
     }
     return dispatcher;
@@ -534,7 +535,7 @@ export class LeaderState implements DispatchContext {
    */
   retentionStarts(): ReadonlyMap<number, number> {
     const starts = new Map<number, number>();
-    for (const { id, trimmed } of this.fold.topics.values()) {
+    for (const { id, trimmed } of this.state.topics.values()) {
       if (!this.locks.isRemoving(id)) {
         starts.set(id, trimmed);
       }

@@ -7,7 +7,7 @@ import {
 import { sumOf } from '../../../proto/sum.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { type GroupFold, messageSize } from '../groups/group-fold.ts';
+import { type DataPartitionState, messageSize } from '../groups/group-fold.ts';
 import type { Amount } from '../groups/miscounts.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { OldestFirst } from './oldest-first.ts';
@@ -177,13 +177,13 @@ export class LimitedGroups {
   isEmpty = true;
   /** Groups that may exceed their size limit, and must drop messages after the current input. */
   readonly due = new Set<LimitedGroup>();
-  readonly #log: PartitionLog<GroupFold>;
+  readonly #log: PartitionLog<DataPartitionState>;
   readonly #groups = new Map<number, LimitedGroup>();
   /** Size-limited groups that have uncommitted log entries. */
   readonly #touched = new Set<LimitedGroup>();
   #subscriptions = 0;
 
-  constructor(log: PartitionLog<GroupFold>) {
+  constructor(log: PartitionLog<DataPartitionState>) {
     this.#log = log;
   }
 
@@ -202,7 +202,7 @@ export class LimitedGroups {
     this.due.clear();
     this.#touched.clear();
     this.#subscriptions = 0;
-    for (const group of this.#log.fold.groups.values()) {
+    for (const group of this.#log.state.groups.values()) {
       this.#add(group);
     }
     if (this.isEmpty) {
@@ -288,7 +288,7 @@ export class LimitedGroups {
     if (this.#subscriptions === 0) {
       return [];
     }
-    const reached = this.#log.fold.subscriptionsOf(address);
+    const reached = this.#log.state.subscriptionsOf(address);
     return reached.flatMap(({ id }) => this.#named(id)).filter(({ isFilling }) => !isFilling);
   }
 

@@ -1,7 +1,7 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { type DefinitionIdentity, shareOwner } from '../groups/group-definition.ts';
-import type { GroupFold } from '../groups/group-fold.ts';
+import type { DataPartitionState } from '../groups/group-fold.ts';
 import type { OverQuota, Refused } from './partition-input.ts';
 
 /**
@@ -30,15 +30,15 @@ export function payingPublisher(
  */
 export function refuseOverQuota(
   full: OverQuota,
-  fold: GroupFold,
+  state: DataPartitionState,
   message: IMessage,
 ): Refused | undefined {
   if (full.size === 0) {
     return undefined;
   }
   const id = message.stream ?? 0;
-  const target = fold.groups.get(id) ?? fold.topics.get(id);
-  if (message.retain && !message.payload?.length && fold.retained.get(id, message.address ?? '')) {
+  const target = state.groups.get(id) ?? state.topics.get(id);
+  if (message.retain && !message.payload?.length && state.retained.get(id, message.address ?? '')) {
     return undefined;
   }
   return (

@@ -198,14 +198,14 @@ export class Overflow extends PartitionPart {
     while (!this.#readings.has(group.id)) {
       const after = Math.max(oldest.unreadFrom ?? 0, group.cursor);
       const from = group.settled.endOfIntervalAt(after) ?? after;
-      const run = this.leader.fold.knownOffsets.after(group.id, from, readMax);
+      const run = this.leader.state.knownOffsets.after(group.id, from, readMax);
       if (run === undefined) {
         oldest.foundAll();
         this.leader.limited.due.add(limited);
         return false;
       }
       if (run === 'stored') {
-        const scanEnd = this.leader.fold.knownOffsets.storedUntil(group.id);
+        const scanEnd = this.leader.state.knownOffsets.storedUntil(group.id);
         this.#readings.set(group.id, { limited, after: oldest.unreadFrom, what: { scanEnd } });
         this.leader.scan(group.id, from, readMax, 'overflow');
       } else {

@@ -25,7 +25,7 @@ export abstract class PartitionPart extends CommitListener {
     return this.tickAt;
   }
 
-  /** Rebuilds the part's state from the fold when this node becomes leader. */
+  /** Rebuilds the part's state from the partition state when this node becomes leader. */
   restore(): void {}
 
   /** Does the work that is due. May be called before `next`. */

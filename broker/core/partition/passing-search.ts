@@ -2,8 +2,8 @@
 //
 // Only the log has the publish times, and a backlog may be far too large to read. The group's time
 // to live ends oldest first, so the search walks through the backlog only while messages pass. For
-// messages with times of their own, the fold knows the deadlines. Of these candidates, the search
-// reads just enough rows to tell when each one passes (`publish-times.ts`).
+// messages with times of their own, the partition state knows the deadlines. Of these candidates,
+// the search reads just enough rows to tell when each one passes (`publish-times.ts`).
 import { BacklogReader } from '../dispatch/backlog-reader.ts';
 import { type Hold, halfLifeOf, type PassingMessage, wholeGroup } from '../dispatch/holds.ts';
 import type { Candidate } from '../dispatch/offset-window.ts';
@@ -64,7 +64,7 @@ export class PassingSearch {
   #backlogMs = 0;
 
   constructor(leader: LeaderState, group: DeliveryGroup, hold: Hold) {
-    this.backlog = new BacklogReader(group, leader.fold.knownOffsets, () => false);
+    this.backlog = new BacklogReader(group, leader.state.knownOffsets, () => false);
     this.#leader = leader;
     this.#group = group;
     this.#hold = hold;

@@ -121,7 +121,7 @@ export class Postponing extends PartitionPart {
   }
 
   override restore(): void {
-    for (const group of this.leader.fold.groups.values()) {
+    for (const group of this.leader.state.groups.values()) {
       if (group.postponeRule) {
         this.#staging.ruleChanged(group.id);
         this.#begin(group, lacksDueTimes(group) ? 'redate' : 'resume');
@@ -144,7 +144,7 @@ export class Postponing extends PartitionPart {
     this.#rules.delete(id);
     this.#staging.ruleChanged(id);
 
-    const group = this.leader.fold.groups.get(id);
+    const group = this.leader.state.groups.get(id);
     if (group?.postponeRule) {
       this.#begin(group, isRedating ? 'redate' : 'begin');
     } else if (group) {
@@ -164,7 +164,7 @@ export class Postponing extends PartitionPart {
 
   /** Begins the sweep of a group's rule. */
   #begin(group: DeliveryGroup, purpose: SweepPurpose): void {
-    const sweep = new RuleSweep(group, this.leader.fold.knownOffsets, purpose);
+    const sweep = new RuleSweep(group, this.leader.state.knownOffsets, purpose);
     const running = new RunningRule(group, sweep);
 
     this.#keys.delete(group);

@@ -135,7 +135,7 @@ export class Publishing extends PartitionPart {
     this.#overflow = overflow;
     this.unique = new UniqueSends(leader);
     this.#gate = new IdGate(leader, this.unique);
-    this.#senders = new PendingSenders(leader.fold.senders, leader.log);
+    this.#senders = new PendingSenders(leader.state.senders, leader.log);
     this.order = new RequestOrder(leader, this.#senders.producers);
   }
 
@@ -157,7 +157,7 @@ export class Publishing extends PartitionPart {
   }
 
   override get next(): number {
-    const isNeeded = this.leader.fold.packedIds?.size || this.#dueRule() || this.#dueSenderRule();
+    const isNeeded = this.leader.state.packedIds?.size || this.#dueRule() || this.#dueSenderRule();
     return isNeeded ? this.tickAt : Number.POSITIVE_INFINITY;
   }
 
@@ -166,13 +166,13 @@ export class Publishing extends PartitionPart {
    * Limits the senders.
    */
   override tick(): void {
-    const { fold, now, pending } = this.leader;
+    const { state, now, pending } = this.leader;
     if (now < this.next) {
       return;
     }
 
     const hasExpired =
-      this.leader.doubtMs === 0 && fold.packedIds?.expired(now - dedupSweepMs).next().value;
+      this.leader.doubtMs === 0 && state.packedIds?.expired(now - dedupSweepMs).next().value;
     const dedupRule = hasExpired ? {} : this.#dueRule();
 
     // A commit ends the interval. If the entry is not committed within it, a second one does no
@@ -197,8 +197,8 @@ export class Publishing extends PartitionPart {
    * message's timestamp.
    */
   override doubtChanged(): void {
-    const { fold, doubtMs } = this.leader;
-    if (doubtMs === 0 || fold.packedIds || fold.dedup.size + this.#dedup.size === 0) {
+    const { state, doubtMs } = this.leader;
+    if (doubtMs === 0 || state.packedIds || state.dedup.size + this.#dedup.size === 0) {
       return;
     }
 
@@ -209,7 +209,7 @@ export class Publishing extends PartitionPart {
   }
 
   #dueSenderRule(): ISenderRule | undefined {
-    const { senders } = this.leader.fold;
+    const { senders } = this.leader.state;
     if (senders.rule || senders.size < sendersWithoutRule) {
       return undefined;
     }
@@ -218,7 +218,7 @@ export class Publishing extends PartitionPart {
   }
 
   #dueRule(): IDedupRule | undefined {
-    const { packedIds, dedup } = this.leader.fold;
+    const { packedIds, dedup } = this.leader.state;
     return packedIds ? undefined : this.leader.dedupRule(Math.max(dedup.size, this.#dedup.size));
   }
 
@@ -297,8 +297,8 @@ export class Publishing extends PartitionPart {
   }
 
   #absenceOf(id: number, kind: 'topic' | 'queue'): TargetRefused | undefined {
-    const { fold, locks } = this.leader;
-    const isSealed = this.leader.isSealed(id) || fold.topics.get(id)?.isSealed;
+    const { state, locks } = this.leader;
+    const isSealed = this.leader.isSealed(id) || state.topics.get(id)?.isSealed;
     if (isSealed) {
       const detail = `The ${kind} is being deleted.`;
       return {
@@ -308,11 +308,11 @@ export class Publishing extends PartitionPart {
       };
     }
 
-    const isHere = (kind === 'topic' ? fold.topics : fold.groups).has(id);
+    const isHere = (kind === 'topic' ? state.topics : state.groups).has(id);
     if (isHere && !locks.isRemoving(id)) {
       return undefined;
     }
-    if (isHere || fold.hasRemoved(id)) {
+    if (isHere || state.hasRemoved(id)) {
       return { refused: `${kind}_not_found` };
     }
     return { refused: 'partition_unavailable', detail: `The ${kind} is being created.` };
@@ -466,7 +466,7 @@ export class Publishing extends PartitionPart {
    */
   #behindItsKey(item: PublishMessage): PublishMessage {
     const { stream, key, dueAt } = item.message;
-    const queue = this.leader.fold.groups.get(stream ?? 0);
+    const queue = this.leader.state.groups.get(stream ?? 0);
     const offset = queue?.index?.order.lastDelayed(
       orderFieldsOf(queue.definition, item.message).keyHash ?? 0,
     );
@@ -612,7 +612,7 @@ export class Publishing extends PartitionPart {
     if (!dedupId) {
       return undefined;
     }
-    const { dedup, packedIds } = this.leader.fold;
+    const { dedup, packedIds } = this.leader.state;
     return (
       this.#dedup.find(stream ?? 0, dedupId, now) ??
       (packedIds ?? dedup).find(stream ?? 0, dedupId, now)
@@ -626,7 +626,7 @@ export class Publishing extends PartitionPart {
     if (queue) {
       this.unique.remember(queue, message, offset, dueBy);
     } else if (message.dedupId) {
-      this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
+      this.leader.state.recordDedupId(this.#dedup, offset, message, at);
     }
   }
 
@@ -678,7 +678,7 @@ export class Publishing extends PartitionPart {
   #ttlOf({ message, ttlMs = 0 }: PublishMessage): number {
     // The topic's is stored with each message because one subscription may read several topics. A
     // queue's time to live is checked at delivery instead.
-    const topic = message.address ? this.leader.fold.topics.get(message.stream ?? 0) : undefined;
+    const topic = message.address ? this.leader.state.topics.get(message.stream ?? 0) : undefined;
     const topicMs = topic?.definition.ttlMs ?? 0;
     if (ttlMs === 0) {
       return topicMs;
@@ -706,11 +706,11 @@ export class Publishing extends PartitionPart {
     if (forNow !== undefined) {
       return forNow;
     }
-    const overQuota = refuseOverQuota(this.overQuota, this.leader.fold, message);
+    const overQuota = refuseOverQuota(this.overQuota, this.leader.state, message);
     if (overQuota !== undefined && !item.passesQuota) {
       return overQuota;
     }
-    if (message.retain && !this.leader.fold.retained.hasCapacityFor(message)) {
+    if (message.retain && !this.leader.state.retained.hasCapacityFor(message)) {
       return tooManyRetained;
     }
 
@@ -759,10 +759,10 @@ export class Publishing extends PartitionPart {
   #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {
     const { stream, dueAt } = message;
     const id = stream ?? 0;
-    if (!this.leader.fold.topics.has(id) || this.leader.locks.isRemoving(id)) {
+    if (!this.leader.state.topics.has(id) || this.leader.locks.isRemoving(id)) {
       return { refused: topicRefusal(address) };
     }
-    if (!dueAt && ttlMs === 0 && !this.leader.fold.orderIndexes.mayBeFull) {
+    if (!dueAt && ttlMs === 0 && !this.leader.state.orderIndexes.mayBeFull) {
       return undefined;
     }
 
@@ -771,7 +771,7 @@ export class Publishing extends PartitionPart {
       return refusal;
     }
 
-    for (const group of this.leader.fold.subscriptionsOf(address)) {
+    for (const group of this.leader.state.subscriptionsOf(address)) {
       const full = groupRefusal(group, message, ttlMs);
       if (full !== undefined) {
         return full;

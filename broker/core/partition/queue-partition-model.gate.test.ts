@@ -214,7 +214,7 @@ class Rig {
   }
 
   check(): void {
-    const { groups } = this.#leader.partition.log.fold;
+    const { groups } = this.#leader.partition.log.state;
     for (const queue of this.model.queues.values()) {
       if (queue.isRemoved) {
         assert.not(groups.has(queue.id));

@@ -6,7 +6,7 @@ import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import type { RateLimits } from '../dispatch/rate-limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { GroupFold } from '../groups/group-fold.ts';
+import type { DataPartitionState } from '../groups/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { Tally } from '../memory/budget.ts';
 import { ScheduleRuns } from '../schedules/schedule-runs.ts';
@@ -113,7 +113,7 @@ export class QueuePartition {
    * Creates a partition's leader. `log` must already contain everything that earlier leaders
    * committed.
    */
-  constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
+  constructor(log: PartitionLog<DataPartitionState>, sizes: Partial<PartitionSizes> = {}) {
     this.#leader = new LeaderState(log, {
       deadMax: limits.deadMax,
       sliceMax: limits.sliceMax,
@@ -133,7 +133,7 @@ export class QueuePartition {
     return this.#parts.counting.activity;
   }
 
-  get log(): PartitionLog<GroupFold> {
+  get log(): PartitionLog<DataPartitionState> {
     return this.#leader.log;
   }
 
@@ -314,7 +314,7 @@ export class QueuePartition {
     applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),
     runSchedule: (input) => this.#parts.runs.run(input),
     seal: (input) => {
-      const seal = this.#leader.fold.topics.has(input.group) ? sealTopic : sealQueue;
+      const seal = this.#leader.state.topics.has(input.group) ? sealTopic : sealQueue;
       seal(this.#leader, input);
     },
     purgeTopic: (input) => this.#parts.topics.purge(input),

@@ -110,7 +110,7 @@ export class Receiving extends PartitionPart {
 
   /** Handles a receive for an unknown group: lets it wait if the definition may still arrive. */
   #receiveEarly(input: InputOf<'receive'>): void {
-    const mayBeDefinedSoon = !this.leader.fold.hasRemoved(input.group);
+    const mayBeDefinedSoon = !this.leader.state.hasRemoved(input.group);
     if (mayBeDefinedSoon && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {
       this.#early.set(input.id, this.#waiterOf(input));
     } else {

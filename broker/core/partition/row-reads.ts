@@ -18,8 +18,8 @@ interface OpenRead<T = unknown> extends RowRead<T> {
 }
 
 /**
- * Reads committed entries for decisions that need more than the fold knows. Each group has one read
- * at a time.
+ * Reads committed entries for decisions that need more than the partition state knows. Each group
+ * has one read at a time.
  */
 export class RowReads {
   readonly #ask: (group: number, offsets: readonly number[]) => void;

@@ -57,11 +57,11 @@ class SeekingLeader extends TestLeader {
   }
 
   get group() {
-    return this.partition.log.fold.groups.get(group)!;
+    return this.partition.log.state.groups.get(group)!;
   }
 
   get groupOfCheckpoint() {
-    const { garbage } = this.partition.log.fold;
+    const { garbage } = this.partition.log.state;
     return decodeGroupState(encodeGroupState(this.group, 0), () => garbage.shared).group;
   }
 

@@ -66,7 +66,7 @@ export class Seeking extends PartitionPart {
   /** Resumes all unfinished seeks, and responds to requests whose seek has ended meanwhile. */
   override restore(): void {
     this.tickAt = Number.POSITIVE_INFINITY;
-    for (const group of this.leader.fold.seeking) {
+    for (const group of this.leader.state.seeking) {
       this.resume(group.id);
     }
     for (const id of [...this.#asked.keys()]) {
@@ -156,7 +156,7 @@ export class Seeking extends PartitionPart {
     // The seek must read its backlog, to drop the older messages of it.
     const { next, time, until } = group.seek;
     const below = Math.min(until, backlogStart(group));
-    const skip = next < below ? olderMessages(this.leader.fold, group, time, below) : undefined;
+    const skip = next < below ? olderMessages(this.leader.state, group, time, below) : undefined;
     this.leader.emit({ type: 'readLog', group: id, from: next, until, skip });
   }
 
@@ -189,7 +189,7 @@ export class Seeking extends PartitionPart {
     this.#awaitingScan.set(id, {
       slice,
       ownOffsets,
-      scanEnd: this.leader.fold.knownOffsets.storedUntil(id),
+      scanEnd: this.leader.state.knownOffsets.storedUntil(id),
     });
     this.leader.scan(id, Math.max(slice.rows[0]!.offset, knownEnd), slice.rows.length, 'seek');
   }
@@ -243,7 +243,7 @@ export class Seeking extends PartitionPart {
   }
 
   #isOwnAt({ id }: DeliveryGroup, offset: number): boolean | 'stored' {
-    const run = this.leader.fold.knownOffsets.after(id, offset, 1);
+    const run = this.leader.state.knownOffsets.after(id, offset, 1);
     return run === 'stored' ? run : run?.offsets[0] === offset;
   }
 
@@ -290,7 +290,7 @@ export class Seeking extends PartitionPart {
    * seek.
    */
   #moved(group: DeliveryGroup): void {
-    if (this.leader.fold.groups.get(group.id) === group) {
+    if (this.leader.state.groups.get(group.id) === group) {
       const dispatcher = this.leader.dispatcherOf(group);
       dispatcher.reset();
       this.leader.limited.defined(group);
@@ -314,13 +314,13 @@ export class Seeking extends PartitionPart {
   }
 
   #sliceOf(group: DeliveryGroup, seek: Seek, rows: readonly ReadRow[]): Slice {
-    const { fold } = this.leader;
+    const { state: partitionState } = this.leader;
     const kept = this.leader.retentionStarts();
     const slice: Slice = { skipped: [], again: [], kept, begin: undefined, waitingEnd: 0 };
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
       const { message } = entry;
-      if (!message?.address || !fold.subscriptionsOf(message.address).includes(group)) {
+      if (!message?.address || !partitionState.subscriptionsOf(message.address).includes(group)) {
         continue;
       }
       const isBefore = slice.begin === undefined && isBeforeSeek(seek, offset, entry);

@@ -26,7 +26,7 @@ test('one entry limits the keys when they become many, and holds after a replay 
   for (const round of [1, 2, 3]) {
     sendKeys(leader, 300 * round, 300 * (round + 1));
     leader.pass(600_000);
-    assert.equal([rulesOf(leader), leader.fold.senders.oneShots.size], [1, 200]);
+    assert.equal([rulesOf(leader), leader.state.senders.oneShots.size], [1, 200]);
     if (round === 2) {
       leader.checkpoint();
     }

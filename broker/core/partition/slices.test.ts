@@ -87,7 +87,7 @@ test('a queue with many due messages does not hold up those of another one', () 
   leader.slowDown();
   leader.pass(600);
   leader.store();
-  assert.is(leader.fold.groups.get(2)!.returned.count, 1);
+  assert.is(leader.state.groups.get(2)!.returned.count, 1);
 });
 
 test.run();

@@ -84,8 +84,8 @@ export class Staging extends PartitionPart {
 
   /** Follows a group's rules, or forgets a group that has none. */
   ruleChanged(id: number): void {
-    const { fold, gates, now } = this.leader;
-    const group = fold.groups.get(id);
+    const { state, gates, now } = this.leader;
+    const group = state.groups.get(id);
     if (!group || !followsTtl(group.postponeRule)) {
       this.#watched.delete(id);
       gates.delete(id);

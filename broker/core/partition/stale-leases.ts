@@ -21,10 +21,10 @@ export function refuseStale(
     return stale;
   }
 
-  // The fold also knows the messages that an earlier leader has deleted.
+  // The partition state also knows the messages that an earlier leader has deleted.
   const cancelled = leases.cancelled?.has(claim) || group.stateOf(claim.offset) === 'dropped';
   if (action.kind === 'extend') {
-    const isForgotten = claim.offset < leader.fold.trimmed && !group.isRetained(claim.offset);
+    const isForgotten = claim.offset < leader.state.trimmed && !group.isRetained(claim.offset);
     if (isForgotten && !cancelled) {
       return stale;
     }

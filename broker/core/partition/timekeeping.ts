@@ -24,7 +24,7 @@ export class Timekeeping extends PartitionPart {
   }
 
   #readyIn(id: number): number {
-    const group = this.leader.fold.groups.get(id);
+    const group = this.leader.state.groups.get(id);
     return group ? readyCount(group, this.leader.dispatchers.get(id)?.leases) : 0;
   }
 

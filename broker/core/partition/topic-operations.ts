@@ -14,7 +14,7 @@ export class TopicOperations extends PartitionPart {
 
   /** The date of the next retention check, in ms. */
   override get next(): number {
-    return this.leader.fold.topics.size === 0 ? Number.POSITIVE_INFINITY : this.#trimAt;
+    return this.leader.state.topics.size === 0 ? Number.POSITIVE_INFINITY : this.#trimAt;
   }
 
   override clockSet(byMs: number): void {
@@ -23,8 +23,8 @@ export class TopicOperations extends PartitionPart {
 
   /** Drops all of the topic's messages, including uncommitted and retained ones. */
   purge(input: InputOf<'purgeTopic'>): void {
-    const { fold, locks } = this.leader;
-    const topic = fold.topics.get(input.topic);
+    const { state, locks } = this.leader;
+    const topic = state.topics.get(input.topic);
     if (topic === undefined || locks.isRemoving(topic.id)) {
       this.leader.refuse(input.id, 'topic_not_found');
     } else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) {
@@ -57,11 +57,11 @@ export class TopicOperations extends PartitionPart {
     if (this.#isLogBeingRead) {
       return;
     }
-    for (const topic of this.leader.fold.topics.values()) {
+    for (const topic of this.leader.state.topics.values()) {
       // Each trim also drops the retained messages that have expired.
       const hasExpired =
         this.leader.doubtMs === 0 &&
-        this.leader.fold.retained.nextExpiry(topic.id) <= this.leader.now;
+        this.leader.state.retained.nextExpiry(topic.id) <= this.leader.now;
       const below =
         topic.trimBelow(this.leader.earliest) ?? (hasExpired ? topic.trimmed : undefined);
       if (
@@ -80,7 +80,7 @@ export class TopicOperations extends PartitionPart {
    * must stay.
    */
   get #isLogBeingRead(): boolean {
-    return this.leader.fold.filling.size + this.leader.seeking.size > 0;
+    return this.leader.state.filling.size + this.leader.seeking.size > 0;
   }
 
   #purge(topic: TopicStream, { id, by }: InputOf<'purgeTopic'>): void {
@@ -89,7 +89,7 @@ export class TopicOperations extends PartitionPart {
       .filter(({ entry }) => entry.message?.stream === topic.id);
     const last = coming.at(-1)?.offset;
     const below = last === undefined ? topic.nextMatchFrom : last + 1;
-    const { retained } = this.leader.fold;
+    const { retained } = this.leader.state;
     const count = topic.kept + coming.length + retained.countBelow(topic.id, topic.trimmed);
     const clearsRetained =
       retained.count(topic.id) > 0 || coming.some(({ entry }) => entry.message!.retain);

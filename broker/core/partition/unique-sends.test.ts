@@ -329,7 +329,7 @@ test('thousands of ids survive a checkpoint, and a purge removes their blocks', 
   leader.ask({ type: 'purge', group: 1, scope: 'all', by: 'u' });
   leader.checkpoint();
   leader.restart();
-  assert.is(leader.fold.uniqueIds.parts.size, 0);
+  assert.is(leader.state.uniqueIds.parts.size, 0);
 });
 
 const poll = {

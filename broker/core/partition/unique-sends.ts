@@ -34,10 +34,10 @@ const tooManyIds: Refused = {
  * such job at a time. A window of time cannot do that: a short one lets a second job in behind a
  * backlog, and a long one swallows the edit that comes after the job has run.
  *
- * So a job *holds* its dedup id from its send until it is acked, dead, expired or dropped. The fold
- * keeps a row for each holder, with hashes of the id and of the sender (unique-ids.ts). The leader
- * adds its uncommitted messages to these rows, decides, and writes the decision into the entry. So
- * replicas decide nothing.
+ * So a job *holds* its dedup id from its send until it is acked, dead, expired or dropped. The
+ * partition state keeps a row for each holder, with hashes of the id and of the sender
+ * (unique-ids.ts). The leader adds its uncommitted messages to these rows, decides, and writes the
+ * decision into the entry. So replicas decide nothing.
  *
  * A plain send to a held id is a duplicate. A send with `replace` names the waiting holder in its
  * own entry, which drops that holder. A leased holder cannot be dropped, so its replacement becomes
@@ -82,7 +82,7 @@ export class UniqueSends {
 
   /** The queue of a message, if the message has an id that is unique there. */
   queueOf({ stream, dedupId }: IMessage): DeliveryGroup | undefined {
-    const queue = dedupId ? this.#leader.fold.groups.get(stream ?? 0) : undefined;
+    const queue = dedupId ? this.#leader.state.groups.get(stream ?? 0) : undefined;
     return queue?.definition.dedupUntil ? queue : undefined;
   }
 
@@ -112,8 +112,8 @@ export class UniqueSends {
 
   /** The acked job that keeps the id of a message. */
   #ackedWith(queue: DeliveryGroup, { dedupId }: IMessage): AckedJob | undefined {
-    const { fold, log } = this.#leader;
-    return fold.keptIds.find(queue.id, dedupId!, firstKept(log));
+    const { state, log } = this.#leader;
+    return state.keptIds.find(queue.id, dedupId!, firstKept(log));
   }
 
   /** A copy with the id of its job, if `queue move` returns it to that job's queue. */
@@ -281,8 +281,8 @@ export class UniqueSends {
    * it is decided.
    */
   withhold({ stream, replaces }: IMessage, entryOffset: number): void {
-    const { fold, pending } = this.#leader;
-    const queue = fold.groups.get(stream ?? 0)!;
+    const { state, pending } = this.#leader;
+    const queue = state.groups.get(stream ?? 0)!;
     const dispatcher = this.#leader.dispatcherOf(queue);
     const offset = replaces!.offset!;
     dispatcher.ending.add(offset);
@@ -361,7 +361,7 @@ export class UniqueSends {
   /** Whether a message was committed, and no longer holds its id. */
   readonly #hasEnded = (queue: number, offset: number): boolean =>
     offset < this.#leader.log.highWatermark &&
-    !this.#leader.fold.groups.get(queue)?.uniqueIds?.get(offset);
+    !this.#leader.state.groups.get(queue)?.uniqueIds?.get(offset);
 
   forgetAll(): void {
     this.#recent.clear();

@@ -124,7 +124,7 @@ export class Following {
     const waitMs = this.hasDiverged ? settings.restingMs : settings.helloMs;
     const isOverdue = this.#stage !== 'streaming' && now - waitsSince > waitMs;
 
-    // This replica may be paused. After a restart, it learns its size only by folding its log.
+    // This replica may be paused. After a restart, it learns its size only by applying its log.
     if (isOverdue && this.#context.freeBytes !== undefined) {
       this.#context.commit(this.#context.log.knownCommitted);
     }

@@ -25,7 +25,7 @@ const { heartbeatMs, lagMaxMs, confirmMs, helloMs } = replicaSettings;
 class Leader extends ReplicaRig {
   constructor(members: readonly string[], retainedMiB = 0) {
     super('a');
-    Object.assign(this.machine.log.fold, { retainedBytes: retainedMiB * MiB });
+    Object.assign(this.machine.log.state, { retainedBytes: retainedMiB * MiB });
     this.read({ inSync: members.map(member) });
     for (const node of members.slice(1)) {
       this.receive(node, helloFrom(node));
@@ -91,7 +91,7 @@ const proposedIn = (effects: readonly ReplicaEffect[]) =>
 
 test('a follower reports its free space and its size, once it knows them', () => {
   const rig = followingRig(1);
-  Object.assign(rig.machine.log.fold, { retainedBytes: 7 });
+  Object.assign(rig.machine.log.state, { retainedBytes: 7 });
   assert.not.ok('freeBytes' in helloIn(rig.input({ type: 'connected', node: 'a' })));
 
   rig.input({ type: 'space', freeBytes: 5 });
@@ -104,7 +104,7 @@ test('a follower reports its free space and its size, once it knows them', () =>
 
 test('a follower with a binary log reports that a deletion would free nothing', () => {
   const rig = followingRig(1);
-  Object.assign(rig.machine.log.fold, { retainedBytes: 7 });
+  Object.assign(rig.machine.log.state, { retainedBytes: 7 });
   rig.input({ type: 'space', freeBytes: 5, deletionFreesSpace: false });
 
   const { storedBytes, freedBytes } = helloIn(rig.input({ type: 'connected', node: 'a' }));
@@ -402,7 +402,7 @@ test('a cancelled snapshot counts as a pause, until 64 MiB more are free', () =>
 test('a cancelled snapshot is tried again when all backlogs together have halved', () => {
   const outcome = (summedMiB: number) => {
     const rig = belowFloor(20);
-    Object.assign(rig.machine.log.fold, { retainedBytesMax: summedMiB * MiB });
+    Object.assign(rig.machine.log.state, { retainedBytesMax: summedMiB * MiB });
     return rig.greet(200, 0, { cancelled });
   };
 

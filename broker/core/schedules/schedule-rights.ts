@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { refusalText } from '../../../proto/text/refusal-text.ts';
-import type { CatalogFold } from '../catalog/catalog-fold.ts';
+import type { CatalogState } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';
 import { orderOf, setterProblem } from '../catalog/standing-orders.ts';
@@ -15,7 +15,7 @@ export type ScheduleAction = 'browse' | 'alter' | 'pause' | 'delete';
  * never alter a schedule, because it sends in the owner's name.
  */
 export function mayUseSchedule(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   action: ScheduleAction,
   schedule: ScheduleRecord,
@@ -37,7 +37,7 @@ export function mayUseSchedule(
 
 /** Explains why `mayUseSchedule` has refused an action. */
 export function whyScheduleRefused(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   schedule: ScheduleRecord,
 ): string {
@@ -52,7 +52,10 @@ export function whyScheduleRefused(
  * The queue to which a schedule belongs. Undefined after its deletion, even if a new queue has the
  * same name.
  */
-export function queueOf(catalog: CatalogFold, { id, owner, queue: name, queueId }: ScheduleRecord) {
+export function queueOf(
+  catalog: CatalogState,
+  { id, owner, queue: name, queueId }: ScheduleRecord,
+) {
   const queue = catalog.queues.get(name);
   if (queue === undefined || catalog.featureLevel < teamsFeatureLevel) {
     return queue;
@@ -65,7 +68,7 @@ export function queueOf(catalog: CatalogFold, { id, owner, queue: name, queueId 
 }
 
 /** The id of the queue to which a schedule sends, or the reason why it cannot send. */
-export function destinationOf(catalog: CatalogFold, schedule: ScheduleRecord, now: number) {
+export function destinationOf(catalog: CatalogState, schedule: ScheduleRecord, now: number) {
   const queue = queueOf(catalog, schedule);
   if (queue === undefined) {
     return { stream: 0, reason: 'queue_not_found' };

@@ -47,7 +47,7 @@ class Rig extends TestLeader {
   }
 
   plan() {
-    return planRun(this.fold.schedules.byId.get(id)!, this.now, () => 0);
+    return planRun(this.state.schedules.byId.get(id)!, this.now, () => 0);
   }
 
   run(plan = this.plan()) {
@@ -55,7 +55,7 @@ class Rig extends TestLeader {
   }
 
   runAllDue(): void {
-    while (this.fold.schedules.earliest <= this.now) {
+    while (this.state.schedules.earliest <= this.now) {
       this.run();
     }
   }
@@ -98,7 +98,7 @@ test('a time is sent once, whether its run survives a crash, is lost in it, or m
     rig.restart();
     rig.runAllDue();
     assert.equal(
-      [rig.runs, rig.fold.groups.get(queue)!.live, rig.fold.schedules.earliest],
+      [rig.runs, rig.state.groups.get(queue)!.live, rig.state.schedules.earliest],
       [['0'], 1, rig.start + 10_000],
     );
   }
@@ -115,7 +115,7 @@ test('no run follows a pause or a deletion, even an uncommitted one', () => {
     assert.equal(rig.run(plan), outdated);
     rig.store();
     assert.equal(
-      [rig.run(plan), rig.fold.schedules.earliest],
+      [rig.run(plan), rig.state.schedules.earliest],
       [outdated, Number.POSITIVE_INFINITY],
     );
     rig.checkpoint();
@@ -128,7 +128,7 @@ test('each time of the last minute is sent, and older ones are sent once or skip
     const rig = new Rig({ skipMissed });
     rig.now += lateMs;
     rig.runAllDue();
-    return [...rig.runs, `next ${(rig.fold.schedules.earliest - rig.start) / 1_000}`];
+    return [...rig.runs, `next ${(rig.state.schedules.earliest - rig.start) / 1_000}`];
   };
   assert.equal(after(25_000, true), ['0', '10', '20', 'next 30']);
   assert.equal(after(10 * minute + 5_000, false), ['0', 'next 610']);
@@ -140,12 +140,12 @@ test('a new message keeps the next time, and a new timing does not repeat a time
   rig.now += 10_000;
   rig.runAllDue();
   rig.define({ ttlMs: minute });
-  assert.is(rig.fold.schedules.earliest, rig.start + 20_000);
+  assert.is(rig.state.schedules.earliest, rig.start + 20_000);
   rig.define({ everyMs: 5_000, nextAt: rig.start + 5_000 });
   rig.now += 5_000;
   rig.runAllDue();
   assert.equal(rig.runs, ['0', '10', '5 already_run', '15']);
-  assert.is(rig.fold.schedules.byId.get(id)!.skipped, 0);
+  assert.is(rig.state.schedules.byId.get(id)!.skipped, 0);
 });
 
 test('a run waits for the oldest messages of a full drop-oldest queue, and is then sent once', () => {
@@ -159,22 +159,22 @@ test('a run waits for the oldest messages of a full drop-oldest queue, and is th
   rig.delaysReads = false;
   rig.work();
   rig.runAllDue();
-  assert.equal([rig.runs, rig.fold.groups.get(queue)!.live], [['0', '10'], 1]);
+  assert.equal([rig.runs, rig.state.groups.get(queue)!.live], [['0', '10'], 1]);
 });
 
 test('the last message is remembered across skips and a restart, and only a schedule that needs it stores it', () => {
   for (const skipOverlap of [true, false]) {
     const rig = new Rig({ skipOverlap });
     rig.run();
-    const offset = lastSent(rig.fold.schedules.byId.get(id)!);
+    const offset = lastSent(rig.state.schedules.byId.get(id)!);
     for (const _ of [1, 2]) {
       rig.now += 10_000;
       rig.run({ ...rig.plan(), reason: 'queue_full' });
       rig.checkpoint();
       rig.restart();
     }
-    assert.is(rig.fold.groups.get(queue)!.attemptsOfLive(offset), 0);
-    assert.is(lastSent(rig.fold.schedules.byId.get(id)!), skipOverlap ? offset : 0);
+    assert.is(rig.state.groups.get(queue)!.attemptsOfLive(offset), 0);
+    assert.is(lastSent(rig.state.schedules.byId.get(id)!), skipOverlap ? offset : 0);
   }
 });
 

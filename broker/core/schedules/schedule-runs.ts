@@ -29,7 +29,7 @@ export class ScheduleRuns extends PartitionPart {
   run({ id, plan, stream }: InputOf<'runSchedule'>): void {
     const { leader } = this;
     const { schedule, definedAt, dueAt, nextAt, reason } = plan;
-    const state = leader.fold.schedules.byId.get(schedule);
+    const state = leader.state.schedules.byId.get(schedule);
     const offset = leader.log.logEnd;
     if (
       state?.nextAt !== dueAt ||

@@ -43,8 +43,8 @@ export const alreadyRun = 'already_run';
 const noRuns = { lastDueAt: 0, lastRun: undefined, sent: 0, skipped: 0, sentBefore: 0 };
 
 /**
- * The schedules of one partition, as part of its fold. All times come from log entries, so replicas
- * agree.
+ * The schedules of one partition, as part of its state. All times come from log entries, so
+ * replicas agree.
  */
 export class ScheduleTable {
   readonly byId = new Map<number, ScheduleState>();

@@ -1,5 +1,5 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { GroupFold } from '../groups/group-fold.ts';
+import type { DataPartitionState } from '../groups/group-fold.ts';
 import { topicOfFilter, withoutPrivatePrefix } from '../routing/filter.ts';
 import type { TopicStream } from './topic-stream.ts';
 
@@ -9,12 +9,12 @@ export interface OlderMessages {
   /** The read skips nothing from this offset on. */
   readonly below: number;
   readonly topics: readonly TopicStream[];
-  readonly fold: Pick<GroupFold, 'knownOffsets'>;
+  readonly state: Pick<DataPartitionState, 'knownOffsets'>;
 }
 
 /** The messages that a subscription's backfill or seek may skip. Undefined without a time. */
 export function olderMessages(
-  fold: GroupFold,
+  state: DataPartitionState,
   { definition }: DeliveryGroup,
   time: number,
   below: number,
@@ -24,7 +24,7 @@ export function olderMessages(
   }
 
   const name = topicOfFilter(withoutPrivatePrefix(definition.filter).split('/'));
-  const all = [...fold.topics.values()];
+  const all = [...state.topics.values()];
   const named = all.filter((topic) => topic.definition.name === name);
-  return { time, below, topics: named.length > 0 ? named : all, fold };
+  return { time, below, topics: named.length > 0 ? named : all, state };
 }

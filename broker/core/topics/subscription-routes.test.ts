@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { GroupFold } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/group-fold.ts';
 
 const shop = 1;
 const lab = 2;
@@ -11,47 +11,47 @@ const routed = (catalogOffset: number, ...routes: string[]): IEntry => ({
 });
 const sent = (stream: number, address: string): IEntry => ({ message: { stream, address } });
 
-function foldOf(...entries: IEntry[]): GroupFold {
-  const fold = new GroupFold();
+function stateOf(...entries: IEntry[]): DataPartitionState {
+  const state = new DataPartitionState();
   const topics = [shop, lab].map(
     (id): IEntry => ({ topicDefined: { id, name: `${id}`, catalogOffset: id } }),
   );
   for (const [offset, entry] of [...topics, ...entries].entries()) {
-    fold.apply(offset, entry);
+    state.apply(offset, entry);
   }
-  return fold;
+  return state;
 }
 
 test('a group gets a private message once, if any of its routes matches', () => {
-  const fold = foldOf(
+  const state = stateOf(
     routed(3, '$*/shop.*/#', 'shop.a/#'),
     sent(shop, '$shop.a/x'),
     sent(lab, '$shopping/x'),
   );
-  assert.is(fold.groups.get(group)!.accepted, 1);
+  assert.is(state.groups.get(group)!.accepted, 1);
 });
 
 test('a group that has lost a route still holds its older messages, also after a restart', () => {
   const trimmed = { topicTrimmed: { topic: lab, below: 6 } };
-  const fold = foldOf(
+  const state = stateOf(
     routed(3, 'lab/#'),
     sent(lab, '$lab/x'),
     routed(4),
     sent(lab, '$lab/x'),
     trimmed,
   );
-  const restored = new GroupFold();
+  const restored = new DataPartitionState();
   restored.restore(
-    fold.header(),
-    fold.takeDirtyParts().map((part) => ({ group: part.group, state: part.state! })),
+    state.header(),
+    state.takeDirtyParts().map((part) => ({ group: part.group, state: part.state! })),
   );
-  for (const one of [fold, restored]) {
+  for (const one of [state, restored]) {
     assert.equal(
       [one.isRetained(3, lab, '$lab/x'), one.isRetained(5, lab, '$lab/x')],
       [true, false],
     );
   }
-  assert.is(restored.hash(), fold.hash());
+  assert.is(restored.hash(), state.hash());
 });
 
 test.run();

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
-import { GroupFold } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/group-fold.ts';
 
 const topics = ['orders', 'bills'];
 const filters = ['orders/#', 'orders/eu/*', '*/eu/created', '#', 'bills/us', '+/us', 'orders'];
@@ -188,12 +188,12 @@ class NaiveTopics {
   }
 }
 
-function folded(log: readonly IEntry[]): GroupFold {
-  const fold = new GroupFold();
+function replay(log: readonly IEntry[]): DataPartitionState {
+  const state = new DataPartitionState();
   for (const [offset, entry] of log.entries()) {
-    fold.apply(offset, entry);
+    state.apply(offset, entry);
   }
-  return fold;
+  return state;
 }
 
 test('a message reaches exactly the subscriptions whose filter matches and that were there before it', () => {
@@ -203,10 +203,10 @@ test('a message reaches exactly the subscriptions whose filter matches and that 
       for (const step of sequence) {
         naive.carryOut(step);
       }
-      const fold = folded(naive.log);
-      assert.is(fold.groups.size, naive.readers.size);
+      const state = replay(naive.log);
+      assert.is(state.groups.size, naive.readers.size);
       for (const reader of naive.readers.values()) {
-        const group = fold.groups.get(reader.id)!;
+        const group = state.groups.get(reader.id)!;
         assert.is(group.accepted, reader.accepted);
         assert.is(group.live, reader.waiting.length);
         const waiting = naive.messages.filter(
@@ -226,15 +226,15 @@ test('a row stays while its topic or a subscription it reached needs it', () => 
       for (const step of sequence) {
         naive.carryOut(step);
       }
-      const fold = folded(naive.log);
+      const state = replay(naive.log);
       for (const message of naive.messages) {
         const { offset, topic, address } = message;
         assert.is(
-          fold.isRetained(offset, topic + 1, address),
+          state.isRetained(offset, topic + 1, address),
           naive.isRetained(message),
           `${offset} ${address}`,
         );
-        assert.is.not(fold.isRetained(offset, topic + 1), !naive.isRetained(message));
+        assert.is.not(state.isRetained(offset, topic + 1), !naive.isRetained(message));
       }
     }),
     { numRuns: 300 },
@@ -247,17 +247,17 @@ test('offsets between returned or dead messages of a subscription count towards 
   for (let i = 0; i < 6; i++) {
     naive.carryOut({ kind: 'publish', topic: 0, path: 0, size: 1 });
   }
-  const fold = folded(naive.log);
+  const state = replay(naive.log);
   const [{ id }] = [...naive.readers.values()] as [Reader];
   const [first] = naive.messages as [Published];
   const end = naive.log.length;
-  Object.assign(fold.garbage, { floor: end, sharedEnded: 0 });
+  Object.assign(state.garbage, { floor: end, sharedEnded: 0 });
   // Like a subscription whose fill skipped the first two messages.
   const returned = { offset: first.offset + 2, attempts: 1, size: 1 };
-  fold.apply(end, {
+  state.apply(end, {
     returned: { group: id, intervals: [first.offset, first.offset + 3], messages: [returned] },
   });
-  assert.is(fold.garbage.sharedEnded, 3);
+  assert.is(state.garbage.sharedEnded, 3);
   const dead = [{ offset: first.offset + 4, attempts: 1, size: 1 }];
   const buried = {
     group: id,
@@ -266,8 +266,8 @@ test('offsets between returned or dead messages of a subscription count towards 
     count: 1,
     bytes: 1,
   };
-  fold.apply(end + 1, { settled: { ...buried, dead } });
-  assert.is(fold.garbage.sharedEnded, 5);
+  state.apply(end + 1, { settled: { ...buried, dead } });
+  assert.is(state.garbage.sharedEnded, 5);
 });
 
 test('a checkpoint and the entries after it give the same hash and the same matches as the whole log', () => {
@@ -277,13 +277,13 @@ test('a checkpoint and the entries after it give the same hash and the same matc
       for (const step of before) {
         naive.carryOut(step);
       }
-      const saved = folded(naive.log);
+      const saved = replay(naive.log);
       const blocks = saved.beginFlush();
       const stored = new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1]));
       const parts = saved
         .takeDirtyParts(stored)
         .flatMap(({ group, state }) => (state ? [{ group, state }] : []));
-      const restored = new GroupFold();
+      const restored = new DataPartitionState();
       restored.restore(saved.header(), parts);
       const from = naive.log.length;
       for (const step of after) {
@@ -292,57 +292,57 @@ test('a checkpoint and the entries after it give the same hash and the same matc
       for (let offset = from; offset < naive.log.length; offset++) {
         restored.apply(offset, naive.log[offset]!);
       }
-      assert.is(restored.hash(), folded(naive.log).hash());
+      assert.is(restored.hash(), replay(naive.log).hash());
     }),
     { numRuns: 300 },
   );
 });
 
 test('a topic is trimmed by age and by bytes, including its newest message', () => {
-  const fold = new GroupFold();
-  fold.apply(0, {
+  const state = new DataPartitionState();
+  state.apply(0, {
     topicDefined: { id: 1, name: 't', options: { retentionMs: 6_400, retentionBytes: 640 } },
   });
   for (let offset = 1; offset <= 100; offset++) {
-    fold.apply(offset, {
+    state.apply(offset, {
       timestamp: offset * 100,
       message: { stream: 1, address: 't', payload: new Uint8Array(10) },
     });
   }
-  const topic = fold.topics.get(1)!;
+  const topic = state.topics.get(1)!;
   const below = topic.trimBelow(10_000)!;
   assert.ok(
     below >= 36 && below <= 38,
     `64 messages of 10 bytes, none older than 6.4 s, but it begins at ${below}`,
   );
   assert.equal([topic.kept, topic.keptBytes], [100, 1_000]);
-  fold.apply(101, { topicTrimmed: { topic: 1, below } });
+  state.apply(101, { topicTrimmed: { topic: 1, below } });
   assert.equal([topic.kept, topic.keptBytes], [101 - below, (101 - below) * 10]);
   assert.is(topic.trimBelow(10_000), undefined);
   assert.is(topic.trimBelow(16_401), 101);
-  fold.apply(102, { topicTrimmed: { topic: 1, below: 101 } });
+  state.apply(102, { topicTrimmed: { topic: 1, below: 101 } });
   assert.is(topic.hasMessages, false);
   assert.equal([topic.kept, topic.keptBytes], [0, 0]);
   assert.is(topic.trimBelow(1e12), undefined);
 });
 
 test('a shortened retention trims no message that is still within it', () => {
-  const fold = new GroupFold();
+  const state = new DataPartitionState();
   const week = 7 * 24 * 3_600_000;
-  fold.apply(0, {
+  state.apply(0, {
     topicDefined: { id: 1, name: 't', options: { retentionMs: week, retentionBytes: 1e9 } },
   });
   const minute = 60_000;
   for (let offset = 1; offset <= 320; offset++) {
-    fold.apply(offset, {
+    state.apply(offset, {
       timestamp: offset * minute,
       message: { stream: 1, address: 't', payload: new Uint8Array(9) },
     });
   }
-  fold.apply(321, {
+  state.apply(321, {
     topicDefined: { id: 1, name: 't', options: { retentionMs: 30 * minute, retentionBytes: 1e9 } },
   });
-  const below = fold.topics.get(1)!.trimBelow(320 * minute) ?? 0;
+  const below = state.topics.get(1)!.trimBelow(320 * minute) ?? 0;
   assert.ok(
     below <= 290,
     `what is younger than 30 minutes begins at 290, and it would be trimmed below ${below}`,

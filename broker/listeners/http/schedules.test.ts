@@ -78,7 +78,7 @@ test('a paused schedule sends only when it is run by hand, and resumes from the 
     await nextRun(edge, alice);
     assert.is((await alice('DELETE', path)).status, 204);
     edge.clock.tick(35_000);
-    assert.ok(edge.runtime.queueRunners.every(({ log }) => log.fold.schedules.byId.size === 0));
+    assert.ok(edge.runtime.queueRunners.every(({ log }) => log.state.schedules.byId.size === 0));
     assert.is((await alice('GET', '/v1/queues/jobs')).body.counts.accepted, 2);
   }));
 

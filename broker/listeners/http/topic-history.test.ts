@@ -36,8 +36,8 @@ test('the outcome of a message in a subscription is reported only while the hist
         { kind: 'subscription', name: 's', state: 'dropped', reason: 'purged', attempts: 0 },
       ]);
       await fillHistory(alice);
-      const { fold } = edge.runtime.runner(partition)!.log;
-      await pass(edge, 'the history ends behind it', async () => fold.trimmed > offset);
+      const { state } = edge.runtime.runner(partition)!.log;
+      await pass(edge, 'the history ends behind it', async () => state.trimmed > offset);
       assert.equal(await groups(), []);
     },
     { maintenance: eager },

@@ -128,16 +128,16 @@ async function askPartitions(
   const asked = (record ? ports.ofRecord(record) : ports.all).map(async (port) => {
     const request = { ...period, id: record?.id, hidden: hidden?.get(port) };
     const response = await survey.ask(port, chartQuery(request));
-    const fold = runtime.runner(port.partition)?.log.fold;
-    if (response?.history || fold === undefined) {
+    const state = runtime.runner(port.partition)?.log.state;
+    if (response?.history || state === undefined) {
       return response?.history;
     }
     // An older leader keeps no chart data. Without any leader, nothing is known after the newest
     // entry on this node.
     const newest = Math.max(
-      ...runtime.queueRunners.map(({ log }) => chartsOf(log.fold)?.total.second ?? 0),
+      ...runtime.queueRunners.map(({ log }) => chartsOf(log.state)?.total.second ?? 0),
     );
-    return chartPart(fold, request, response ? runtime.now : newest * 1000);
+    return chartPart(state, request, response ? runtime.now : newest * 1000);
   });
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }

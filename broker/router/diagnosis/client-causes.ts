@@ -13,7 +13,7 @@ import {
 import { idOf } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { topicOfName } from '../../../proto/text/mqtt-names.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
 import type { Subject } from './cause-list.ts';
@@ -21,7 +21,7 @@ import type { Judged } from './explain-group.ts';
 
 /** Makes one cause of all clients with one problem. In many fleets, each device has its own user. */
 export function subjectOfClients(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   finding: ClientFinding,
 ): Required<Subject> {
@@ -51,7 +51,7 @@ const adviceLine = (advice: Advice): string =>
  * Adds the permissions of the grant that helps, if the actor may give it. A grant replaces the
  * earlier one for its name, so it must repeat those permissions.
  */
-function withGrant(catalog: CatalogFold, actor: Actor, facts: Reason['facts']): Reason['facts'] {
+function withGrant(catalog: CatalogState, actor: Actor, facts: Reason['facts']): Reason['facts'] {
   const { clientUser, permission, kind, address, isGranted } = facts;
   const name = address ?? facts.name;
   if (permission === undefined || name === undefined || isGranted) {
@@ -105,7 +105,7 @@ function forOwner(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
  * program is therefore listed only where consumers are missing, and it could be one.
  */
 export function refusalsOfGroup(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   { record, reasons }: Pick<Judged, 'record' | 'reasons'>,
   reported: readonly ClientSymptom[],

@@ -27,7 +27,7 @@ const searchesOf = (reasons: readonly Reason[]) =>
   reasons.flatMap(({ findings = [] }) => findings.flatMap(({ search }) => search ?? []));
 const stored = ({ runtime }: RuntimeRig) =>
   runtime.queueRunners.flatMap(({ log }) =>
-    [...log.fold.incidents.groups].flatMap((g) => g.incidents),
+    [...log.state.incidents.groups].flatMap((g) => g.incidents),
   );
 const rejectP7 = (project: string) => (project === 'p7' ? { error: 'no licence' } : 'ack');
 
@@ -129,7 +129,7 @@ test('after a restart, a value that had not changed is measured again', () =>
 test('an inspection that knows less keeps the finding, and a fresh comparison falls back on it', () =>
   withQueue(async (q, { runtime, router }) => {
     await flood(q);
-    const runner = runtime.queueRunners.find(({ log }) => log.fold.incidents.groups.size > 0)!;
+    const runner = runtime.queueRunners.find(({ log }) => log.state.incidents.groups.size > 0)!;
     runner.notify({ type: 'trim', below: runner.log.highWatermark });
     await q.work(80);
 
@@ -214,7 +214,7 @@ test('a subscription is examined even if its first partition is calm', () =>
       (await s.incidents()).map(({ summary }) => summary),
       ['a flood with project wonka'],
     );
-    assert.is(rig.runtime.runner(1)!.log.fold.incidents.groups.size, 1);
+    assert.is(rig.runtime.runner(1)!.log.state.incidents.groups.size, 1);
   }));
 
 test('a caller who may only see the queue gets no value and no error', () =>
@@ -317,7 +317,7 @@ test('a purge that commits during an inspection keeps its values out of the log'
     };
     await flood(q);
 
-    const { partition, log } = runtime.queueRunners.find(({ log }) => log.fold.groups.size > 0)!;
+    const { partition, log } = runtime.queueRunners.find(({ log }) => log.state.groups.size > 0)!;
     const rows = await rig.storage.read(partition, 0, log.logEnd, { rows: 9_999, bytes: 1e8 });
     const changes = rows.flatMap(
       ({ bytes }) => Entry.decode(bytes).incidentsChanged?.changes ?? [],

@@ -272,7 +272,7 @@ export class Examiner {
       }
 
       const bytesMax = limits.incidentBytesMax / this.#catalog.ports.all.length;
-      const fitting = withinBudget(runner.log.fold.incidents.groups, wanted, bytesMax);
+      const fitting = withinBudget(runner.log.state.incidents.groups, wanted, bytesMax);
       const changes = fitting.slice(0, changesMax);
       const reply = await runner.request({ type: 'recordIncidents', changes });
       return reply.type === 'done' && reply.count > 0;
@@ -285,17 +285,17 @@ export class Examiner {
 }
 
 const incidentsOf = (runner: QueueRunner, group: number): readonly StoredIncident[] =>
-  runner.log.fold.groups.get(group)?.incidents ?? [];
+  runner.log.state.groups.get(group)?.incidents ?? [];
 
 function tidyingIn(catalog: CatalogService, { log }: QueueRunner): IncidentChange[] {
   const keeping = keepingOf(catalog);
-  return [...log.fold.incidents.groups].flatMap((group) => tidyingOf(group, keeping));
+  return [...log.state.incidents.groups].flatMap((group) => tidyingOf(group, keeping));
 }
 
 /** The differences between the open trouble of a partition and its records. */
 function changesOf({ state }: CatalogService, runner: QueueRunner): IncidentChange[] {
   const open = OpenTrouble.of(runner);
-  const { groups, incidents } = runner.log.fold;
+  const { groups, incidents } = runner.log.state;
   const troubled = [...open.groups.keys()].flatMap((id) => groups.get(id) ?? []);
   return [...new Set([...incidents.groups, ...troubled])].flatMap((group) =>
     changesAfter(group, open.get(group.id), state.featureLevel),

@@ -15,7 +15,7 @@ import {
 const summariesOf = async (q: Builds) => (await q.incidents()).map(({ summary }) => summary);
 const storedKinds = ({ runtime }: RuntimeRig) =>
   runtime.queueRunners
-    .flatMap(({ log }) => [...log.fold.incidents.groups])
+    .flatMap(({ log }) => [...log.state.incidents.groups])
     .flatMap(({ incidents }) => incidents.map(({ kind }) => kind));
 
 /** For each second, one project sends four builds more than the workers can run. */

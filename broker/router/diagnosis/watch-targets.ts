@@ -18,7 +18,7 @@ const nextChecks = new WeakMap<DeliveryGroup, number>();
 export function watchTargets(catalog: CatalogService, runner: QueueRunner): void {
   const { attempts } = runner.machine!;
   const { runtime } = catalog;
-  for (const group of runner.log.fold.moving) {
+  for (const group of runner.log.state.moving) {
     const moved = attempts.movedOf(group.id, runtime.now);
     if (moved === undefined || runtime.steadyNow < (nextChecks.get(group) ?? 0)) {
       continue;

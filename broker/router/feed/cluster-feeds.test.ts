@@ -26,7 +26,7 @@ test('beyond their limit, polls ask a peer without waiting there', () =>
         steadyNow: 0,
         membership,
       },
-      state: runtime.catalog.log.fold,
+      state: runtime.catalog.log.state,
       mustServe: () => {},
       retryIfOutdated: (open: () => unknown) => open(),
     } as unknown as CatalogService);

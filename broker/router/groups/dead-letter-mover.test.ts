@@ -403,7 +403,7 @@ test('letters that are sent again pass a full quota, so that the moves of the pa
         userDefined: { name: 'ana', quotas: { maxBytes: 1 } },
       });
       await rig.router.quotas.countBytes();
-      assert.equal([catalog.log.fold.user('ana')?.id, await texts(rig)], [id, ['a']]);
+      assert.equal([catalog.log.state.user('ana')?.id, await texts(rig)], [id, ['a']]);
       await tickUntil(rig, 'the letters are back', async () => (await texts(rig)).length === 3);
     },
     { storage },

@@ -54,7 +54,7 @@ function startSweeps(catalog: CatalogService, runner: QueueRunner): void {
   const machine = runner.machine!;
   const { moves, movesAgain } = machine.activity;
   movesAgain.reason = undefined;
-  for (const group of runner.log.fold.moving) {
+  for (const group of runner.log.state.moving) {
     if (!needsDeadTo(group) || catalog.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) {
       continue;
     }
@@ -264,7 +264,7 @@ async function moveAgain(
   const history = readNonMessages(
     { partition, storage, timeSlicer: new TimeSlicer() },
     from,
-    log.fold.lastMove + 1,
+    log.state.lastMove + 1,
   );
   for await (const { offset, entry } of history) {
     if (runner.machine !== machine) {

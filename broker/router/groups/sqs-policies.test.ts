@@ -108,7 +108,7 @@ test('an upgrade prolongs a running policy, restarts no stopped one, and keeps t
       await createByToken(rig, 'running', 3_600_000, true);
       await createByToken(rig, 'option', 3_600_000, false);
       await createByToken(rig, 'ended', 1_000, true);
-      const routes = Array.from(rig.runtime.catalog.log.fold.queues.values(), ({ options }) =>
+      const routes = Array.from(rig.runtime.catalog.log.state.queues.values(), ({ options }) =>
         JSON.stringify(options),
       );
       assert.not.match(routes.join(), /isSqsPolicy|hasDefaultAttempts/);

@@ -6,7 +6,7 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { isDeadToOutdated } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -117,7 +117,7 @@ export function seenBy<R extends GroupRecord | TopicRecord>(
   if (record.kind === 'topic') {
     return record;
   }
-  const catalog = runtime.catalog.log.fold;
+  const catalog = runtime.catalog.log.state;
   const { webhook, deadRoute } = record.options;
   // Only SQS takes a RedrivePolicy over. Set over REST, it would stop at its token's expiry.
   const deadToOutdated =
@@ -165,7 +165,7 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
     state,
     webhookGuard,
     runtime,
-  }: { state: CatalogFold; webhookGuard: AddressGuard; runtime: NodeRuntime },
+  }: { state: CatalogState; webhookGuard: AddressGuard; runtime: NodeRuntime },
   actor: Actor,
   defined: D,
   patch: Partial<GroupOptions>,
@@ -201,7 +201,7 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   return { ...defined, options: { ...defined.options, webhook: { ...webhook, ...setter } } };
 }
 
-function totalConcurrency({ queues, subscriptions }: CatalogFold): number {
+function totalConcurrency({ queues, subscriptions }: CatalogState): number {
   let total = 0;
   for (const { options } of [...queues.values(), ...subscriptions.values()]) {
     total += concurrencyOf(options.webhook);

@@ -71,11 +71,11 @@ const privateCache = new WeakMap<
  */
 function privateRecords(catalog: CatalogService, kind: Kind) {
   const records = catalog.records(kind);
-  const { highWatermark: version, fold } = catalog.runtime.catalog.log;
+  const { highWatermark: version, state } = catalog.runtime.catalog.log;
   if (privateCache.get(records)?.version !== version) {
     const found = records
       .sorted()
-      .filter((record) => withTopicPrivacy(fold, record).options.private);
+      .filter((record) => withTopicPrivacy(state, record).options.private);
     privateCache.set(records, { version, found });
   }
   return privateCache.get(records)!.found;

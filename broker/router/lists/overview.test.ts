@@ -464,7 +464,7 @@ test('why reports forgotten dedup ids until their window has ended, and only for
     // A small budget saves the test from sending a million messages.
     const dedupRule = { key: new Uint8Array(32), idsMax: 10 };
     for (const { log } of rig.runtime.queueRunners) {
-      log.fold.apply(0, { dedupRule });
+      log.state.apply(0, { dedupRule });
     }
     const sent = messages(11, { queue: 'busy' }).map((message) => ({
       ...message,

@@ -42,7 +42,7 @@ function rankersWith(queues: readonly Placed[]): Ranker[] {
     const groups = new Map(
       own.map(({ id, name, live }) => [id, { id, live, definition: { id, name } }]),
     );
-    const source = { log: { fold: { groups } } } as unknown as QuerySource;
+    const source = { log: { state: { groups } } } as unknown as QuerySource;
     return async (window) => rankQueues(source, { ...byDepth, ...window });
   });
 }

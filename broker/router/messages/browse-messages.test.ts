@@ -6,7 +6,7 @@ import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts
 
 const ann = { user: 'ann', admin: false };
 
-/** A store whose rows are pruned after the fold was consulted and before they are read. */
+/** A store whose rows are pruned after the state was consulted and before they are read. */
 class ForgetfulStorage extends MemoryStorageAdapter {
   readonly forgotten = new Set<number>();
 

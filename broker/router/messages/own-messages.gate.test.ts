@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freeAfterMs } from '../../auth/remove-user.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 import { isSentBy } from './own-messages.ts';
@@ -113,7 +113,7 @@ test("a new user of a freed name gets neither the old user's kept id nor a job t
   }));
 
 test('a message may seem 2 s older than its sender, and have any age in a queue that is younger than the sender', () => {
-  const catalog = new CatalogFold();
+  const catalog = new CatalogState();
   catalog.apply(5, { userDefined: { name: 'leo', createdAt: 10_000 } });
   const isLeos = (stream: number, sentAt: number) =>
     isSentBy(catalog, { user: 'leo', admin: false }, { stream, sender: 'leo', sentAt });

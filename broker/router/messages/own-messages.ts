@@ -1,7 +1,7 @@
 // Decides who the sender of a message is. A message stores only a name, and a freed name can have a
 // new user.
 import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
@@ -36,7 +36,7 @@ function earliestSend(user: UserRecord | undefined, stream: number): number {
  * their account.
  */
 export function isSentBy(
-  state: CatalogFold,
+  state: CatalogState,
   { user }: Actor,
   { stream, sender, sentAt }: SentMessage,
 ): boolean {
@@ -46,7 +46,7 @@ export function isSentBy(
 }
 
 /** Whether the sender of a message is not a deleted user whose name a new one has taken. */
-export const isSameAccount = (state: CatalogFold, sent: SentMessage): boolean =>
+export const isSameAccount = (state: CatalogState, sent: SentMessage): boolean =>
   isSentBy(state, { user: sent.sender, admin: false }, sent);
 
 /**

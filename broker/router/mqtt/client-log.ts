@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
 import { type ClientRecord, clientName, clientOf } from '../../core/mqtt/client-record.ts';
@@ -48,8 +48,8 @@ export class ClientLog {
     this.#topics = topics;
   }
 
-  get catalog(): CatalogFold {
-    return this.runtime.catalog.log.fold;
+  get catalog(): CatalogState {
+    return this.runtime.catalog.log.state;
   }
 
   /**

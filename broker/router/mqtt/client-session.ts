@@ -198,12 +198,12 @@ export class ClientSession {
    * returns false.
    */
   refresh(): boolean {
-    const { fold, highWatermark } = this.#host.log.runtime.catalog.log;
+    const { state, highWatermark } = this.#host.log.runtime.catalog.log;
     // The catalog is empty while a snapshot replaces it.
     if (this.#record === undefined || highWatermark <= Math.max(this.epoch, this.#record.version)) {
       return true;
     }
-    const record = fold.clients.get(this.name);
+    const record = state.clients.get(this.name);
     if (record?.epoch === this.epoch && record.isConnected) {
       const hasGrown = record.partitions.length > this.#record.partitions.length;
       this.#record = record;
@@ -252,8 +252,8 @@ export class ClientSession {
     onRefused?: OnRefused,
   ): Promise<void> {
     let added = wanted;
-    // The fold ignores the entry if the version has changed or a limit was reached meanwhile. The
-    // next round sees that.
+    // The state machine ignores the entry if the version has changed or a limit was reached
+    // meanwhile. The next round sees that.
     for (let round = 0; this.refresh(); round++) {
       using growth = this.#host.log.runtime.memory.definitions.hold(this.#record!.user, 0);
       added = added.filter(this.#admission(removed, growth, onRefused));

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { qos0Rules } from '../../core/mqtt/inboxes.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
@@ -72,7 +72,7 @@ async function messagesOf({ inboxes }: ClientSession) {
 }
 
 const linesOf = async (session: ClientSession) => (await messagesOf(session)).map(lineOf);
-const recordOf = ({ runtime }: RuntimeRig) => runtime.catalog.log.fold.clients.get('ann/lamp');
+const recordOf = ({ runtime }: RuntimeRig) => runtime.catalog.log.state.clients.get('ann/lamp');
 const countsOf = async (rig: RuntimeRig) => (await rig.router.sessions.counts([recordOf(rig)!]))[0];
 
 test('a session collects a message once, from its subscription until its unsubscription', () =>
@@ -199,8 +199,8 @@ test('with the setting, a session keeps QoS 0 only while its client is connected
     await setDropsAbsentQos0(rig, false);
     await publish(rig, ['home=kept'], { qos: 0 });
     assert.equal(await linesOf(await attach(rig)), ['home=acked', 'home=kept']);
-    const restored = new GroupFold();
-    restored.restore(rig.runtime.runner(after.inboxes[0]!.partition)!.log.fold.header(), []);
+    const restored = new DataPartitionState();
+    restored.restore(rig.runtime.runner(after.inboxes[0]!.partition)!.log.state.header(), []);
     assert.is(restored.inboxes.qos0Rule, qos0Rules.dropFirst);
   }));
 
@@ -222,7 +222,7 @@ test('a limit on the expiry also ends the sessions that were stored before it', 
     await attach(rig, { client: 'connected' });
     rig.router.sessions.log.expiryMsMax = 2_000;
     await passUntil(rig, 'the session has ended', () => recordOf(rig) === undefined);
-    assert.is(rig.runtime.catalog.log.fold.clients.size, 1);
+    assert.is(rig.runtime.catalog.log.state.clients.size, 1);
   }));
 
 test('a new connection takes over the session of its own user, and the old one can neither read nor ack', () =>
@@ -266,7 +266,7 @@ test('a PUBREL also ends the same packet id that a restarted device left open in
     const partition = (await rig.router.topics.get(ann, 'door')).partitions[0]!;
     await (await attach(rig)).release(1, (partition % 3) + 1);
     assert.is(
-      rig.runtime.runner(partition)!.log.fold.inboxes.bySession.get(old.id)!.incoming.size,
+      rig.runtime.runner(partition)!.log.state.inboxes.bySession.get(old.id)!.incoming.size,
       0,
     );
   }));
@@ -295,7 +295,7 @@ test('a will is published when its delay passes or its session expires, and an e
     }
     assert.is((await linesOf(reader)).length, 2);
     const sessions = () =>
-      rig.runtime.queueRunners.flatMap(({ log }) => [...log.fold.inboxes.bySession.keys()]);
+      rig.runtime.queueRunners.flatMap(({ log }) => [...log.state.inboxes.bySession.keys()]);
     await passUntil(rig, 'the removal of its inboxes', () => sessions().length === 1);
     assert.is(recordOf(rig), undefined);
   }));
@@ -321,7 +321,11 @@ test('messages outlive retention, pruning and a restart, which also publishes th
     await publish(rig, ['status/lamp=online']);
     const { log } = rig.runtime.runner(reader.inboxes[0]!.partition)!;
     const { logEnd } = log;
-    await passUntil(rig, 'pruning', () => log.floor > logEnd && log.fold.garbage.sharedEnded === 0);
+    await passUntil(
+      rig,
+      'pruning',
+      () => log.floor > logEnd && log.state.garbage.sharedEnded === 0,
+    );
   }, options);
   await withRuntime(async (rig) => {
     await passUntil(rig, 'the will', () => recordOf(rig)!.will === undefined);

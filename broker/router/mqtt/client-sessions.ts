@@ -283,11 +283,11 @@ export class ClientSessions implements SessionHost {
    * theirs.
    */
   #refresh(): void {
-    const { fold, highWatermark } = this.log.runtime.catalog.log;
+    const { state, highWatermark } = this.log.runtime.catalog.log;
     if (this.#compared === highWatermark - 1) {
       return;
     }
-    const isUnchanged = fold.clientChanges.since(this.#compared)?.length === 0;
+    const isUnchanged = state.clientChanges.since(this.#compared)?.length === 0;
     this.#compared = highWatermark - 1;
     if (!isUnchanged) {
       for (const session of this.#byEpoch.values()) {

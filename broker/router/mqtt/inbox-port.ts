@@ -155,9 +155,9 @@ export class InboxPort {
     const entry = Entry.decode(bytes);
     const { stream, address, dueAt } = entry.message!;
     const stored = storedMessage(this.partition, offset, entry);
-    const { fold, highWatermark } = this.#runtime.catalog.log;
+    const { state, highWatermark } = this.#runtime.catalog.log;
     const isPrivate = address !== stored.address;
-    const topic = fold.topicById(stream!);
+    const topic = state.topicById(stream!);
     // Permissions cannot be checked before this node knows that the topic was created or adopted as
     // private.
     if (isPrivate && (stream! >= highWatermark || topic?.options.private === false)) {

@@ -1,4 +1,4 @@
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { clientName } from '../../core/mqtt/client-record.ts';
 
 /** The most devices, and the most credentials, that a node remembers. */
@@ -30,12 +30,12 @@ function remember(map: Map<string, string>, key: string, value: string): void {
  * memory. Its results are for diagnosis, and must give no access.
  */
 export class KnownDevices {
-  readonly #source: { readonly state: CatalogFold };
+  readonly #source: { readonly state: CatalogState };
   readonly #usersByCredential = new Map<string, string>();
   readonly #hostsByName = new Map<string, string>();
   #hasStoredTokens = false;
 
-  constructor(source: { readonly state: CatalogFold }) {
+  constructor(source: { readonly state: CatalogState }) {
     this.#source = source;
   }
 

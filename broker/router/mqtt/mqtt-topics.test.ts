@@ -76,7 +76,7 @@ test('a refused message affects no other, and creates no topic', () =>
     );
     rig.router.mqttTopics.createsTopics = false;
     assert.equal(await publish(rig, ['a=1', 'home=3']), ['topic_not_found', 'ok']);
-    assert.is(rig.runtime.catalog.log.fold.topics.size, 2);
+    assert.is(rig.runtime.catalog.log.state.topics.size, 2);
   }));
 
 test('a batch whose response is lost is stored once', () =>
@@ -174,7 +174,7 @@ test('a topic with more partitions replaces an automatic one only while that is 
 
 test('an automatic topic without messages, retained messages and subscriptions is removed after a day', () =>
   withRuntime(async (rig) => {
-    const { topics } = rig.runtime.catalog.log.fold;
+    const { topics } = rig.runtime.catalog.log.state;
     await rig.router.topics.create(ann, 'owned', {});
     await publish(rig, ['read=1', 'idle=1']);
     await publish(rig, ['retaining=1'], { retain: true });
@@ -194,7 +194,7 @@ test('a publish to the name of a queue goes to a topic, and the owner can still 
     await publish(rig, ['jobs=1']);
     assert.is((await rig.router.getQueue(ben, 'jobs')).counts.accepted, 0);
     assert.equal(
-      [ben, ann].map((user) => mayShare(rig.runtime.catalog.log.fold, user, 'jobs')),
+      [ben, ann].map((user) => mayShare(rig.runtime.catalog.log.state, user, 'jobs')),
       [true, false],
     );
   }));
@@ -309,7 +309,7 @@ test('an interrupted deletion of a topic delays only the messages of that topic'
     await rig.runtime.sharedCatalog.append({ topicDefined });
     await rig.runtime.definitions.catchUp();
     await rig.router.topics.create(ann, 'home', { partitions: rig.runtime.cluster.partitions });
-    const { id, catalogOffset } = rig.runtime.catalog.log.fold.topics.get('idle')!;
+    const { id, catalogOffset } = rig.runtime.catalog.log.state.topics.get('idle')!;
     await (await runnerOf(rig, 'idle')).request({
       type: 'seal',
       group: id,

@@ -28,7 +28,7 @@ export class RouteUpdates {
 
   tick(): void {
     const { isServing, log } = this.#log.runtime.catalog;
-    if (!isServing || log.fold.featureLevel < teamsFeatureLevel) {
+    if (!isServing || log.state.featureLevel < teamsFeatureLevel) {
       return;
     }
     if (this.#pass === undefined) {
@@ -36,7 +36,7 @@ export class RouteUpdates {
         return;
       }
       this.#passFrom = log.highWatermark;
-      this.#pass = log.fold.clients.values();
+      this.#pass = log.state.clients.values();
     }
     for (let work = 0; work < filtersPerTick && this.#pass !== undefined; ) {
       const { value: record } = this.#pass.next();
@@ -44,7 +44,7 @@ export class RouteUpdates {
         this.#pass = undefined;
       } else {
         work +=
-          this.#compared.get(record) === log.fold.permissionsVersion
+          this.#compared.get(record) === log.state.permissionsVersion
             ? 0.1
             : this.#update(record) + 1;
       }

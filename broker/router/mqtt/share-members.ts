@@ -1,7 +1,7 @@
 // Finds the subscription behind an MQTT `$share` filter, and the clients that are its members.
 import { createHash } from 'node:crypto';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
@@ -32,7 +32,7 @@ const keyIn = ({ name }: SubscriptionRecord): string =>
 
 /** The subscription that the broker has created for a valid `$share` filter. */
 export function createdFor(
-  { subscriptions }: CatalogFold,
+  { subscriptions }: CatalogState,
   share: string,
 ): SubscriptionRecord | undefined {
   const key = keyOf(share);
@@ -47,7 +47,7 @@ export function createdFor(
 
 /** A user's subscription that has the name and the filter of a `$share` group. */
 export function namesakeOf(
-  { subscriptions }: CatalogFold,
+  { subscriptions }: CatalogState,
   share: string,
 ): SubscriptionRecord | undefined {
   const { group, filter } = parseShare(share)!;
@@ -61,7 +61,7 @@ export function namesakeOf(
  * from it.
  */
 export function joinedBy(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   actor: Actor,
   share: string,
 ): SubscriptionRecord | undefined {
@@ -94,7 +94,7 @@ export interface Member {
 export type Members = ReadonlyMap<string, readonly Member[]>;
 
 /** The members that have a stored session. */
-export function membersInSessions({ clients }: CatalogFold): Members {
+export function membersInSessions({ clients }: CatalogState): Members {
   const all = [...clients.values()].flatMap(({ user, token, filters }) =>
     filters.flatMap(({ filter: share }) =>
       parseShare(share) ? { share, user, token: token ?? undefined } : [],
@@ -110,7 +110,7 @@ export function membersInSessions({ clients }: CatalogFold): Members {
 
 /** Selects the members of a subscription that the broker has created. */
 export function membersOf(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   record: SubscriptionRecord,
   ...sources: Members[]
 ): Member[] {

@@ -1,7 +1,7 @@
 // Decides whether a token may take over an MQTT session of its user.
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import { covers, patternLevels } from '../../core/catalog/address-grants.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { type Actor, hasPermission, may } from '../../core/catalog/may.ts';
 import { toMqttFilter } from '../../core/catalog/readers.ts';
 import { coreFilters, evenPrivate } from '../../core/routing/filter.ts';
@@ -28,7 +28,7 @@ export function claimantOf({ user, scope, token }: Actor, client: string): Actor
 }
 
 export function mayTakeOver(
-  catalog: CatalogFold,
+  catalog: CatalogState,
   topics: TopicPermissions,
   claimant: Actor,
   held: Holdings,

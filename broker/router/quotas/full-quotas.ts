@@ -83,7 +83,7 @@ export class FullQuotas {
   /** Takes the result of a count: the users whose quota is full, each with the largest use. */
   update(full: ReadonlyMap<string, StoredBytesUse | undefined>): void {
     const { catalog, events, now, steadyNow } = this.#runtime;
-    const { byteLimits } = catalog.log.fold.quotaIndex;
+    const { byteLimits } = catalog.log.state.quotaIndex;
     this.users = new Set(full.keys());
     // All nodes count the same bytes, so they share one event.
     const occurrence = (user: string, limit: number) =>
@@ -131,10 +131,10 @@ export class FullQuotas {
    * The refusal of a message at a full quota. Every sender reads it, so it names nothing private.
    */
   refusal(user: string): Refused {
-    const { fold } = this.#runtime.catalog.log;
+    const { state } = this.#runtime.catalog.log;
     const { max, filler } = this.describe(
       user,
-      (record) => !withTopicPrivacy(fold, record).options.private,
+      (record) => !withTopicPrivacy(state, record).options.private,
     )!;
     return quotaRefusal(user, 'maxBytes', max, filler);
   }

@@ -2,7 +2,7 @@ import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/featur
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { payerOf, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
 import { quotaRefusal, type UserSummary, userView } from '../../core/catalog/quotas.ts';
@@ -233,7 +233,7 @@ const bytesIn = (parts: readonly { readonly bytes: number }[]) =>
 /**
  * The user whom a partition's payer stands for. Sessions count once every node knows of that rule.
  */
-function userOf(state: CatalogFold, payer: Payer): string {
+function userOf(state: CatalogState, payer: Payer): string {
   if (typeof payer === 'string') {
     return payer;
   }
@@ -250,7 +250,7 @@ function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
 }
 
 /** Sums a user's parts for each kind of bytes. The largest sum comes first. */
-function usesOf(state: CatalogFold, parts: readonly StoredPart[]): StoredBytesUse[] {
+function usesOf(state: CatalogState, parts: readonly StoredPart[]): StoredBytesUse[] {
   const known = parts.filter(({ largest }) => largest.bytes > 0);
   const uses = [...Map.groupBy(known, ({ stored }) => stored)].flatMap(([stored, ofKind]) => {
     const byId = Map.groupBy(

@@ -57,7 +57,7 @@ export function limitedQueue({ router, runtime, clock }: RuntimeRig, kind: Consu
   function isAtRest(): boolean {
     const runners = [1, 2, 3].map((partition) => runtime.runner(partition)!);
     const [dispatcher] = runners.flatMap(({ log, machine }) =>
-      [...log.fold.groups.keys()].flatMap((id) => machine!.dispatcher(id) ?? []),
+      [...log.state.groups.keys()].flatMap((id) => machine!.dispatcher(id) ?? []),
     );
     const asking = workers.filter(({ isAsking }) => isAsking).length;
     return !dispatcher?.isReading && (dispatcher?.waiters.size ?? 0) === asking;

@@ -542,9 +542,9 @@ class PartitionTail {
   async #read(): Promise<LivePage> {
     const page = await this.#ask();
     const messages = page.rows.map((row) => liveMessage(this.#port.partition, row));
-    const { fold, highWatermark } = this.#runtime.catalog.log;
+    const { state, highWatermark } = this.#runtime.catalog.log;
     const isNew = ({ privateTopic: id }: LiveMessage) =>
-      id > 0 && (id >= highWatermark || fold.topicById(id)?.automatic);
+      id > 0 && (id >= highWatermark || state.topicById(id)?.automatic);
     if (messages.some(isNew)) {
       await this.#runtime.sharedCatalog.catchUp();
     }

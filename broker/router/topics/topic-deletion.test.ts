@@ -17,7 +17,7 @@ const tokenOf = (actor: Actor, pattern = '*'): Actor => ({
 const all = { withSubscriptions: true };
 const failureOf = (call: Promise<unknown>) => call.catch((error) => error) as Promise<BrokerError>;
 const namesIn = ({ runtime }: RuntimeRig): string => {
-  const { topics, subscriptions } = runtime.catalog.log.fold;
+  const { topics, subscriptions } = runtime.catalog.log.state;
   return [...topics.values(), ...subscriptions.values()].map(({ name }) => name).join(' ');
 };
 

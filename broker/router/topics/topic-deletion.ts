@@ -5,7 +5,7 @@ import {
   teamsFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
@@ -86,14 +86,14 @@ export function deleteTopic(
  * The subscriptions that prevent the plain deletion of a topic. A subscription does not if it
  * serves `$share`, or if its owner has lost the permission to read.
  */
-function protectorsOf(state: CatalogFold, topic: TopicRecord): SubscriptionRecord[] {
+function protectorsOf(state: CatalogState, topic: TopicRecord): SubscriptionRecord[] {
   return state.subscriptions
     .withKey(topic.name)
     .filter((reader) => !isInternalUser(reader.owner) && ownerMayRead(state, reader, topic));
 }
 
 /** Throws if the topic or one of its subscriptions is newer than the preview that gave `asOf`. */
-function mustBeAsPreviewed(state: CatalogFold, topic: TopicRecord, asOf: number): void {
+function mustBeAsPreviewed(state: CatalogState, topic: TopicRecord, asOf: number): void {
   if (topic.id > asOf) {
     const detail = 'It was deleted meanwhile. The new topic of this name was not deleted.';
     throw new BrokerError('topic_not_found', { detail });
@@ -106,7 +106,7 @@ function mustBeAsPreviewed(state: CatalogFold, topic: TopicRecord, asOf: number)
 
 /** Says why the actor may not use `withSubscriptions`. Undefined if the actor may. */
 function refusalOfOption(
-  state: CatalogFold,
+  state: CatalogState,
   actor: Actor,
   topic: TopicRecord,
   protectors: readonly SubscriptionRecord[],
@@ -125,7 +125,7 @@ function refusalOfOption(
 
 /** Throws if a subscription protects the topic, unless the actor wants to delete it and may. */
 function mustBeDeletable(
-  state: CatalogFold,
+  state: CatalogState,
   actor: Actor,
   topic: TopicRecord,
   withSubscriptions: boolean,

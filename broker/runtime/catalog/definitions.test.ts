@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import type { InputOf, ReplyValue } from '../../core/partition/partition-input.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
@@ -18,11 +18,11 @@ class Rig {
   readonly clock = new TestClock();
   readonly definitions: Definitions;
   readonly asked: Omit<InputOf<'applyDefinitions'>, 'id'>[] = [];
-  readonly #catalog = { fold: new CatalogFold(), highWatermark: 0 };
+  readonly #catalog = { state: new CatalogState(), highWatermark: 0 };
   readonly #runner = {
     partition: 1,
     machine: {} as object | undefined,
-    log: { fold: new GroupFold() },
+    log: { state: new DataPartitionState() },
   };
   readonly #callbacks: ((value: ReplyValue) => void)[] = [];
   #offset = 0;
@@ -44,13 +44,13 @@ class Rig {
 
   /** How far an earlier leader has followed the catalog. */
   set catalogApplied(upTo: number) {
-    this.#runner.log.fold.catalogApplied = upTo;
+    this.#runner.log.state.catalogApplied = upTo;
   }
 
   /** Appends a new queue to the catalog. */
   create(): void {
     const groupDefined = { name: `q${this.#catalog.highWatermark}`, options: defaultGroupOptions };
-    this.#catalog.fold.apply(
+    this.#catalog.state.apply(
       this.#catalog.highWatermark++,
       this.#catalog.highWatermark === 1 ? { epochStart: {} } : { groupDefined },
     );
@@ -60,14 +60,14 @@ class Rig {
   /** Responds to the oldest call, and applies what it wrote. */
   async respond(refused?: 'storage_full'): Promise<void> {
     const input = this.asked.shift()!;
-    const { fold } = this.#runner.log;
+    const { state } = this.#runner.log;
     for (const [index, change] of refused ? [] : input.changes.entries()) {
       const catalogApplied = index === input.changes.length - 1 ? input.upTo : 0;
       assert.is(change.type, 'define');
       if (change.type !== 'define') {
         continue;
       }
-      fold.apply(this.#offset++, {
+      state.apply(this.#offset++, {
         groupDefined: {
           ...change.definition,
           fill: null,

@@ -119,7 +119,7 @@ export class Definitions {
       throw new BrokerError('partition_unavailable');
     }
     const { compared } = this.#followingOf(runner);
-    return Math.max(compared, runner.log.fold.catalogApplied);
+    return Math.max(compared, runner.log.state.catalogApplied);
   }
 
   /**
@@ -138,7 +138,7 @@ export class Definitions {
     const target = {
       partition: runner.partition,
       partitions: this.#partitions(),
-      fold: runner.log.fold,
+      state: runner.log.state,
     };
     const next = definitionChanges(this.#hosted.catalog.log, {
       ...target,

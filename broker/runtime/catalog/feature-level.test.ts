@@ -2,21 +2,21 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { withRuntime } from '../test/with-runtime.ts';
 import { FeatureLevel, type LevelNode } from './feature-level.ts';
 
 /** The catalog's leader in a cluster at level 1. `done` lists its writes in order. */
 function leaderAmong(offers: Record<string, number | undefined>) {
-  const fold = new CatalogFold();
-  fold.apply(1, { signingKeyDefined: { id: 'key' } });
+  const state = new CatalogState();
+  state.apply(1, { signingKeyDefined: { id: 'key' } });
   const done: string[] = [];
   const node: LevelNode = {
-    catalog: { isServing: true, log: { fold } },
+    catalog: { isServing: true, log: { state } },
     sharedCatalog: {
       catchUp: async () => {},
       async append(entry) {
-        fold.apply(2, entry);
+        state.apply(2, entry);
         return done.push(`append ${entry.featureLevelRaised?.level}`);
       },
     },
@@ -26,7 +26,7 @@ function leaderAmong(offers: Record<string, number | undefined>) {
     },
     events: { record: (code) => void done.push(code) },
   };
-  return { level: new FeatureLevel(node, 2), node, fold, offers, done };
+  return { level: new FeatureLevel(node, 2), node, state, offers, done };
 }
 
 test('the level rises once, to the lowest offer, after older nodes are fenced out', async () => {
@@ -61,15 +61,15 @@ test('the level stays while the fence cannot be written', async () => {
 });
 
 test('a node whose catalog is behind catches up before it refuses a feature', async () => {
-  const { level, node, fold, done } = leaderAmong({ n1: 2, n2: undefined });
-  node.sharedCatalog.catchUp = async () => fold.apply(2, { featureLevelRaised: { level: 2 } });
+  const { level, node, state, done } = leaderAmong({ n1: 2, n2: undefined });
+  node.sharedCatalog.catchUp = async () => state.apply(2, { featureLevelRaised: { level: 2 } });
   await level.ensure(2);
   assert.equal(done, []);
 });
 
 test('a store that brings its level into a new cluster fences older nodes out', async () => {
-  const { level, fold, done } = leaderAmong({ n1: 2, n2: 1 });
-  fold.apply(2, { featureLevelRaised: { level: 2 } });
+  const { level, state, done } = leaderAmong({ n1: 2, n2: 1 });
+  state.apply(2, { featureLevelRaised: { level: 2 } });
   await level.tick(0);
   assert.equal(done, ['fence 2']);
 });

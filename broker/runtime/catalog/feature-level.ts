@@ -1,7 +1,7 @@
 import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Membership } from '../membership/membership.ts';
@@ -10,7 +10,7 @@ import type { Membership } from '../membership/membership.ts';
 const retryMs = 1_000;
 
 export interface LevelNode {
-  readonly catalog: { readonly isServing: boolean; readonly log: { readonly fold: CatalogFold } };
+  readonly catalog: { readonly isServing: boolean; readonly log: { readonly state: CatalogState } };
   readonly sharedCatalog: { append(entry: IEntry): Promise<number>; catchUp(): Promise<void> };
   readonly membership: Pick<Membership, 'featureLevels' | 'fenceOlderNodes'>;
   readonly events: Pick<EventLog, 'record'>;
@@ -45,7 +45,7 @@ export class FeatureLevel {
    * too high.
    */
   get current(): number {
-    return this.#node.catalog.log.fold.featureLevel;
+    return this.#node.catalog.log.state.featureLevel;
   }
 
   /**
@@ -100,9 +100,9 @@ export class FeatureLevel {
       this.current,
       Math.min(...[...offers.values()].map((offer = 0) => offer)),
     );
-    // The fence comes first: an older node that starts later could fold data partitions before its
-    // catalog shows the level. A single node that becomes a cluster has the level already, and
-    // still needs the fence.
+    // The fence comes first: an older node that starts later could apply the entries of data
+    // partitions before its catalog shows the level. A single node that becomes a cluster has the
+    // level already, and still needs the fence.
     if (level > this.#fenced) {
       await membership.fenceOlderNodes(level);
     }
@@ -111,7 +111,7 @@ export class FeatureLevel {
       return offers;
     }
     // A cluster creates its signing key when it first serves. Its first level is no news.
-    const isNewCluster = catalog.log.fold.signingKeys().length === 0;
+    const isNewCluster = catalog.log.state.signingKeys().length === 0;
     await sharedCatalog.append({ featureLevelRaised: { level } });
     if (!isNewCluster) {
       events.record('feature_level_raised', { featureLevel: level }, String(level));

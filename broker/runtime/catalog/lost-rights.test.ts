@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { LeaseRevoker } from './lost-rights.ts';
@@ -22,9 +22,9 @@ async function withHolder(
     changes: () => number;
   }) => Promise<void>,
 ): Promise<void> {
-  const fold = new CatalogFold();
+  const state = new CatalogState();
   let offset = 0;
-  const apply = (entry: IEntry) => fold.apply(offset++, entry);
+  const apply = (entry: IEntry) => state.apply(offset++, entry);
   for (const entry of [
     { epochStart: {} },
     { groupDefined: queue },
@@ -50,7 +50,7 @@ async function withHolder(
     }
   };
   const revoker = new LeaseRevoker({
-    catalog: { log: { fold } },
+    catalog: { log: { state } },
     sharedCatalog: { catchUp },
   } as never);
   let changes = 0;

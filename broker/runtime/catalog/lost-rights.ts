@@ -1,4 +1,4 @@
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { hasOtherToken, maySettle } from '../../core/catalog/resource-access.ts';
 import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
@@ -47,8 +47,8 @@ export class LeaseRevoker {
     }
   }
 
-  get #catalog(): CatalogFold {
-    return this.#node.catalog.log.fold;
+  get #catalog(): CatalogState {
+    return this.#node.catalog.log.state;
   }
 
   /**

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { OldSeals } from './old-seals.ts';
@@ -17,14 +17,14 @@ const options = { ...defaultGroupOptions, leaseMs: 7_000 };
  */
 class Rig {
   readonly appended: IEntry[] = [];
-  readonly catalog = new CatalogFold();
-  readonly runner = { isServing: true, log: { fold: new GroupFold() } };
+  readonly catalog = new CatalogState();
+  readonly runner = { isServing: true, log: { state: new DataPartitionState() } };
   readonly #pendingAppends: PromiseWithResolvers<number>[] = [];
   readonly #seals: OldSeals;
   #offset = 0;
 
   constructor() {
-    const hosted = { catalog: { log: { fold: this.catalog } }, data: [this.runner] };
+    const hosted = { catalog: { log: { state: this.catalog } }, data: [this.runner] };
     this.#seals = new OldSeals(hosted as unknown as HostedPartitions, (entry) => {
       this.appended.push(entry);
       const response = Promise.withResolvers<number>();
@@ -33,9 +33,9 @@ class Rig {
     });
     this.inCatalog({ epochStart: {} });
     this.inCatalog({ groupDefined: { name: 'orders', owner: 'ann', options, createdAt: 5 } });
-    const { fold } = this.runner.log;
-    fold.apply(0, { groupDefined: { id: queue, name: 'orders', options, catalogOffset: 1 } });
-    fold.apply(1, { timestamp: sealedAt, groupSealed: { group: queue, definedAt: 1 } });
+    const { state } = this.runner.log;
+    state.apply(0, { groupDefined: { id: queue, name: 'orders', options, catalogOffset: 1 } });
+    state.apply(1, { timestamp: sealedAt, groupSealed: { group: queue, definedAt: 1 } });
   }
 
   /** Applies an entry to the local catalog. */

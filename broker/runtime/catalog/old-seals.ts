@@ -41,7 +41,7 @@ export class OldSeals {
     this.#checkAt = steadyNow + checkIntervalMs;
     for (const { isServing, log } of this.#hosted.data) {
       if (isServing) {
-        for (const group of log.fold.sealed) {
+        for (const group of log.state.sealed) {
           this.#check(group, now);
         }
       }
@@ -52,7 +52,7 @@ export class OldSeals {
     if (seal === undefined || now - seal.at < sealMs || this.#ending.has(id)) {
       return;
     }
-    const record = this.#hosted.catalog.log.fold.groupById(id);
+    const record = this.#hosted.catalog.log.state.groupById(id);
     // The queue was removed or changed, which ends the seal anyway. Or this node's catalog is
     // behind, and a later tick checks again.
     if (record?.catalogOffset !== seal.definedAt) {

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 
@@ -65,12 +65,12 @@ export class UnusedTopics {
     return isRemoved;
   }
 
-  get #catalog(): CatalogFold {
-    return this.#node.catalog.log.fold;
+  get #catalog(): CatalogState {
+    return this.#node.catalog.log.state;
   }
 
   async #removeIdle(runner: QueueRunner): Promise<void> {
-    const { topics, retained } = runner.log.fold;
+    const { topics, retained } = runner.log.state;
     for (const { id, definition, hasMessages, usedAt, isSealed } of topics.values()) {
       if (hasMessages || retained.count(id) > 0) {
         continue;

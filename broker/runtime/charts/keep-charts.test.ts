@@ -74,7 +74,7 @@ test('a node starts with a damaged file, or with the file of another store', () 
 test('the replicas of a lane ask their leaders for the history one at a time, once a leader is known', async () => {
   const asked: number[] = [];
   const open = { now: 0, most: 0 };
-  const fold = { adopt: (_end: number, fetch: () => Promise<unknown>) => fetch() };
+  const state = { adopt: (_end: number, fetch: () => Promise<unknown>) => fetch() };
   const askLeader = async (partition: number) => {
     const isFirst = asked.push(partition) === 1;
     open.most = Math.max(open.most, ++open.now);
@@ -94,12 +94,12 @@ test('the replicas of a lane ask their leaders for the history one at a time, on
   const leaderless = new Set([2]);
   const leaders = { of: (partition: number) => (leaderless.delete(partition) ? undefined : 'n2') };
   const runtime = {
-    runner: () => ({ log: { fold } }),
+    runner: () => ({ log: { state } }),
     membership: { calls: { askLeader }, leaders },
     after,
   };
   const fetchCharts = chartsFetcher(runtime as never, new AbortController().signal, 1);
-  await Promise.all([1, 2, 3].map((partition) => fetchCharts(partition, fold as never)));
+  await Promise.all([1, 2, 3].map((partition) => fetchCharts(partition, state as never)));
   assert.equal([asked, open.most], [[1, 3, 1, 2], 1]);
 });
 

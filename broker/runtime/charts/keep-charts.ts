@@ -7,10 +7,10 @@ import { chartCopyQuery } from '../queries/carried-queries.ts';
 import type { QueryResults } from '../queries/partition-query.ts';
 import { type Clock, sleep, withinTime } from '../time/clock.ts';
 import {
+  ChartedPartitionState,
   decodeCharts,
   encodeCharts,
   type PartitionCharts,
-  RecordingFold,
 } from './partition-charts.ts';
 import { bytesOf, halve } from './series.ts';
 
@@ -34,16 +34,16 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
     .catch(() => new Map<string, Uint8Array>());
   // A node of a cluster may load a replica before its catalog.
   const clusterId = () => (runtime.membership.clusterIdentity ?? runtime.cluster)?.id;
-  const folds = new Map<string, RecordingFold>();
+  const states = new Map<string, ChartedPartitionState>();
   const closed = new AbortController();
-  const allCharts = () => Array.from(folds.values(), ({ charts }) => charts);
+  const allCharts = () => Array.from(states.values(), ({ charts }) => charts);
   const keyOf = (partition: number) => `${clusterId()} ${partition}`;
 
   /** Drops the chart data of the replicas that have moved away. */
   const dropRetired = () => {
     const hosted = new Set(runtime.queueRunners.map(({ partition }) => keyOf(partition)));
-    for (const key of [...folds.keys(), ...saved.keys()].filter((one) => !hosted.has(one))) {
-      folds.delete(key);
+    for (const key of [...states.keys(), ...saved.keys()].filter((one) => !hosted.has(one))) {
+      states.delete(key);
       saved.delete(key);
     }
   };
@@ -53,8 +53,8 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
       dropRetired();
     }
     if (clock.doubtMs === 0) {
-      for (const fold of folds.values()) {
-        fold.trimCharts(clock.now());
+      for (const state of states.values()) {
+        state.trimCharts(clock.now());
       }
     }
     while (!closed.signal.aborted && shortenLargest(allCharts())) {
@@ -66,7 +66,7 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
 
   const partitionLoaded = (partition: number): void => {
     const log = runtime.runner(partition)?.log;
-    if (!(log?.fold instanceof RecordingFold)) {
+    if (!(log?.state instanceof ChartedPartitionState)) {
       return;
     }
     const key = keyOf(partition);
@@ -75,16 +75,16 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
     const fits =
       charts !== undefined && charts.end >= log.highWatermark && charts.end <= log.logEnd;
     if (fits) {
-      log.fold.charts = charts;
+      log.state.charts = charts;
     }
     // After a crash the file would be outdated.
     removed ??= rm(file, { force: true }).catch(() => {});
     saved.delete(key);
-    folds.set(key, log.fold);
+    states.set(key, log.state);
     // Without a checkpoint the replica replays, and so counts, the whole log.
     const isWhole = fits || log.highWatermark === 0;
     if (!isWhole && !runtime.membership.isAlone) {
-      void fetchCharts(partition, log.fold);
+      void fetchCharts(partition, log.state);
     }
   };
   runtime.addHooks({ partitionLoaded });
@@ -98,7 +98,7 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
     await removed;
     // A start that failed early has not loaded all replicas.
     const copies = new Map([...saved].filter(([key]) => key.startsWith(`${clusterId()} `)));
-    for (const [key, { charts }] of folds) {
+    for (const [key, { charts }] of states) {
       copies.set(key, encodeCharts({ ...charts, stoppedAt: charts.stoppedAt ?? clock.now() }));
     }
     await writeFile(`${file}.new`, serialize(copies), { mode: 0o600 })
@@ -133,9 +133,9 @@ export function shortenLargest(
 export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes = 40) {
   const lastAttempts = new Map<number, Promise<unknown>>();
   /** Asks once. Resolves with whether the replica needs no further attempt. */
-  const ask = async (partition: number, fold: RecordingFold): Promise<boolean> => {
+  const ask = async (partition: number, state: ChartedPartitionState): Promise<boolean> => {
     const runner = runtime.runner(partition);
-    if (signal.aborted || runner?.isServing || runner?.log.fold !== fold) {
+    if (signal.aborted || runner?.isServing || runner?.log.state !== state) {
       return true;
     }
     // A call without a known leader would ask the coordinator, which is busy while a cluster
@@ -145,7 +145,7 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
     }
     const call = { type: 'query', partition, query: chartCopyQuery } as const;
     let result: QueryResults['totals'] | undefined;
-    await fold.adopt(runner.log.highWatermark, async () => {
+    await state.adopt(runner.log.highWatermark, async () => {
       const asked = runtime.membership.calls.askLeader(partition, call) as Promise<
         QueryResults['totals']
       >;
@@ -156,10 +156,10 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
     });
     return result !== undefined;
   };
-  return async (partition: number, fold: RecordingFold): Promise<void> => {
+  return async (partition: number, state: ChartedPartitionState): Promise<void> => {
     for (let times = 0; times < asking.times; times++) {
       const earlier = lastAttempts.get(partition % lanes);
-      const attempt = earlier?.then(() => ask(partition, fold)) ?? ask(partition, fold);
+      const attempt = earlier?.then(() => ask(partition, state)) ?? ask(partition, state);
       lastAttempts.set(partition % lanes, attempt);
       if (await attempt) {
         return;

@@ -4,13 +4,13 @@ import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { shortenLargest } from './keep-charts.ts';
-import { decodeCharts, encodeCharts, RecordingFold } from './partition-charts.ts';
+import { ChartedPartitionState, decodeCharts, encodeCharts } from './partition-charts.ts';
 import { chartPart } from './read-charts.ts';
 import { addFailure } from './series.ts';
 
 const start = 1_800_000_000;
 
-/** A log with the queue 1, which any number of folds can apply. */
+/** A log with the queue 1, which any number of partition states can apply. */
 class Log {
   readonly entries: IEntry[] = [
     { timestamp: start * 1000, groupDefined: { id: 1, name: 'q', options: {} } },
@@ -28,17 +28,21 @@ class Log {
     this.entries.push({ timestamp: second * 1000, settled });
   }
 
-  applyTo(fold: RecordingFold, from = 0, until = this.entries.length): RecordingFold {
+  applyTo(
+    state: ChartedPartitionState,
+    from = 0,
+    until = this.entries.length,
+  ): ChartedPartitionState {
     for (let offset = from; offset < until; offset++) {
-      fold.apply(offset, this.entries[offset]!);
+      state.apply(offset, this.entries[offset]!);
     }
-    return fold;
+    return state;
   }
 }
 
-const read = (fold: RecordingFold, seconds: number) =>
+const read = (state: ChartedPartitionState, seconds: number) =>
   chartPart(
-    fold,
+    state,
     { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 },
     Number.POSITIVE_INFINITY,
   )!;
@@ -57,7 +61,7 @@ test('after two days of random traffic, every step of every period has the exact
     log[isSend ? 'send' : 'ack'](second);
     events.push({ second, isSend });
   }
-  const fold = log.applyTo(new RecordingFold());
+  const state = log.applyTo(new ChartedPartitionState());
   for (const { steps, stepSeconds } of Object.values(chartSpans)) {
     const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
     const before = (second: number, isSend: boolean) =>
@@ -73,22 +77,22 @@ test('after two days of random traffic, every step of every period has the exact
         backlog,
         done,
         in: sent,
-      } = chartPart(fold, { id, from, until, stepSeconds }, until * 1000)!;
+      } = chartPart(state, { id, from, until, stepSeconds }, until * 1000)!;
       assert.equal({ backlog, in: sent, done }, expected);
     }
   }
-  assert.ok(fold.charts.byId.get(1)!.packed.length < 3_000);
+  assert.ok(state.charts.byId.get(1)!.packed.length < 3_000);
 });
 
 test('a queue that has not changed for a day stores nothing, and its backlog is still drawn', () => {
   const log = new Log();
   log.send(start);
-  const fold = log.applyTo(new RecordingFold());
+  const state = log.applyTo(new ChartedPartitionState());
   const until = start + 90_000;
-  fold.trimCharts(until * 1000);
-  assert.is(fold.charts.byId.size, 0);
+  state.trimCharts(until * 1000);
+  assert.is(state.charts.byId.size, 0);
   assert.equal(
-    chartPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog,
+    chartPart(state, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog,
     [1, 1],
   );
 });
@@ -96,11 +100,11 @@ test('a queue that has not changed for a day stores nothing, and its backlog is 
 test('a busy queue forgets an error a day after it last occurred', () => {
   const log = new Log();
   log.send(start + 90_000);
-  const fold = log.applyTo(new RecordingFold());
-  const series = fold.charts.byId.get(1)!;
+  const state = log.applyTo(new ChartedPartitionState());
+  const series = state.charts.byId.get(1)!;
   addFailure(series, 'no account for ana@example.com', start * 1000);
   addFailure(series, 'timeout', (start + 80_000) * 1000);
-  fold.trimCharts((start + 90_000) * 1000);
+  state.trimCharts((start + 90_000) * 1000);
   assert.equal(
     series.causes.map(({ error }) => error),
     ['timeout'],
@@ -113,15 +117,15 @@ test('a history that is too large loses its oldest time as a gap, and its sums s
   for (let second = start; second < until - 77; second += until - second < 300 ? 1 : 29) {
     log.send(second);
   }
-  const fold = log.applyTo(new RecordingFold());
+  const state = log.applyTo(new ChartedPartitionState());
   const parts = (selection: object) =>
     Object.values(chartSpans).map(({ steps, stepSeconds }) => {
       const period = { from: until - steps * stepSeconds, until, stepSeconds };
-      return chartPart(fold, { ...selection, ...period }, until * 1000)!;
+      return chartPart(state, { ...selection, ...period }, until * 1000)!;
     });
   const whole = parts({ id: 1 });
-  assert.not.ok(shortenLargest([fold.charts], 10_000));
-  for (let round = 1; shortenLargest([fold.charts], 0); round++) {
+  assert.not.ok(shortenLargest([state.charts], 10_000));
+  for (let round = 1; shortenLargest([state.charts], 0); round++) {
     assert.is(parts({ id: 1 })[2]!.in[0], null);
     // After four rounds, the chart data begins inside a step of the day.
     for (const name of round <= 4 ? (['backlog', 'in'] as const) : (['backlog'] as const)) {
@@ -136,7 +140,7 @@ test('a history that is too large loses its oldest time as a gap, and its sums s
     }
     assert.not.ok(parts({ hidden: [1] }).some((part) => part.in.some(Boolean)));
   }
-  assert.is(fold.charts.byId.size, 0);
+  assert.is(state.charts.byId.size, 0);
 });
 
 test("a replica that takes over the leader's history counts each entry once, whether it is ahead or behind", async () => {
@@ -145,15 +149,15 @@ test("a replica that takes over the leader's history counts each entry once, whe
     log.send(start + second);
   }
   for (const appliedMeanwhile of [4, 5, 7]) {
-    const replica = log.applyTo(new RecordingFold(), 0, 3);
+    const replica = log.applyTo(new ChartedPartitionState(), 0, 3);
     // The chart data is lost, as after a crash.
-    replica.charts = new RecordingFold().charts;
+    replica.charts = new ChartedPartitionState().charts;
     log.applyTo(replica, 3, 4);
     assert.equal(read(replica, 3).in, [null, null, 1]);
     await replica.adopt(4, async () => {
       log.applyTo(replica, 4, appliedMeanwhile);
       return encodeCharts(
-        log.applyTo(new RecordingFold(), 0, 5 + Number(appliedMeanwhile === 4)).charts,
+        log.applyTo(new ChartedPartitionState(), 0, 5 + Number(appliedMeanwhile === 4)).charts,
       );
     });
     log.applyTo(replica, appliedMeanwhile);
@@ -167,15 +171,15 @@ test('a clock that is set back far begins a new history, and a little counts int
   for (const second of [2, 1]) {
     log.send(start + second);
   }
-  assert.equal(read(log.applyTo(new RecordingFold()), 2).in, [0, 2]);
+  assert.equal(read(log.applyTo(new ChartedPartitionState()), 2).in, [0, 2]);
   log.send(start - 3_600);
-  assert.is(log.applyTo(new RecordingFold()).charts.since, (start - 3_600) * 1000);
+  assert.is(log.applyTo(new ChartedPartitionState()).charts.since, (start - 3_600) * 1000);
 });
 
 test('a copy with any damaged byte is ignored', () => {
   const log = new Log();
   log.send(start);
-  const bytes = encodeCharts(log.applyTo(new RecordingFold()).charts);
+  const bytes = encodeCharts(log.applyTo(new ChartedPartitionState()).charts);
   assert.ok(decodeCharts(bytes));
   for (const index of bytes.keys()) {
     assert.not.ok(decodeCharts(bytes.with(index, bytes[index]! ^ 4)));

@@ -2,7 +2,7 @@ import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { failedTries } from '../../core/partition/activity.ts';
 import { liveAmountReplacedBy } from '../../core/partition/limited-groups.ts';
 import {
@@ -95,7 +95,7 @@ type Applied = [
 ];
 
 /** A partition's state that also keeps its chart data. */
-export class RecordingFold extends GroupFold {
+export class ChartedPartitionState extends DataPartitionState {
   charts = newCharts(0, Number.POSITIVE_INFINITY);
   /** The entries that were applied while a copy of the chart data is on its way here. */
   #meanwhile: Applied[] | undefined;

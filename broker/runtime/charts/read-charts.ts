@@ -1,7 +1,7 @@
 import type { Measure } from '../../../proto/diagnosis/chart-spans.ts';
 import type { PackedReadings } from '../../core/diagnosis/reading-series.ts';
-import type { GroupFold } from '../../core/groups/group-fold.ts';
-import { encodeCharts, type PartitionCharts, RecordingFold } from './partition-charts.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';
 import { eachRow, type FailureCause, type Series, type StepCounts } from './series.ts';
 
 /**
@@ -26,16 +26,16 @@ export interface ChartPart extends Record<Measure, (number | null)[]> {
   readonly readings?: PackedReadings | undefined;
 }
 
-export const chartsOf = (fold: GroupFold | undefined) =>
-  fold instanceof RecordingFold ? fold.charts : undefined;
-export const copyOfCharts = (fold: GroupFold) =>
-  fold instanceof RecordingFold ? encodeCharts(fold.charts) : undefined;
+export const chartsOf = (state: DataPartitionState | undefined) =>
+  state instanceof ChartedPartitionState ? state.charts : undefined;
+export const copyOfCharts = (state: DataPartitionState) =>
+  state instanceof ChartedPartitionState ? encodeCharts(state.charts) : undefined;
 
 /**
  * Sums up the selected rows by step. `growth` has one more element, for everything after the
  * period.
  */
-function countSteps(fold: GroupFold, { total, byId }: PartitionCharts, read: ChartRead) {
+function countSteps(state: DataPartitionState, { total, byId }: PartitionCharts, read: ChartRead) {
   const { id, hidden = [], from, until, stepSeconds } = read;
   const length = Math.ceil((until - from) / stepSeconds);
   const zeros = () => new Array<number>(length + 1).fill(0);
@@ -55,30 +55,30 @@ function countSteps(fold: GroupFold, { total, byId }: PartitionCharts, read: Cha
   add(id === undefined ? total : byId.get(id), 1);
   // A published message is counted once, for its topic.
   for (const other of hidden) {
-    add(byId.get(other), -1, fold.groups.get(other)?.isSubscription ? 0 : -1);
+    add(byId.get(other), -1, state.groups.get(other)?.isSubscription ? 0 : -1);
   }
   return { ...sums, length };
 }
 
 /** Reads chart data from a replica that is complete until the time `knownUntil`. */
 export function chartPart(
-  fold: GroupFold,
+  state: DataPartitionState,
   read: ChartRead,
   knownUntil: number,
 ): ChartPart | undefined {
-  const charts = chartsOf(fold);
+  const charts = chartsOf(state);
   if (charts === undefined) {
     return undefined;
   }
   const { id, hidden = [], from, stepSeconds } = read;
-  const { length, growth, ...sums } = countSteps(fold, charts, read);
-  const liveOf = (group: number) => fold.groups.get(group)?.live ?? 0;
+  const { length, growth, ...sums } = countSteps(state, charts, read);
+  const liveOf = (group: number) => state.groups.get(group)?.live ?? 0;
   // The backlog is worked out backwards from the present one, so a backlog that never changes needs
   // no rows.
   const backlog = growth.map(() => 0);
   backlog[length] =
     id === undefined
-      ? hidden.reduce((live, other) => live - liveOf(other), fold.liveTotal)
+      ? hidden.reduce((live, other) => live - liveOf(other), state.liveTotal)
       : liveOf(id);
   for (let step = length - 1; step >= 0; step--) {
     backlog[step] = backlog[step + 1]! - growth[step + 1]!;
@@ -117,16 +117,16 @@ export const markersMax = 100;
 
 /** The messages in and out of each second, for lists and totals. An empty list stands for zeros. */
 export function trafficOf(
-  { log, now }: { log: { fold: GroupFold }; now: number },
+  { log, now }: { log: { state: DataPartitionState }; now: number },
   span: Period,
   of: Selection,
 ) {
-  const charts = chartsOf(log.fold);
+  const charts = chartsOf(log.state);
   const since = Math.min(now, charts?.gaps.at(-1)?.[1] ?? charts?.since ?? now);
   const known = { from: Math.ceil(since / 1000), until: Math.floor(now / 1000) };
   if (charts === undefined || (of.id !== undefined && !charts.byId.has(of.id))) {
     return { known, in: [], out: [] };
   }
-  const sums = countSteps(log.fold, charts, { ...span, ...of, stepSeconds: 1 });
+  const sums = countSteps(log.state, charts, { ...span, ...of, stepSeconds: 1 });
   return { known, in: sums.in.slice(0, -1), out: sums.done.slice(0, -1) };
 }

@@ -41,7 +41,7 @@ export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
   if (group.postponeRule !== undefined || hasRecentFailures(source, group)) {
     return false;
   }
-  if (log.fold.packedIds?.cuts.has(group.id) || keptIdsSymptom(source, group)) {
+  if (log.state.packedIds?.cuts.has(group.id) || keptIdsSymptom(source, group)) {
     return false;
   }
   const lackSince = leader?.activity.lacksReplicasSince ?? leader?.activity.diskFullSince;
@@ -92,7 +92,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (target && reason && needsDeadTo(group)) {
     symptoms.notMoved = { target, reason };
   }
-  const cut = source.log.fold.packedIds?.cuts.get(group.id);
+  const cut = source.log.state.packedIds?.cuts.get(group.id);
   if (cut && cut.until > source.now) {
     symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   }

@@ -14,7 +14,7 @@ export async function suspectGroups(
 ): Promise<number[]> {
   const ids: number[] = [];
   let checked = 0;
-  for (const group of source.log.fold.groups.values()) {
+  for (const group of source.log.state.groups.values()) {
     if ((group.isSubscription || !onlySubscriptions) && isSuspect(source, group)) {
       ids.push(group.id);
     }
@@ -28,10 +28,10 @@ export async function suspectGroups(
 
 /** The stored incidents of one group, or of all groups that have any. */
 export function storedIncidents(
-  { log: { fold } }: QuerySource,
+  { log: { state } }: QuerySource,
   { group }: QueryOf<'incidents'>,
 ): QueryResults['incidents'] {
   const groups =
-    group === undefined ? [...fold.incidents.groups] : [fold.groups.get(group) ?? []].flat();
+    group === undefined ? [...state.incidents.groups] : [state.groups.get(group) ?? []].flat();
   return groups.map(({ id, incidents }) => ({ id, incidents }));
 }

@@ -11,7 +11,7 @@ export async function messageAges(
   source: QuerySource,
   { ids }: QueryOf<'oldest'>,
 ): Promise<OldestMessage[]> {
-  const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []);
+  const groups = ids.flatMap((id) => source.log.state.groups.get(id) ?? []);
   await source.unlessStoreHangs(async () => {
     await loadOldest(source, groups);
     await loadWaits(source, groups);

@@ -27,7 +27,7 @@ export class OpenTrouble {
 
   private constructor({ machine, log }: QueueRunner) {
     this.leaderSince = machine!.activity.since;
-    for (const group of log.fold.incidents.groups) {
+    for (const group of log.state.incidents.groups) {
       this.set(group.id, inheritedTrouble(group, this.leaderSince));
     }
   }

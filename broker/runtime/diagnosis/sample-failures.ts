@@ -79,7 +79,8 @@ export async function sampleFailures(
 }
 
 /**
- * The fold reports a message as acked once it has forgotten its end, so only the history counts.
+ * The partition's state reports a message as acked once it has forgotten its end, so only the
+ * history counts.
  */
 const isAcked = (source: QuerySource, group: DeliveryGroup, offset: number): boolean =>
   offset >= historyFrom(source, group) && group.stateOf(offset) === 'acked';

@@ -27,7 +27,7 @@ export async function troubledGroups(
   // A subscription's first partition knows the start of its trouble, even if that lies in another.
   const troubleOf = ({ id }: DeliveryGroup) => OpenTrouble.known(source.leader, id);
   const groups = ids
-    .map((id) => source.log.fold.groups.get(id))
+    .map((id) => source.log.state.groups.get(id))
     .filter((group) => group !== undefined)
     .filter((group) => withCalm || isSuspect(source, group) || troubleOf(group)?.causes.length);
 
@@ -69,7 +69,7 @@ function withStarts(
   { id }: DeliveryGroup,
   counts: ErrorCount[],
 ): ErrorCount[] {
-  const charted = chartsOf(log.fold)?.byId.get(id)?.causes ?? [];
+  const charted = chartsOf(log.state)?.byId.get(id)?.causes ?? [];
   const starts = new Map(charted.map(({ error, firstAt }) => [causeIdOf(error), firstAt]));
   return counts.map((count) => ({ ...count, firstAt: starts.get(causeIdOf(count.error)) }));
 }

@@ -51,7 +51,7 @@ export class ActivityWatch {
       this.#minuteBeganAt = steadyNow;
       this.#reports = 0;
       for (const { activity, attempts, log } of leaders) {
-        activity.trim(date, log.fold.groups);
+        activity.trim(date, log.state.groups);
         attempts.expire(date);
       }
     }
@@ -83,7 +83,7 @@ export class ActivityWatch {
 
   #collect({ activity, log }: QueuePartition, now: number): void {
     for (const [id, count] of activity.newDeadLetters) {
-      const group = log.fold.groups.get(id);
+      const group = log.state.groups.get(id);
       if (group === undefined) {
         continue;
       }

@@ -1,10 +1,10 @@
 import type { Filler } from '../../../proto/quotas.ts';
-import type { GroupFold } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 
 /**
  * Finds the backlog, the dead letters or the retention with the most bytes in a node's replicas.
  */
-export function largestPart(folds: readonly GroupFold[]): Filler | undefined {
+export function largestPart(states: readonly DataPartitionState[]): Filler | undefined {
   // A subscription or a topic may have messages in several partitions.
   const sums = new Map<string, Filler>();
   const add = (id: number, part: Filler) => {
@@ -14,7 +14,7 @@ export function largestPart(folds: readonly GroupFold[]): Filler | undefined {
     const key = `${part.stored} ${id}`;
     sums.set(key, { ...part, bytes: part.bytes + (sums.get(key)?.bytes ?? 0) });
   };
-  for (const { groups, topics } of folds) {
+  for (const { groups, topics } of states) {
     for (const { definition, isSubscription, liveBytes, dead } of groups.values()) {
       const { id, name } = definition;
       const kind = isSubscription ? 'subscription' : 'queue';

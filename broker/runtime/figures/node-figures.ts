@@ -1,7 +1,7 @@
 import { isStalled, plannedReplicas } from '../../../proto/catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { addFoldSize, noFold } from '../../core/groups/fold-size.ts';
+import { addStateSize, emptyStateSize } from '../../core/groups/fold-size.ts';
 import { scheduledCount } from '../../core/groups/postponed-messages.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -11,15 +11,15 @@ export function partitionStats(hosted: HostedPartitions, replicationFactor: numb
   const { totals, data, closed } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
   const leaders = hosted.all.flatMap(({ leading }) => leading ?? []);
-  const fold = { ...noFold };
+  const stateSize = { ...emptyStateSize };
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
   for (const { machine, log } of data) {
-    addFoldSize(fold, log.fold);
+    addStateSize(stateSize, log.state);
     if (machine === undefined) {
       continue;
     }
     messages.leased += machine.leased;
-    for (const group of log.fold.groups.values()) {
+    for (const group of log.state.groups.values()) {
       const scheduled = scheduledCount(group, machine.dispatcher(group.id)?.leases);
       messages.ready += group.live - scheduled;
       messages.scheduled += scheduled;
@@ -41,7 +41,7 @@ export function partitionStats(hosted: HostedPartitions, replicationFactor: numb
     ).length,
     messages,
     /** The size of the in-memory state of all replicas on this node. */
-    fold,
+    stateSize,
     // Counters since the process started.
     accepted: sumOf(totals, (one) => one.in.total),
     acked: sumOf(totals, (one) => one.out.total),

@@ -189,7 +189,7 @@ async function chooseGroups(
   query: QueueMetricsQuery,
 ) {
   const { now } = runtime;
-  const catalog = runtime.catalog.log.fold;
+  const catalog = runtime.catalog.log.state;
   const isNamed = isNamedFor(catalog, query.caller);
   const matches = query.match === undefined ? undefined : nameMatcher(query.match);
   const busiest = new Nearest(max, isHigher);
@@ -259,7 +259,7 @@ async function chooseGroups(
   };
   let scanned = 0;
   for (const runner of led) {
-    for (const group of runner.log.fold.groups.values()) {
+    for (const group of runner.log.state.groups.values()) {
       scanned += 1;
       if (scanned % sliceSize === 0) {
         await nextTurn();

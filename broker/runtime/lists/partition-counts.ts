@@ -35,7 +35,7 @@ export async function groupParts(
   source: QuerySource,
   { ids, symptoms, skipIdle, span }: QueryOf<'groups'>,
 ): Promise<GroupPart[]> {
-  const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []);
+  const groups = ids.flatMap((id) => source.log.state.groups.get(id) ?? []);
   if (symptoms) {
     // A list shows the age of each oldest message, so none may stay unread.
     await source.unlessStoreHangs(() => loadOldest(source, groups));
@@ -163,13 +163,13 @@ export function topicParts(
 ): TopicPart[] {
   const { log, leader, now } = source;
   return ids.flatMap((id) => {
-    const stream = log.fold.topics.get(id);
+    const stream = log.state.topics.get(id);
     if (stream === undefined) {
       return [];
     }
     const { definition, accepted, kept, keptBytes } = stream;
     const inPerSecond = leader?.rates(id, now).inPerSecond ?? 0;
-    const retained = log.fold.retained.count(id);
+    const retained = log.state.retained.count(id);
     const { catalogOffset } = definition;
     const charted = span && { traffic: trafficOf(source, span, { id }) };
     return [
@@ -195,7 +195,7 @@ export function partitionTotals(
 ): QueryResults['totals'] {
   const { hidden = [], span, history, copy } = query;
   const { log, leader, now, redelivered } = source;
-  let messages = log.fold.liveTotal;
+  let messages = log.state.liveTotal;
   let dead = 0;
   for (const group of activeGroups(source)) {
     dead += group.dead.count;
@@ -208,7 +208,7 @@ export function partitionTotals(
     }
   };
   for (const id of hidden) {
-    const group = log.fold.groups.get(id);
+    const group = log.state.groups.get(id);
     messages -= group?.live ?? 0;
     dead -= group?.dead.count ?? 0;
     // A published message is counted once, for its topic.
@@ -225,12 +225,12 @@ export function partitionTotals(
     redeliveredPerSecond: redelivered.rate(now),
     ...(span && { traffic: trafficOf(source, span, { hidden }) }),
     ...(history && { history: chartWithTimes(source, history) }),
-    ...(copy && { copy: copyOfCharts(log.fold) }),
+    ...(copy && { copy: copyOfCharts(log.state) }),
   };
 }
 
 function chartWithTimes(source: QuerySource, read: ChartRead): ChartPart | undefined {
-  const part = chartPart(source.log.fold, read, source.now);
+  const part = chartPart(source.log.state, read, source.now);
   const work = read.id === undefined ? undefined : workOf(source, read.id);
   return part && work ? { ...part, readings: work.readings } : part;
 }
@@ -309,7 +309,7 @@ function nameOf({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>): string
 
 /** The groups that may have messages or recent traffic. */
 export function activeGroups({ leader, log }: QuerySource): DeliveryGroup[] {
-  const { groups } = log.fold;
+  const { groups } = log.state;
   const ids = leader?.activity.activeIds(groups);
   if (ids === undefined || ids.size > groups.size / 2) {
     return [...groups.values()];

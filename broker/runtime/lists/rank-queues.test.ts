@@ -38,7 +38,7 @@ test('a ranking lists the visible queues around a position, sorted', () => {
         return { id, live, dead: { count: dead }, definition, isSubscription };
       });
       const source = {
-        log: { fold: { groups: new Map(groups.map((one) => [one.id, one])) } },
+        log: { state: { groups: new Map(groups.map((one) => [one.id, one])) } },
         now: 0,
       };
       const sign = wish.order === 'asc' ? 1 : -1;

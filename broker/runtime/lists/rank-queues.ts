@@ -34,7 +34,7 @@ export function rankQueues(source: QuerySource, query: QueryOf<'ranking'>): Rank
   const skipsIdle =
     overview && overview.sort !== 'consumers' && !search?.states.length && acceptsSends;
   const queues: RankedQueue[] = [];
-  for (const group of skipsIdle ? activeGroups(source) : source.log.fold.groups.values()) {
+  for (const group of skipsIdle ? activeGroups(source) : source.log.state.groups.values()) {
     const { id, name } = group.definition;
     if (group.isSubscription || search?.matches(name) === false || !isWanted(group.definition)) {
       continue;
@@ -98,7 +98,7 @@ function wantedByName(
   search = ranking.overview?.search,
 ): RankedQueue[] {
   const holder = source.leader ?? source;
-  const version = `${source.log.fold.catalogApplied} ${source.log.fold.groups.size}`;
+  const version = `${source.log.state.catalogApplied} ${source.log.state.groups.size}`;
   if (nameLists.get(holder)?.version !== version) {
     nameLists.set(holder, { version, lists: new Map() });
   }
@@ -115,7 +115,7 @@ function wantedByName(
     const { matches } = parseListSearch(search);
     list = wantedByName(source, ranking, '').filter(({ name }) => matches(name));
   }
-  list ??= Array.from(source.log.fold.groups.values())
+  list ??= Array.from(source.log.state.groups.values())
     .filter((group) => !group.isSubscription)
     .map(({ definition }) => definition)
     .filter(wantedBy(ranking))
@@ -185,7 +185,7 @@ export function measureQueue(
   source: QuerySource,
   { group, by }: QueryOf<'measure'>,
 ): QueryResults['measure'] {
-  const measured = source.log.fold.groups.get(group);
+  const measured = source.log.state.groups.get(group);
   return measured && measureOf(source, by)(measured);
 }
 

@@ -388,7 +388,7 @@ export class Membership {
       coordinatorServers: this.coordinatorServers,
       peerInfo: this.peerInfo,
       controller: this.#seat?.node,
-      featureLevel: this.#options.hosted.catalog.log.fold.featureLevel,
+      featureLevel: this.#options.hosted.catalog.log.state.featureLevel,
       copies: this.replicationFactor,
       absent: this.#absent,
       nodes: [{ name, isDraining, zone, description: own }, ...(await Promise.all(nodes))],
@@ -565,7 +565,7 @@ export class Membership {
    * (docs/internals/replication.md, rule 3).
    */
   #relayTo(controller: string): string | undefined {
-    const { featureLevel } = this.#options.hosted.catalog.log.fold;
+    const { featureLevel } = this.#options.hosted.catalog.log.state;
     return featureLevel >= relayedReportsFeatureLevel ? this.reach.detourTo(controller) : undefined;
   }
 
@@ -619,7 +619,7 @@ export class Membership {
     // Across one broken link, the two nodes would take the role from each other for ever.
     const mayReplace = (controller: string) =>
       !this.reach.isCutOff && !this.reach.isSeenByPeer(controller);
-    const featureLevel = () => hosted.catalog.log.fold.featureLevel;
+    const featureLevel = () => hosted.catalog.log.state.featureLevel;
     const { coordinator } = this;
     this.#controller = new ControllerDriver({
       coordinator,

@@ -158,7 +158,7 @@ export class RetiredReplicas {
       partition,
       record: known.record,
       replicationFactor: membership.replication.settings.copies,
-      featureLevel: hosted.catalog.log.fold.featureLevel,
+      featureLevel: hosted.catalog.log.state.featureLevel,
       nodes: membership.nodes,
     });
     return isAllowed ? known : undefined;
@@ -226,7 +226,7 @@ export class RetiredReplicas {
   #committedLogOf(partition: number): CommittedLog {
     const { store, hosted } = this.#tools;
     const state = store.replicas.find((replica) => replica.partition === partition);
-    const isCompared = hosted.catalog.log.fold.featureLevel >= comparedDeletionFeatureLevel;
+    const isCompared = hosted.catalog.log.state.featureLevel >= comparedDeletionFeatureLevel;
     if (state === undefined || !isCompared || store.metadata.doubtful.includes(partition)) {
       return { starts: [], committed: 0 };
     }

@@ -3,7 +3,7 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.ts';
 import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import { storedLog } from '../store/stored-rows.ts';
@@ -21,10 +21,10 @@ export async function storedCluster(
   }
   const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');
   if (checkpoint !== undefined) {
-    const replica = new PartitionLog(new CatalogFold());
+    const replica = new PartitionLog(new CatalogState());
     replica.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
-    if (replica.fold.cluster !== undefined) {
-      return replica.fold.cluster;
+    if (replica.state.cluster !== undefined) {
+      return replica.state.cluster;
     }
   }
   // The entry that defines the cluster is among the first ones.
@@ -40,9 +40,9 @@ export async function storedCluster(
       if (!entry.clusterDefined) {
         continue;
       }
-      const fold = new CatalogFold();
-      fold.apply(offset, entry);
-      return fold.cluster;
+      const state = new CatalogState();
+      state.apply(offset, entry);
+      return state.cluster;
     }
   }
   return undefined;

@@ -23,8 +23,8 @@ interface WatchedQueue {
 }
 
 /** Whether a message is ready, leased or scheduled. */
-export function isLive({ fold }: QuerySource['log'], { offset, origin }: AwaitedMessage): boolean {
-  return fold.groups.get(origin.queue)?.attemptsOfLive(offset) !== undefined;
+export function isLive({ state }: QuerySource['log'], { offset, origin }: AwaitedMessage): boolean {
+  return state.groups.get(origin.queue)?.attemptsOfLive(offset) !== undefined;
 }
 
 /**
@@ -85,7 +85,7 @@ export class EndWaits {
     for (const id of ids) {
       const queue = this.#queues.get(id) ?? {
         waits: new Set(),
-        progress: progressOf(log.fold.groups.get(id)),
+        progress: progressOf(log.state.groups.get(id)),
       };
       this.#queues.set(id, queue);
       queue.waits.add(wait);
@@ -140,7 +140,7 @@ export class EndWaits {
 
   #wakeEnded(log: QuerySource['log']): void {
     for (const [id, queue] of this.#queues) {
-      const progress = progressOf(log.fold.groups.get(id));
+      const progress = progressOf(log.state.groups.get(id));
       if (progress === queue.progress) {
         continue;
       }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IndexBlock } from '../../../storage-adapters/storage-adapter.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 
@@ -12,7 +12,7 @@ const topic = 7;
  * start.
  */
 class SlowIndex {
-  readonly #fold = new GroupFold();
+  readonly #state = new DataPartitionState();
   readonly #blocks: IndexBlock[] = [];
   #end = 0;
   #reading: Promise<void> | undefined;
@@ -32,9 +32,9 @@ class SlowIndex {
   }
 
   store(): void {
-    const blocks = this.#fold.beginFlush();
+    const blocks = this.#state.beginFlush();
     this.#blocks.push(...blocks.map((block) => ({ ...block, lane: 0 })));
-    this.#fold.endFlush(blocks);
+    this.#state.endFlush(blocks);
   }
 
   /** Deletes the stored blocks that are no longer needed. */
@@ -60,12 +60,12 @@ class SlowIndex {
       await this.#reading;
       return found;
     };
-    const source = { partition: 1, log: { fold: this.#fold }, storage: { readBlocks } };
+    const source = { partition: 1, log: { state: this.#state }, storage: { readBlocks } };
     return offsetsFrom(source as unknown as QuerySource, topic, from, 10);
   }
 
-  #apply(entry: Parameters<GroupFold['apply']>[1]): number {
-    this.#fold.apply(this.#end, entry);
+  #apply(entry: Parameters<DataPartitionState['apply']>[1]): number {
+    this.#state.apply(this.#end, entry);
     this.#end += 1;
     return this.#end - 1;
   }

@@ -46,7 +46,7 @@ export async function lastOffsets(
 ): Promise<number[]> {
   const first = Math.max(
     range.from,
-    source.log.fold.groups.has(id) ? 0 : topicIn(source, id).trimmed,
+    source.log.state.groups.has(id) ? 0 : topicIn(source, id).trimmed,
   );
   for (let width = 4 * count; ; width *= 8) {
     const from = Math.max(first, range.below - width);

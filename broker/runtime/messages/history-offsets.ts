@@ -12,7 +12,8 @@ import { lastOffsets, type Range } from './find-offsets.ts';
 const examinedMax = { read: 4_096, call: 16_384 };
 
 /**
- * The offset from which the log has every message of a group, and the fold knows how each ended.
+ * The offset from which the log has every message of a group, and the partition's state knows how
+ * each ended.
  */
 export const historyFrom = ({ log }: QuerySource, group: DeliveryGroup): number =>
   Math.max(firstKept(log), group.start);
@@ -34,7 +35,7 @@ export async function candidatesIn(
     if (!group.isSubscription) {
       return stream === group.id;
     }
-    const topic = source.log.fold.topics.get(stream);
+    const topic = source.log.state.topics.get(stream);
     return topic !== undefined && (topic.definition.name === name || /[*+#$]/.test(name));
   };
   return rows.filter(({ stream }) => mayBelong(stream)).map(({ offset }) => offset);
@@ -45,14 +46,14 @@ export const belongsTo = (
   { log }: QuerySource,
   group: DeliveryGroup,
   { address }: IMessage,
-): boolean => !group.isSubscription || log.fold.subscriptionsOf(address ?? '').includes(group);
+): boolean => !group.isSubscription || log.state.subscriptionsOf(address ?? '').includes(group);
 
 /**
  * Whether a row from `lastCandidates` belongs to the group with this id. True for the id of a
  * topic.
  */
 export function isOwnRow(source: QuerySource, id: number, { offset, bytes }: ReadRow): boolean {
-  const { groups, topics } = source.log.fold;
+  const { groups, topics } = source.log.state;
   const group = groups.get(id);
   if (!group?.isSubscription) {
     return true;

@@ -15,7 +15,7 @@ export function idHolderOf(
   group: DeliveryGroup,
   { offset, bytes }: ReadRow,
 ): KeyOrder | undefined {
-  const { keptIds } = log.fold;
+  const { keptIds } = log.state;
   const hasIds = group.uniqueIds?.count || keptIds.has(group.id);
   const dedupId = hasIds && group.isRetained(offset) && Entry.decode(bytes).message?.dedupId;
   if (!dedupId) {

@@ -54,11 +54,11 @@ function isShown(
   offset: number,
   { stream }: IMessage,
 ): boolean {
-  const topic = log.fold.topics.get(stream ?? 0);
+  const topic = log.state.topics.get(stream ?? 0);
   if (topic !== undefined) {
     return offset >= topic.trimmed;
   }
-  const queue = log.fold.groups.get(stream ?? 0)?.definition;
+  const queue = log.state.groups.get(stream ?? 0)?.definition;
   return (
     queue !== undefined &&
     may(shownTo, 'browse', { name: queue.name, owner: queue.owner, options: queue })

@@ -84,7 +84,7 @@ export async function messageEnds(
 async function withMove(source: QuerySource, one: EndReport): Promise<EndReport> {
   const { offset, origin, end } = one;
   const isDeleted = typeof end === 'object' && end.state === 'dropped' && end.reason === 'deleted';
-  if (!isDeleted || source.log.fold.lastMove < offset) {
+  if (!isDeleted || source.log.state.lastMove < offset) {
     return one;
   }
 
@@ -153,7 +153,7 @@ async function report(
   const dead: AwaitedMessage[] = [];
   const unknown: Asked[] = [];
   for (const one of asked) {
-    const end = endInFold(source.log, one);
+    const end = endInState(source.log, one);
     if (end === undefined) {
       unknown.push(one);
     } else if (end === 'dead') {
@@ -212,7 +212,7 @@ async function reportFromLog(
  * Looks up a message's end in the partition's state. Undefined if the log must be searched. The
  * state records no acks, and forgets the other outcomes of old messages.
  */
-function endInFold(log: QuerySource['log'], one: Asked): EndReport['end'] | 'dead' | undefined {
+function endInState(log: QuerySource['log'], one: Asked): EndReport['end'] | 'dead' | undefined {
   if (one.origin === undefined) {
     return one.isPruned ? undefined : 'message_not_found';
   }
@@ -220,7 +220,7 @@ function endInFold(log: QuerySource['log'], one: Asked): EndReport['end'] | 'dea
     one.endsFrom = log.highWatermark;
     return 'pending';
   }
-  const queue = log.fold.groups.get(one.origin.queue);
+  const queue = log.state.groups.get(one.origin.queue);
   if (queue?.dead.has(one.offset)) {
     return 'dead';
   }
@@ -240,14 +240,14 @@ function endWithoutEntry(
   if (queue === undefined || from < firstKept(log)) {
     return 'result_gone';
   }
-  return { state: 'dropped', reason: log.fold.groups.has(queue) ? 'purged' : 'deleted' };
+  return { state: 'dropped', reason: log.state.groups.has(queue) ? 'purged' : 'deleted' };
 }
 
 async function reportDeadLetters(
   source: QuerySource,
   letters: readonly AwaitedMessage[],
 ): Promise<EndReport[]> {
-  const byQueue = Map.groupBy(letters, ({ origin }) => source.log.fold.groups.get(origin.queue)!);
+  const byQueue = Map.groupBy(letters, ({ origin }) => source.log.state.groups.get(origin.queue)!);
   const reports = Array.from(byQueue, async ([queue, own]) => {
     const offsets = own.map(({ offset }) => offset);
     const causes = await readDeadLetterCauses(source, queue, offsets);

@@ -3,7 +3,7 @@ import { shownDueTime } from '../../../proto/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { type GroupFold, messageSize } from '../../core/groups/group-fold.ts';
+import { type DataPartitionState, messageSize } from '../../core/groups/group-fold.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
@@ -36,13 +36,13 @@ export async function messageStatus(
 ): Promise<QueryResults['status']> {
   const polled = polledJobsOf(source);
   const { bytes, message, publishedAt } = await readMessage(source, offset, polled?.entry(offset));
-  const { fold } = source.log;
+  const { state } = source.log;
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };
-  if (offset < fold.trimmed) {
-    if (!fold.isRetained(offset, stream, address)) {
+  if (offset < state.trimmed) {
+    if (!state.isRetained(offset, stream, address)) {
       return {
         bytes,
-        groups: [await statusFromLog(source, fold.groups.get(stream), offset, history)],
+        groups: [await statusFromLog(source, state.groups.get(stream), offset, history)],
       };
     }
     if (address === '') {
@@ -111,14 +111,14 @@ async function groupsOf(
   offset: number,
   message: IMessage,
 ): Promise<DeliveryGroup[]> {
-  const { fold } = source.log;
+  const { state } = source.log;
   const { stream, address } = message;
   if (!address) {
-    const queue = fold.groups.get(stream ?? 0);
+    const queue = state.groups.get(stream ?? 0);
     return queue === undefined ? [] : [queue];
   }
   const groups: DeliveryGroup[] = [];
-  for (const group of fold.subscriptionsOf(address)) {
+  for (const group of state.subscriptionsOf(address)) {
     if (await isMatch(source, group, offset, message)) {
       groups.push(group);
     }
@@ -215,11 +215,11 @@ async function isMatch(
   offset: number,
   message: IMessage,
 ): Promise<boolean> {
-  const { fold } = source.log;
+  const { state } = source.log;
   if (!message.address) {
     return group.id === message.stream;
   }
-  if (!fold.subscriptionsOf(message.address).includes(group)) {
+  if (!state.subscriptionsOf(message.address).includes(group)) {
     return false;
   }
   if (group.returned.has(offset) || group.scheduled.has(offset) || group.dead.has(offset)) {
@@ -228,12 +228,12 @@ async function isMatch(
   if (group.live > 0 && group.isWaitingInOrder(offset)) {
     return (await offsetsFrom(source, group.id, offset, 1))?.offsets[0] === offset;
   }
-  return hasEndedIn(fold, group, offset, message);
+  return hasEndedIn(state, group, offset, message);
 }
 
 /** Whether this subscription is known to have finished with the message, for example by an ack. */
 function hasEndedIn(
-  fold: GroupFold,
+  partitionState: DataPartitionState,
   group: DeliveryGroup,
   offset: number,
   { stream }: IMessage,
@@ -241,10 +241,10 @@ function hasEndedIn(
   // The outcome is forgotten with the history, even if the topic keeps the message. A backfill got
   // only the messages that the topic kept then, so nothing is known about messages that it no
   // longer keeps.
-  if (offset < fold.trimmed || offset < group.start || offset >= group.nextMatchFrom) {
+  if (offset < partitionState.trimmed || offset < group.start || offset >= group.nextMatchFrom) {
     return false;
   }
-  const keptFrom = fold.topics.get(stream ?? 0)?.trimmed ?? Number.POSITIVE_INFINITY;
+  const keptFrom = partitionState.topics.get(stream ?? 0)?.trimmed ?? Number.POSITIVE_INFINITY;
   return group.definition.fill === undefined || offset >= keptFrom;
 }
 
@@ -334,7 +334,7 @@ async function messageHistory(
   for (const search of searches.filter(({ isOver }) => !isOver)) {
     // Entries may have been pruned while others were read.
     search.isIncomplete ||= end < until || firstKept(source.log) > begin;
-    // The fold knows the entry that made a dead letter, even beyond the scan limit.
+    // The partition's state knows the entry that made a dead letter, even beyond the scan limit.
     if (search.deadLetterEntry !== undefined) {
       await scanEntries([search], offset, readEntries(source, [search.deadLetterEntry]));
     }

@@ -1,6 +1,6 @@
-// Finds a dead letter by its dedup id, if its send is older than the history. The fold lists the
-// dead letters but not their ids, so they are read. The leader remembers a hash of each id that it
-// has read, which makes the next search quick.
+// Finds a dead letter by its dedup id, if its send is older than the history. The partition's state
+// lists the dead letters but not their ids, so they are read. The leader remembers a hash of each
+// id that it has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { firstKept } from '../../core/log/first-kept.ts';
 import { TimeSlicedReader } from '../queries/paced-reader.ts';
@@ -24,7 +24,7 @@ function hashesOf({ leader, log }: QuerySource): Map<number, number> {
     memories.set(leader, hashes);
   }
   let letters = 0;
-  for (const group of log.fold.groups.values()) {
+  for (const group of log.state.groups.values()) {
     letters += group.dead.count;
   }
   // Most of the hashes are then of letters that are gone.

@@ -49,7 +49,7 @@ function firstJobFrom(source: QuerySource, group: number, offset: number): numbe
   const letter = index < dead.count ? dead.offsetAt(index) : none;
 
   // Kept ids are not sorted by their jobs' offsets, so each entry of the history stands in for one.
-  const hasKeptIds = source.log.fold.keptIds.has(group);
+  const hasKeptIds = source.log.state.keptIds.has(group);
   const acked = hasKeptIds ? Math.max(offset, firstKept(source.log)) : none;
   return Math.min(holder, letter, acked);
 }

@@ -21,7 +21,7 @@ export async function readInboxes(
   source: QuerySource,
   { reads }: QueryOf<'inboxes'>,
 ): Promise<QueryResults['inboxes']> {
-  const { fold, highWatermark: end } = source.log;
+  const { state, highWatermark: end } = source.log;
   const wanted = new Set<number>();
   let bytesLeft = readAtOnce.bytes;
   const fitting = (messages: readonly InboxMessage[]) => {
@@ -42,7 +42,7 @@ export async function readInboxes(
     return offsets;
   };
   const pages = reads.map(({ session, epoch, from, max }) => {
-    const inbox = fold.inboxes.bySession.get(session);
+    const inbox = state.inboxes.bySession.get(session);
     const isFenced = (inbox?.epoch ?? 0) > epoch;
     const messages = inbox === undefined || isFenced ? [] : inbox.list(from, max + 1);
     const offsets = fitting(messages.slice(0, max));
@@ -84,6 +84,6 @@ export function inboxCounts(
   { log }: QuerySource,
   { ids }: QueryOf<'inboxCounts'>,
 ): QueryResults['inboxCounts'] {
-  const inboxes = ids.flatMap((id) => log.fold.inboxes.bySession.get(id) ?? []);
+  const inboxes = ids.flatMap((id) => log.state.inboxes.bySession.get(id) ?? []);
   return inboxes.map(({ session: id, counts }) => ({ id, counts }));
 }

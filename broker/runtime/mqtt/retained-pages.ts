@@ -67,7 +67,7 @@ async function readShared(
 
 /** Finds the message that has replaced a retained one. The list is empty if there is none. */
 function replacementOf({ log, earliest }: QuerySource, { topic, address, offset }: Found): Found[] {
-  const current = log.fold.retained.get(topic, address);
+  const current = log.state.retained.get(topic, address);
   return current === undefined || current.offset === offset || isExpired(current, earliest)
     ? []
     : [{ ...current, topic }];
@@ -85,17 +85,17 @@ function findPage(
   if (isWanted === undefined) {
     throw new BrokerError('invalid_filter');
   }
-  const { fold } = log;
+  const { state } = log;
   const found: Found[] = [];
   let examined = 0;
   const onSearched = (characters: number) => {
     examined += characters / searchedPerAddress;
   };
-  for (const topic of topics.filter((id) => fold.retained.count(id) > 0)) {
+  for (const topic of topics.filter((id) => state.retained.count(id) > 0)) {
     const first = topic === topics[0] ? from : '';
     for (const retained of candidates(
-      fold.retained,
-      fold.topics.get(topic)!,
+      state.retained,
+      state.topics.get(topic)!,
       filter,
       first,
       onSearched,

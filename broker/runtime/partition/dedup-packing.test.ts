@@ -27,7 +27,7 @@ for (const maxFeatureLevel of [4, 5]) {
           }));
           await router.send(ann, messages, {});
         }
-        const sizes = runtime.queueRunners.flatMap(({ log }) => log.fold.packedIds?.size ?? []);
+        const sizes = runtime.queueRunners.flatMap(({ log }) => log.state.packedIds?.size ?? []);
         assert.equal(sizes, packs ? [1_500] : []);
       },
       { maxFeatureLevel },

@@ -13,11 +13,11 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import { senderRuleFor } from '../../core/dedup/sender-tables.ts';
-import type { GroupFold } from '../../core/groups/group-fold.ts';
-import type { Fold } from '../../core/log/fold.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import type { StateMachine } from '../../core/log/fold.ts';
 import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
@@ -25,7 +25,7 @@ import type { MayShrink } from '../../core/reach/link-watch.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { forSlowResponses } from '../../core/replica/replica-settings.ts';
-import { RecordingFold } from '../charts/partition-charts.ts';
+import { ChartedPartitionState } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
@@ -102,8 +102,8 @@ export class HostedPartitions {
     this.#settings = { type: 'settings', settings: tools.replicaSettings };
 
     const factory = {
-      newLog: (stored: StoredLog) => this.#newLog(new CatalogFold(), stored),
-      newMachine: (log: PartitionLog<CatalogFold>) => new CatalogPartition(log),
+      newLog: (stored: StoredLog) => this.#newLog(new CatalogState(), stored),
+      newMachine: (log: PartitionLog<CatalogState>) => new CatalogPartition(log),
     };
     this.catalog = new PartitionRunner(catalogPartition, factory, this.#tools);
   }
@@ -268,7 +268,7 @@ export class HostedPartitions {
 
   #newDataRunner(partition: number): QueueRunner {
     const dedupRule = (ids: number) => {
-      const { featureLevel, cluster } = this.catalog.log.fold;
+      const { featureLevel, cluster } = this.catalog.log.state;
       const { from, max } = limits.packedDedupIds;
       if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) {
         return undefined;
@@ -280,7 +280,7 @@ export class HostedPartitions {
     };
 
     const senderRule = () => {
-      const { featureLevel, cluster } = this.catalog.log.fold;
+      const { featureLevel, cluster } = this.catalog.log.state;
       if (featureLevel < senderRuleFeatureLevel || cluster === undefined) {
         return undefined;
       }
@@ -289,15 +289,15 @@ export class HostedPartitions {
 
     const factory = {
       newLog: (stored: StoredLog) => {
-        const storesTimeOrder = () => this.catalog.log.fold.featureLevel >= timeOrderFeatureLevel;
-        const fold = Object.assign(new RecordingFold(), { storesTimeOrder });
-        fold.exceptionParts.isAllowed = () =>
-          this.catalog.log.fold.featureLevel >= exceptionPartsFeatureLevel;
-        return this.#newLog<GroupFold>(fold, stored);
+        const storesTimeOrder = () => this.catalog.log.state.featureLevel >= timeOrderFeatureLevel;
+        const state = Object.assign(new ChartedPartitionState(), { storesTimeOrder });
+        state.exceptionParts.isAllowed = () =>
+          this.catalog.log.state.featureLevel >= exceptionPartsFeatureLevel;
+        return this.#newLog<DataPartitionState>(state, stored);
       },
-      newMachine: (log: PartitionLog<GroupFold>) => {
-        const drawTermNonce = () => this.#drawTermNonce(log.fold);
-        const featureLevel = () => this.catalog.log.fold.featureLevel;
+      newMachine: (log: PartitionLog<DataPartitionState>) => {
+        const drawTermNonce = () => this.#drawTermNonce(log.state);
+        const featureLevel = () => this.catalog.log.state.featureLevel;
         const payloadBytesMax = () => payloadBytesMaxAt(featureLevel());
         const machine = new QueuePartition(log, {
           dedupRule,
@@ -319,9 +319,9 @@ export class HostedPartitions {
    * Draws a term nonce of 48 bits. A partition that has term nonces keeps them, even if this node's
    * catalog is behind.
    */
-  #drawTermNonce({ senders }: GroupFold): number {
+  #drawTermNonce({ senders }: DataPartitionState): number {
     if (
-      this.catalog.log.fold.featureLevel < termNonceFeatureLevel &&
+      this.catalog.log.state.featureLevel < termNonceFeatureLevel &&
       senders.termNonces.newest === 0
     ) {
       return 0;
@@ -329,8 +329,8 @@ export class HostedPartitions {
     return randomInt(2 ** 42, 2 ** 48); // All of these take seven bytes.
   }
 
-  #newLog<F extends Fold>(fold: F, stored: StoredLog): PartitionLog<F> {
-    const log = new PartitionLog(fold, stored);
+  #newLog<F extends StateMachine>(state: F, stored: StoredLog): PartitionLog<F> {
+    const log = new PartitionLog(state, stored);
     this.#maintenance.prepare(log, stored.floor);
     return log;
   }

@@ -114,8 +114,8 @@ function startOf(
   storage: StorageAdapter,
   partition: number,
   from: number,
-  { topics, time, below, fold }: OlderMessages,
+  { topics, time, below, state }: OlderMessages,
 ): Promise<number> {
-  const source = { partition, storage, log: { fold }, timeSlicer: new TimeSlicer() };
+  const source = { partition, storage, log: { state }, timeSlicer: new TimeSlicer() };
   return skipOlder(source, topics, time, { from, below });
 }

@@ -33,7 +33,7 @@ function append(
   return rig.receive('b', { type: 'append', append });
 }
 
-test('a follower folds up to the commit position of its leader, and no further', async () => {
+test('a follower applies entries up to the commit position of its leader, and no further', async () => {
   const rig = await following();
   await append(rig, [batchOf(0, 1, [begin, other, other])], 2);
   assert.is(rig.lastSent('acked').end, 3);
@@ -55,7 +55,7 @@ test('an append with a damaged entry is ignored as a whole', async () => {
   assert.equal(rig.failures, []);
 });
 
-test('a new leader serves once all earlier entries and its own first entry are folded', async () => {
+test('a new leader serves once all earlier entries and its own first entry are applied', async () => {
   const rig = await RunnerRig.open([begin, other]);
   await rig.record({ leaderEpoch: 2 });
   await rig.meetB(2);

@@ -120,8 +120,8 @@ function outcomeOf(
 ): ReplyValue | undefined {
   const { leaderEpoch, first, last } = request;
 
-  // The fold may lag behind the commit position. Wait for it, so that the caller can read what it
-  // wrote.
+  // The applied state may lag behind the commit position. Wait for it, so that the caller can read
+  // what it wrote.
   if (highWatermark > first && epochs.at(first) !== leaderEpoch) {
     return request.lost;
   }

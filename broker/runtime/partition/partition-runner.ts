@@ -3,12 +3,12 @@ import { BusyMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
-import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogInput, CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import type { GroupFold } from '../../core/groups/group-fold.ts';
-import type { Fold } from '../../core/log/fold.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import type { StateMachine } from '../../core/log/fold.ts';
 import {
   type AppendedEntries,
   emptyLog,
@@ -35,8 +35,8 @@ import { LogStore } from './log-store.ts';
 import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
 import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from './runner-types.ts';
 
-export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
-export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartition>;
+export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogPartition>;
+export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, QueuePartition>;
 /**
  * The state machine inputs in `I` that expect a reply, without the request id that is assigned
  * later.
@@ -49,9 +49,9 @@ export type Requests<I> = I extends { readonly id: number } ? Omit<I, 'id'> : ne
  * the entries and commits them.
  *
  * A publish takes this way: `request` → `#append` → journal and followers → `written`, `receive` →
- * `#fold` → `#reply`.
+ * `#applyCommitted` → `#reply`.
  */
-export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | CommonInput>> {
+export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<I | CommonInput>> {
   readonly partition: number;
   /** The partition's log. Recovery and each snapshot replace the object. */
   log: PartitionLog<F>;
@@ -618,7 +618,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const { highWatermark, committed, storedEnd } = this.log;
     const needsReplay = highWatermark < Math.min(committed, storedEnd);
     if (!needsReplay) {
-      this.#fold();
+      this.#applyCommitted();
     } else if (!this.#isReplaying) {
       this.#replay().catch(this.#failed);
     }
@@ -642,7 +642,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
    * Applies committed entries to the partition's state. A new leader serves once its first entry is
    * applied (docs/internals/replication.md, rule 9).
    */
-  #fold(): void {
+  #applyCommitted(): void {
     const { log, leading } = this;
     // Set before serving begins: a retry of a send that an earlier leader committed gets a response
     // at once.

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
-import type { Fold } from '../../core/log/fold.ts';
+import type { StateMachine } from '../../core/log/fold.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
@@ -48,7 +48,7 @@ export interface LeaderMachine<I> {
  * Creates a partition's log and its leader's state machine, which differ between the catalog and
  * data partitions.
  */
-export interface PartitionFactory<F extends Fold, I, M> {
+export interface PartitionFactory<F extends StateMachine, I, M> {
   newLog(stored: StoredLog): PartitionLog<F>;
   newMachine(log: PartitionLog<F>): M;
   /**

@@ -86,6 +86,6 @@ async function* withFewEmptyChunks(
 }
 
 /** Estimates the bytes that a snapshot reads. That of the catalog reads no entries. */
-function estimateBytes({ fold, span, storedBytes }: PartitionLog): number {
-  return fold.retainedBytes === undefined ? 0 : Math.min(storedBytes, span.totalBytes);
+function estimateBytes({ state, span, storedBytes }: PartitionLog): number {
+  return state.retainedBytes === undefined ? 0 : Math.min(storedBytes, span.totalBytes);
 }

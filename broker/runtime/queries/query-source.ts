@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { GroupFold } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
@@ -23,8 +23,8 @@ import type { PageLimits, PageOf } from './partition-query.ts';
 export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<
-    PartitionLog<GroupFold>,
-    'epochs' | 'floor' | 'fold' | 'highWatermark' | 'leaderEpoch'
+    PartitionLog<DataPartitionState>,
+    'epochs' | 'floor' | 'state' | 'highWatermark' | 'leaderEpoch'
   >;
   /**
    * The state that only the partition's leader has: leases, waiting consumers and rates. Undefined
@@ -95,7 +95,7 @@ interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'e
 
 /** Gets the delivery state of a group. Throws `queue_not_found`, for a subscription too. */
 export function groupIn({ log }: QuerySource, id: number): DeliveryGroup {
-  const group = log.fold.groups.get(id);
+  const group = log.state.groups.get(id);
   if (group === undefined) {
     throw new BrokerError('queue_not_found');
   }
@@ -107,7 +107,7 @@ export function groupIn({ log }: QuerySource, id: number): DeliveryGroup {
  * definition yet.
  */
 export function topicIn({ log }: QuerySource, id: number): TopicStream {
-  const topic = log.fold.topics.get(id);
+  const topic = log.state.topics.get(id);
   if (topic === undefined) {
     throw new BrokerError('topic_not_found');
   }

@@ -57,7 +57,7 @@ export async function storedBytes(
 
 /** Sums the bytes by payer and kind. It skips idle queues and subscriptions that are empty. */
 async function storedParts(source: QuerySource): Promise<StoredPart[]> {
-  const { topics, inboxes } = source.log.fold;
+  const { topics, inboxes } = source.log.state;
   const parts: Record<StoredKind, Map<Payer, StoredPart>> = {
     messages: new Map(),
     dead: new Map(),
@@ -104,7 +104,7 @@ async function storedParts(source: QuerySource): Promise<StoredPart[]> {
 async function olderRetainedBytes(
   source: QuerySource,
 ): Promise<[payer: DefinitionIdentity, bytes: number][]> {
-  const { topics, retained } = source.log.fold;
+  const { topics, retained } = source.log.state;
   const parts: [DefinitionIdentity, number][] = [];
   let readBytes = 0;
   for (const block of [...retained.parts.values()]) {

@@ -5,7 +5,7 @@ import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { TestLeader } from '../../core/partition/test/test-leader.ts';
@@ -71,12 +71,12 @@ async function storedCatalog({ storage, logs }: MemberStore): Promise<IEntry[]> 
   return rows.map(({ bytes }) => Entry.decode(bytes));
 }
 
-function foldOf(entries: readonly IEntry[]): CatalogFold {
-  const fold = new CatalogFold();
+function stateOf(entries: readonly IEntry[]): CatalogState {
+  const state = new CatalogState();
   for (const [offset, entry] of entries.entries()) {
-    fold.apply(offset, entry);
+    state.apply(offset, entry);
   }
-  return fold;
+  return state;
 }
 
 /** Copies the catalog's definitions into the partition, and returns its queues with their ids. */
@@ -84,16 +84,16 @@ function follow(leader: TestLeader, entries: readonly IEntry[]): Record<string, 
   const target = {
     partition: 1,
     partitions: 1,
-    fold: leader.fold,
-    since: leader.fold.catalogApplied,
+    state: leader.state,
+    since: leader.state.catalogApplied,
   };
   const changes = definitionChanges(
-    { fold: foldOf(entries), highWatermark: entries.length },
+    { state: stateOf(entries), highWatermark: entries.length },
     target,
   );
   leader.request({ type: 'applyDefinitions', ...changes });
   return Object.fromEntries(
-    Array.from(leader.fold.groups.values(), ({ definition: { name, id } }) => [name, id]),
+    Array.from(leader.state.groups.values(), ({ definition: { name, id } }) => [name, id]),
   );
 }
 
@@ -158,7 +158,7 @@ test('an extended catalog continues in the new epoch, without the removed defini
   await adopt(store, { catalog: { end: 9, leaderEpoch: 1_000_000, removals } });
   assert.equal(store.replicas[0]!.epochs.at(-1), { leaderEpoch: 1_000_000, startOffset: 5 });
   assert.equal(
-    Array.from(foldOf(await storedCatalog(store)).definitions(), ({ name }) => name),
+    Array.from(stateOf(await storedCatalog(store)).definitions(), ({ name }) => name),
     ['kept'],
   );
 });
@@ -172,7 +172,7 @@ test('a partition drops a queue that the extended catalog lacks, and a new queue
   });
   const store = await memberStore();
   await adopt(store, {
-    catalog: { end: leader.fold.catalogApplied + 2, leaderEpoch: 1_000_000, removals: [] },
+    catalog: { end: leader.state.catalogApplied + 2, leaderEpoch: 1_000_000, removals: [] },
   });
   const extended = [...(await storedCatalog(store)), ...fillers(1)];
   assert.equal(follow(leader, extended), { kept: 2, old: 3 });

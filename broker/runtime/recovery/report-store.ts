@@ -1,7 +1,7 @@
 import { catalogPartition, partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { ReplicaContent, ReplicaReport } from '../../core/recovery/store-report.ts';
 import { hostingPartitionsOf } from '../../core/routing/place.ts';
@@ -32,7 +32,7 @@ export async function reportReplica(
 async function readReplica(storage: StorageAdapter, state: PartitionState) {
   const { partition, epochs } = state;
   const log = new PartitionLog(
-    partition === catalogPartition ? new CatalogFold() : new GroupFold(),
+    partition === catalogPartition ? new CatalogState() : new DataPartitionState(),
   );
   const checkpoint = await storage.loadCheckpoint(partition, 'newest');
   if (checkpoint !== undefined) {
@@ -50,24 +50,27 @@ async function readReplica(storage: StorageAdapter, state: PartitionState) {
       }
     }
   }
-  const { fold, highWatermark } = log;
+  const { state: replayed, highWatermark } = log;
   if (highWatermark < state.end) {
     return undefined;
   }
-  const content = fold instanceof GroupFold ? contentOfPartition(fold) : contentOfCatalog(fold);
+  const content =
+    replayed instanceof DataPartitionState
+      ? contentOfPartition(replayed)
+      : contentOfCatalog(replayed);
   return { crcs, content, checkpointed: checkpoint?.offset ?? 0 };
 }
 
-function contentOfCatalog(fold: CatalogFold): ReplicaContent {
-  const count = fold.cluster?.partitions ?? 0;
-  const definitions = Array.from(fold.definitions(), (record) => {
+function contentOfCatalog(state: CatalogState): ReplicaContent {
+  const count = state.cluster?.partitions ?? 0;
+  const definitions = Array.from(state.definitions(), (record) => {
     const partitions =
       record.kind === 'schedule'
         ? [partitionOfQueue(record.queue, count)]
-        : hostingPartitionsOf(record, (name) => fold.topics.get(name), count);
+        : hostingPartitionsOf(record, (name) => state.topics.get(name), count);
     return { id: record.id, kind: record.kind, name: record.name, partitions };
   });
-  const sessions = [...fold.clients.values()]
+  const sessions = [...state.clients.values()]
     .filter(({ partitions }) => partitions.length > 0)
     .map(({ id, name, partitions }) => ({ id, kind: 'MQTT session', name, partitions }));
   return { definitions, sessions, catalogApplied: 0, catalogSeen: 0 };
@@ -79,7 +82,7 @@ function contentOfPartition({
   schedules,
   inboxes,
   catalogApplied,
-}: GroupFold): ReplicaContent {
+}: DataPartitionState): ReplicaContent {
   const all = [
     ...Array.from(
       groups.values(),

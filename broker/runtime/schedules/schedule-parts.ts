@@ -1,4 +1,4 @@
-import type { GroupFold } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { ScheduleProgress } from '../../core/schedules/schedule-table.ts';
 
 /** The progress of one schedule, and the catalog offset of the definition in its partition. */
@@ -9,10 +9,10 @@ export interface SchedulePart extends ScheduleProgress {
 
 /** Gets the progress of the requested schedules that exist in this partition. */
 export function scheduleParts(
-  { log }: { readonly log: { readonly fold: GroupFold } },
+  { log }: { readonly log: { readonly state: DataPartitionState } },
   { ids }: { readonly ids: readonly number[] },
 ): SchedulePart[] {
-  const states = ids.flatMap((id) => log.fold.schedules.byId.get(id) ?? []);
+  const states = ids.flatMap((id) => log.state.schedules.byId.get(id) ?? []);
   return states.map(({ definition: { id, catalogOffset }, ...progress }) => ({
     id,
     catalogOffset,

@@ -57,7 +57,7 @@ export class Scheduler {
   tick(): void {
     const { queueRunners, earliest, steadyNow } = this.#node;
     const isDue = ({ isServing, log }: QueueRunner) =>
-      isServing && log.fold.schedules.earliest <= earliest;
+      isServing && log.state.schedules.earliest <= earliest;
     const runners = queueRunners.filter(
       (runner) => isDue(runner) && steadyNow >= (this.#resumeAt.get(runner) ?? 0),
     );
@@ -76,7 +76,7 @@ export class Scheduler {
     const { definitions, catalog } = this.#node;
     // A new leader may not have copied a pause or a deletion yet.
     await definitions.applyCatalog(runner, catalog.log.highWatermark - 1);
-    const due = runner.log.fold.schedules.due(this.#node.earliest).slice(0, max);
+    const due = runner.log.state.schedules.due(this.#node.earliest).slice(0, max);
     const results = await Promise.allSettled(due.map((state) => this.#run(runner, state)));
     return results.some((result) => result.status === 'fulfilled' && result.value);
   }
@@ -85,7 +85,7 @@ export class Scheduler {
   async #run(runner: QueueRunner, state: ScheduleState): Promise<boolean> {
     const { catalog, sharedCatalog } = this.#node;
     const destination = () =>
-      destinationOf(catalog.log.fold, state.definition, this.#node.earliest);
+      destinationOf(catalog.log.state, state.definition, this.#node.earliest);
     // The queue or the owner's permission may be newer than this node's replica of the catalog.
     if (destination().reason) {
       await sharedCatalog.catchUp();
@@ -98,7 +98,7 @@ export class Scheduler {
     const append = async (reason: string) =>
       refusalIn(await runner.request({ type: 'runSchedule', plan: { ...plan, reason }, stream }));
     const last = state.definition.skipOverlap && lastSent(state);
-    const isOpen = last && runner.log.fold.groups.get(stream)?.attemptsOfLive(last) !== undefined;
+    const isOpen = last && runner.log.state.groups.get(stream)?.attemptsOfLive(last) !== undefined;
     const reason = plan.reason || obstacle || (isOpen && 'overlap') || (await append(''));
     if (reason === '') {
       this.runs.sent++;

@@ -6,9 +6,9 @@ import type {
 } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GarbageRound } from '../../core/groups/garbage.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { mustMoveAgain } from '../../core/groups/moved-letters.ts';
-import type { Fold, FoldPart } from '../../core/log/fold.ts';
+import type { StateMachine, StatePart } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { TrimPoint } from '../../core/log/log-history.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
@@ -90,7 +90,7 @@ const finishMs = 1_000;
 
 export interface MaintainedPartition {
   readonly partition: number;
-  readonly log: PartitionLog<Fold>;
+  readonly log: PartitionLog<StateMachine>;
   /** Whether this node leads the partition and serves it. */
   readonly isServing: boolean;
   notify(input: InputOf<'trim'>): void;
@@ -223,19 +223,19 @@ export class Maintenance {
    * compacted. Call it before replay, so that messages settled since the checkpoint are marked for
    * deletion again.
    */
-  prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
+  prepare({ span, state }: PartitionLog<StateMachine>, floor: number): void {
     span.limits = this.#settings.history;
-    if (fold instanceof GroupFold) {
-      fold.garbage.floor = floor;
+    if (state instanceof DataPartitionState) {
+      state.garbage.floor = floor;
     }
   }
 
   add(partition: MaintainedPartition, checkpointOffset: number): void {
-    const { fold } = partition.log;
+    const { state } = partition.log;
     // A sweep reads the whole backlog. A checkpoint without topics leaves none of their messages
     // behind.
-    if (fold instanceof GroupFold && !fold.sharesMessages) {
-      fold.garbage.sharedEnded = 0;
+    if (state instanceof DataPartitionState && !state.sharesMessages) {
+      state.garbage.sharedEnded = 0;
     }
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
@@ -360,7 +360,7 @@ export class Maintenance {
       }
       const lacksSpace = fullDisk !== undefined;
       if ((!isDue || lacksSpace) && this.#isSweepDue(partition, progress, lacksSpace)) {
-        await this.#sweep(partition, progress, log.fold as GroupFold).catch(goOn);
+        await this.#sweep(partition, progress, log.state as DataPartitionState).catch(goOn);
       }
     }
     if (fullDisk !== undefined) {
@@ -385,7 +385,11 @@ export class Maintenance {
     if (isLong && age >= checkpointMs) {
       return true;
     }
-    if (age >= garbageMs && log.fold instanceof GroupFold && log.fold.garbage.checkpointsOwed > 0) {
+    if (
+      age >= garbageMs &&
+      log.state instanceof DataPartitionState &&
+      log.state.garbage.checkpointsOwed > 0
+    ) {
       return true;
     }
     if (age < garbageMs || !hasGarbage(log, progress)) {
@@ -396,16 +400,16 @@ export class Maintenance {
 
   /** Whether the periodic scan for deletable topic messages is due. */
   #isSweepDue(
-    { log: { fold } }: MaintainedPartition,
+    { log: { state } }: MaintainedPartition,
     { sweepAt }: Progress,
     lacksSpace: boolean,
   ): boolean {
     // Even a few messages may be large. After a start their number is unknown (infinite), and the
     // first scan follows a checkpoint instead, unless the disk has no space for checkpoints.
-    if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) {
+    if (!(state instanceof DataPartitionState) || this.#finishBy !== undefined) {
       return false;
     }
-    const { sharedEnded } = fold.garbage;
+    const { sharedEnded } = state.garbage;
     if (lacksSpace) {
       return sharedEnded > 0;
     }
@@ -421,8 +425,8 @@ export class Maintenance {
    */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
     const { log } = partition;
-    const { span, fold } = log;
-    const hasMessages = fold instanceof GroupFold;
+    const { span, state } = log;
+    const hasMessages = state instanceof DataPartitionState;
     const history = hasMessages ? this.#keeper.limits() : this.#settings.history;
     if (history === undefined) {
       return;
@@ -484,7 +488,9 @@ export class Maintenance {
    */
   #keepsMoves({ log }: MaintainedPartition, progress: Progress): boolean {
     const now = this.#clock.steady();
-    const isNeeded = log.fold instanceof GroupFold && mustMoveAgain(log as PartitionLog<GroupFold>);
+    const isNeeded =
+      log.state instanceof DataPartitionState &&
+      mustMoveAgain(log as PartitionLog<DataPartitionState>);
     progress.movesKeptUntil = isNeeded ? (progress.movesKeptUntil ?? now + movesKeptMs) : undefined;
     return !this.isLowOnSpace && now < (progress.movesKeptUntil ?? 0);
   }
@@ -496,14 +502,14 @@ export class Maintenance {
     progress.checkpointOffset = log.highWatermark;
     progress.checkpointBytes = log.span.totalBytes;
     progress.checkpointAt = this.#clock.steady();
-    const groups = log.fold instanceof GroupFold ? log.fold : undefined;
+    const groups = log.state instanceof DataPartitionState ? log.state : undefined;
     const blocks = groups?.beginFlush() ?? [];
     // Take the garbage at the same instant. A group removed while its blocks are written waits for
     // the next checkpoint.
     if (groups) {
       progress.unpruned.push(groups.garbage.take());
     }
-    const parts = log.fold.takeDirtyParts(
+    const parts = log.state.takeDirtyParts(
       new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1])),
     );
     const plan = { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
@@ -540,7 +546,7 @@ export class Maintenance {
       // The checkpoint failed, for example on a full disk. The next one must write the same parts.
       progress.checkpointOffset = checkpointOffset;
       progress.checkpointBytes = checkpointBytes;
-      log.fold.markDirty(plan.parts.map(({ group }) => group));
+      log.state.markDirty(plan.parts.map(({ group }) => group));
       throw error;
     }
     // The checkpoint is valid even if the deletes below fail on a full disk.
@@ -557,13 +563,13 @@ export class Maintenance {
   async #maybeSweep(
     partition: MaintainedPartition,
     progress: Progress,
-    fold: GroupFold,
+    state: DataPartitionState,
   ): Promise<void> {
     // The threshold grows with the rows that the last scan kept, so a row is examined only about
     // twice.
-    const { sharedEnded, sharedRows } = fold.garbage;
+    const { sharedEnded, sharedRows } = state.garbage;
     if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) {
-      await this.#sweep(partition, progress, fold);
+      await this.#sweep(partition, progress, state);
     }
   }
 
@@ -571,9 +577,9 @@ export class Maintenance {
   async #sweep(
     { partition, log }: MaintainedPartition,
     progress: Progress,
-    fold: GroupFold,
+    state: DataPartitionState,
   ): Promise<void> {
-    const { garbage } = fold;
+    const { garbage } = state;
     const since = this.#clock.steady();
     const ended = garbage.sharedEnded;
     const released = garbage.released.take();
@@ -584,7 +590,7 @@ export class Maintenance {
       let kept = 0;
       // After a start, the earlier releases are unknown.
       for (const [from, to] of Number.isFinite(ended) ? released : [[0, floor] as const]) {
-        kept += await pruner.sweepSharedRows(fold, from, Math.min(to, floor));
+        kept += await pruner.sweepSharedRows(state, from, Math.min(to, floor));
       }
       garbage.sharedRows = kept;
     } catch (error) {
@@ -612,34 +618,39 @@ function releasePassedPins({ log }: MaintainedPartition, { pins }: Progress): vo
 }
 
 /** Whether the partition has obsolete log entries for the next checkpoint to delete. */
-function hasGarbage({ fold, floor, trimmed }: PartitionLog<Fold>, { unpruned }: Progress): boolean {
+function hasGarbage(
+  { state, floor, trimmed }: PartitionLog<StateMachine>,
+  { unpruned }: Progress,
+): boolean {
   return (
-    trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty)
+    trimmed > floor ||
+    unpruned.length > 0 ||
+    (state instanceof DataPartitionState && !state.garbage.isEmpty)
   );
 }
 
 /** Whether the garbage justifies the size of the checkpoint that deletes it. */
 function isWorthCheckpoint(
-  { fold, floor, trimmed }: PartitionLog<Fold>,
+  { state, floor, trimmed }: PartitionLog<StateMachine>,
   progress: Progress,
 ): boolean {
   const { largestPartBytes, unpruned } = progress;
   if (
     largestPartBytes < largeCheckpoint.bytes ||
     unpruned.length > 0 ||
-    !(fold instanceof GroupFold)
+    !(state instanceof DataPartitionState)
   ) {
     return true;
   }
-  const entries = Math.max(0, trimmed - floor) + fold.garbage.count;
+  const entries = Math.max(0, trimmed - floor) + state.garbage.count;
   return entries * largeCheckpoint.bytesPerEntry >= largestPartBytes;
 }
 
 /** The first offset still needed by each group in the checkpoint. */
-function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, number> {
+function cursorsOf({ parts }: CheckpointPlan, state: DataPartitionState): Map<number, number> {
   const cursors = new Map<number, number>();
   for (const { group } of parts) {
-    const needed = fold.firstNeeded(group);
+    const needed = state.firstNeeded(group);
     if (needed !== undefined) {
       cursors.set(group, needed);
     }
@@ -651,7 +662,7 @@ function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, numb
 interface CheckpointPlan {
   readonly offset: number;
   readonly header: Uint8Array;
-  readonly parts: readonly FoldPart[];
+  readonly parts: readonly StatePart[];
   readonly blocks: readonly IndexBlock[];
 }
 

@@ -40,7 +40,7 @@ import type {
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/groups/garbage.ts';
-import type { GroupFold } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**
@@ -100,7 +100,7 @@ export class Pruner {
    * the first offset that it still needs.
    */
   async deletePassedBlocks(
-    { knownOffsets }: GroupFold,
+    { knownOffsets }: DataPartitionState,
     cursors: ReadonlyMap<number, number>,
   ): Promise<void> {
     for (const [group, cursor] of cursors) {
@@ -125,21 +125,21 @@ export class Pruner {
 
   /**
    * Compacts the log up to offset `target`, keeping only the entries that the partition's state
-   * (`fold`) still needs. The catalog passes no state and keeps none.
+   * (`state`) still needs. The catalog passes no state and keeps none.
    */
   async raiseFloor(
     log: { floor: number },
-    fold: GroupFold | undefined,
+    state: DataPartitionState | undefined,
     target: number,
   ): Promise<void> {
     for await (const { found, next } of this.#slices(log.floor, target)) {
       // Move the garbage floor first. Otherwise a message that ends while the rows are read would
       // never be deleted.
-      if (fold) {
-        fold.garbage.floor = next;
+      if (state) {
+        state.garbage.floor = next;
       }
 
-      const rows = fold ? await this.#unneeded(fold, found) : found.map(({ offset }) => offset);
+      const rows = state ? await this.#unneeded(state, found) : found.map(({ offset }) => offset);
       await this.#prune({ rows, floor: next });
       log.floor = next;
     }
@@ -149,13 +149,13 @@ export class Pruner {
    * Deletes the topic messages in [from, to) that no topic or subscription needs, and returns how
    * many remain.
    */
-  async sweepSharedRows(fold: GroupFold, from: number, to: number): Promise<number> {
+  async sweepSharedRows(state: DataPartitionState, from: number, to: number): Promise<number> {
     // A topic shares one stored copy with its subscriptions. There are no reference counts: the
     // address decides.
     let left = 0;
     for await (const { found } of this.#slices(from, to)) {
-      const shared = found.filter(({ stream }) => stream !== 0 && !fold.groups.has(stream));
-      const rows = await this.#unneeded(fold, shared);
+      const shared = found.filter(({ stream }) => stream !== 0 && !state.groups.has(stream));
+      const rows = await this.#unneeded(state, shared);
       await this.#deleteRows(rows);
       left += shared.length - rows.length;
     }
@@ -175,17 +175,17 @@ export class Pruner {
   }
 
   /**
-   * Returns the offsets of the log entries in `found` that the partition's state (`fold`) no longer
-   * needs.
+   * Returns the offsets of the log entries in `found` that the partition's state (`state`) no
+   * longer needs.
    */
   async #unneeded(
-    fold: GroupFold,
+    state: DataPartitionState,
     found: readonly Pick<LogRow, 'offset' | 'stream'>[],
   ): Promise<number[]> {
     const unneeded: number[] = [];
     const undecided: number[] = [];
     for (const { offset, stream } of found) {
-      const isRetained = fold.isRetained(offset, stream);
+      const isRetained = state.isRetained(offset, stream);
       if (isRetained === undefined) {
         undecided.push(offset);
       } else if (!isRetained) {
@@ -201,7 +201,7 @@ export class Pruner {
       }
 
       for (const row of rows) {
-        if (!isRowRetained(fold, row)) {
+        if (!isRowRetained(state, row)) {
           unneeded.push(row.offset);
         }
       }
@@ -254,12 +254,15 @@ export class Pruner {
 }
 
 /** Whether the partition's state still needs a stored log entry, so that it must not be deleted. */
-export function isRowRetained(fold: GroupFold, { offset, stream, bytes }: LogRow): boolean {
-  const isRetained = fold.isRetained(offset, stream);
+export function isRowRetained(
+  state: DataPartitionState,
+  { offset, stream, bytes }: LogRow,
+): boolean {
+  const isRetained = state.isRetained(offset, stream);
   if (isRetained !== undefined) {
     return isRetained;
   }
 
   const address = Entry.decode(bytes).message?.address ?? '';
-  return fold.isRetained(offset, stream, address) ?? false;
+  return state.isRetained(offset, stream, address) ?? false;
 }

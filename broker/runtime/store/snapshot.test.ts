@@ -49,7 +49,7 @@ test('a snapshot that lacks one retained row is refused, and the partition stays
       const copy = new MemoryStorageAdapter();
       await copy.open();
       const partition = rig.runtime.queueRunners.find(
-        ({ log }) => log.fold.liveTotal > 5,
+        ({ log }) => log.state.liveTotal > 5,
       )!.partition;
       async function* withoutOneRow(
         chunks: AsyncGenerator<SnapshotChunk>,
@@ -90,7 +90,7 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
       const copy = new MemoryStorageAdapter();
       await copy.open();
       const partition = rig.runtime.queueRunners.find(
-        ({ log }) => log.fold.liveTotal > 5,
+        ({ log }) => log.state.liveTotal > 5,
       )!.partition;
       const take = (count: number) =>
         takeSnapshot(

@@ -10,7 +10,7 @@ import {
   type StorageAdapter,
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
 import { storedLog } from './stored-rows.ts';
@@ -50,13 +50,13 @@ export async function* exportSnapshot(
   const end = checkpoint.offset;
   let retained = noRows;
   // The catalog retains no rows: its checkpoint has all its state.
-  const fold = groupsAt(partition, checkpoint);
-  if (fold !== undefined) {
-    for await (const blocks of storedBlocks(storage, partition, fold, end)) {
+  const state = groupsAt(partition, checkpoint);
+  if (state !== undefined) {
+    for await (const blocks of storedBlocks(storage, partition, state, end)) {
       yield { type: 'blocks', blocks };
     }
     for await (const stored of storedLog(storage, partition, 0, end, chunkLimit)) {
-      const rows = stored.filter((row) => isRowRetained(fold, row));
+      const rows = stored.filter((row) => isRowRetained(state, row));
       onRead(sumOf(stored, ({ bytes }) => bytes.length));
       retained = addRows(retained, rows);
       yield rows.length > 0 ? { type: 'rows', rows } : emptyChunk;
@@ -112,10 +112,10 @@ export async function storeChunks(
 export async function* storedBlocks(
   storage: StorageAdapter,
   partition: number,
-  fold: GroupFold,
+  state: DataPartitionState,
   end: number,
 ): AsyncGenerator<IndexBlock[]> {
-  for (const group of fold.knownOffsets.groupsWithBlocks()) {
+  for (const group of state.knownOffsets.groupsWithBlocks()) {
     let from = 0;
     while (from < end) {
       const blocks = await storage.readBlocks(partition, group, 0, from, blocksAtOnce);
@@ -131,11 +131,14 @@ export async function* storedBlocks(
 }
 
 /** Restores the state of a partition's groups from a checkpoint. Undefined for the catalog. */
-export function groupsAt(partition: number, { header, parts }: Checkpoint): GroupFold | undefined {
+export function groupsAt(
+  partition: number,
+  { header, parts }: Checkpoint,
+): DataPartitionState | undefined {
   if (partition === catalogPartition) {
     return undefined;
   }
-  const fold = new GroupFold();
-  fold.restore(ReplicaState.decode(header).fold, parts);
-  return fold;
+  const state = new DataPartitionState();
+  state.restore(ReplicaState.decode(header).fold, parts);
+  return state;
 }

@@ -14,7 +14,7 @@ const blocksMax = 64;
 export interface IndexedLog {
   readonly partition: number;
   readonly storage: Pick<StorageAdapter, 'readBlocks'>;
-  readonly log: { readonly fold: { readonly knownOffsets: KnownOffsets } };
+  readonly log: { readonly state: { readonly knownOffsets: KnownOffsets } };
 }
 
 /**
@@ -27,16 +27,16 @@ export async function offsetsFrom(
   from: number,
   limit: number,
 ): Promise<OffsetRun | undefined> {
-  const { fold } = log;
+  const { state } = log;
   let position = from;
   for (;;) {
-    const found = fold.knownOffsets.after(id, position, limit);
+    const found = state.knownOffsets.after(id, position, limit);
     if (found !== 'stored') {
       return found;
     }
     // A checkpoint during the read can move offsets from memory to the store. Continue from here to
     // miss none.
-    const storedEnd = fold.knownOffsets.storedUntil(id);
+    const storedEnd = state.knownOffsets.storedUntil(id);
     const stored = await storedOffsets(storage, partition, id, position, limit);
     if (stored !== undefined) {
       return stored;

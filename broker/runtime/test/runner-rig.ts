@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import {
   type AppendedEntries,
   PartitionLog,
@@ -36,9 +36,9 @@ class ScriptedMachine implements LeaderMachine<Asked> {
   effects: PartitionEffect[] = [];
   /** The effects of the step-down. */
   last: PartitionEffect[] = [];
-  readonly #log: PartitionLog<GroupFold>;
+  readonly #log: PartitionLog<DataPartitionState>;
 
-  constructor(log: PartitionLog<GroupFold>) {
+  constructor(log: PartitionLog<DataPartitionState>) {
     this.#log = log;
   }
 
@@ -65,7 +65,7 @@ class ScriptedMachine implements LeaderMachine<Asked> {
  */
 export class RunnerRig {
   readonly storage: CapriciousStorage;
-  readonly runner: PartitionRunner<Asked, GroupFold, ScriptedMachine>;
+  readonly runner: PartitionRunner<Asked, DataPartitionState, ScriptedMachine>;
   readonly sent: { readonly to: string; readonly message: PeerMessage }[] = [];
   readonly failures: Error[] = [];
   /** One callback for each requested snapshot, which completes its installation. */
@@ -77,8 +77,8 @@ export class RunnerRig {
   private constructor(storage: CapriciousStorage, storageId: string) {
     this.storage = storage;
     this.#storageId = storageId;
-    const newLog = (stored: StoredLog) => new PartitionLog(new GroupFold(), stored);
-    const newMachine = (log: PartitionLog<GroupFold>) => new ScriptedMachine(log);
+    const newLog = (stored: StoredLog) => new PartitionLog(new DataPartitionState(), stored);
+    const newMachine = (log: PartitionLog<DataPartitionState>) => new ScriptedMachine(log);
     this.runner = new PartitionRunner(partition, { newLog, newMachine }, this.#tools());
   }
 
@@ -95,7 +95,7 @@ export class RunnerRig {
     return rig;
   }
 
-  get log(): PartitionLog<GroupFold> {
+  get log(): PartitionLog<DataPartitionState> {
     return this.runner.log;
   }
 

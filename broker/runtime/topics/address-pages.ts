@@ -16,12 +16,12 @@ const valueBytesMax = 1024 * 1024;
  */
 export const addressQueryHandlers = {
   topicSpans(
-    { log: { fold } }: QuerySource,
+    { log: { state } }: QuerySource,
     { ids }: QueryOf<'topicSpans'>,
   ): QueryResults['topicSpans'] {
     return ids.flatMap((id) => {
-      const { trimmed = 0, nextMatchFrom: end = 0 } = fold.topics.get(id) ?? {};
-      return end > 0 ? [{ id, trimmed, end, retained: fold.retained.count(id) }] : [];
+      const { trimmed = 0, nextMatchFrom: end = 0 } = state.topics.get(id) ?? {};
+      return end > 0 ? [{ id, trimmed, end, retained: state.retained.count(id) }] : [];
     });
   },
 
@@ -55,7 +55,7 @@ export const addressQueryHandlers = {
     const { trimmed } = topicIn(source, topic);
     const sightings: Sighting[] = [];
     let examined = 0;
-    for (const { address, offset } of source.log.fold.retained.from(topic, from)) {
+    for (const { address, offset } of source.log.state.retained.from(topic, from)) {
       if (++examined > slice.rows) {
         return { sightings, next: address };
       }
@@ -72,7 +72,7 @@ export const addressQueryHandlers = {
   ): Promise<QueryResults['addressValues']> {
     const ascending = offsets.toSorted((a, b) => a - b);
     const rows = await source.storage.readOffsets(source.partition, ascending, readAtOnce);
-    const { retained, topics } = source.log.fold;
+    const { retained, topics } = source.log.state;
     return rows.flatMap(({ offset, bytes }) => {
       const { timestamp: publishedAt, message } = Entry.decode(bytes);
       const topic = topics.get(message?.stream ?? 0);

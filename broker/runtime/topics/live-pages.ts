@@ -22,12 +22,12 @@ export async function readLive(
    * log.
    */
   const findUnread = (): TopicStream[] => {
-    const { fold, highWatermark } = source.log;
+    const { state, highWatermark } = source.log;
     const unread: TopicStream[] = [];
     if (from >= highWatermark) {
       return unread;
     }
-    for (const topic of fold.topics.values()) {
+    for (const topic of state.topics.values()) {
       if (topic.nextMatchFrom > from && (query.topics?.has(topic.definition.name) ?? true)) {
         unread.push(topic);
       }

@@ -96,7 +96,7 @@ export async function* rowsBackwards(
 ): AsyncGenerator<ReadRow> {
   const { log } = source;
   const subject =
-    of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
+    of === undefined ? undefined : (log.state.groups.get(of) ?? log.state.topics.get(of));
   let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
   // One entry comes first, because most polls end at the newest.
   for (let count = 1; below > 0; count = sliceRows) {
@@ -123,7 +123,7 @@ const offsetsBefore = (below: number, count: number): number[] =>
   Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse();
 
 async function lastOffsetsOf(source: QuerySource, id: number, below: number): Promise<number[]> {
-  if (!source.log.fold.groups.has(id)) {
+  if (!source.log.state.groups.has(id)) {
     return lastOffsets(source, id, { from: 0, below }, sliceRows);
   }
   return (await lastCandidates(source, id, { from: 0, below }, sliceRows)).offsets;

@@ -22,7 +22,7 @@ test('no token that the cluster has not signed makes somebody an admin', () =>
     await edge.as('admin');
     const good = await logIn(edge, 'mallory');
     assert.is((await edge.call('GET', '/v1/me', { token: good })).body.username, 'mallory');
-    const [key] = edge.runtime.catalog.log.fold.signingKeys();
+    const [key] = edge.runtime.catalog.log.state.signingKeys();
     const forged = [...forgedTokens(good, key!.publicKey, 'admin')];
     await noneAccepted(
       'forged tokens',

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log/log-messages.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { queueAfterMishaps } from '../jobs/rule-mishaps.ts';
 import { unpackRelease } from './releases.ts';
 
@@ -11,8 +11,8 @@ test('at level 9, a replica of 0.6.0 has the same state after each entry of post
   const released = await import(join(dist, 'broker/core/groups/group-fold.js'));
 
   for (let seed = 1; seed <= 20; seed++) {
-    const old: GroupFold = new released.GroupFold();
-    const present = new GroupFold();
+    const old: DataPartitionState = new released.GroupFold();
+    const present = new DataPartitionState();
     for (const [offset, bytes] of queueAfterMishaps(seed, 9).rows.entries()) {
       old.apply(offset, Entry.decode(bytes));
       present.apply(offset, Entry.decode(bytes));

@@ -55,7 +55,7 @@ async function upgradeFirstRelease(operator: Operator, [n1, n2, n3]: ThreeNodes)
   await operator.restart(n1, firstRelease);
   await operator.restart(n1, 'new');
 
-  // An old node forwards to new leaders, and folds their entries.
+  // An old node forwards to new leaders, and applies their entries.
   await operator.restart(n2, 'new');
   await operator.whileDrained(n3, async () => {
     await operator.use(n3, useQueue);

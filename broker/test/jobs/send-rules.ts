@@ -105,7 +105,7 @@ function resultForHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): s
     return `duplicate of ${window.offset}`;
   }
   const acked = model.keptIds.get(dedupId);
-  const kept = acked && acked.offset >= model.leader.fold.trimmed ? acked : undefined;
+  const kept = acked && acked.offset >= model.leader.state.trimmed ? acked : undefined;
   const earlier = model.holders(dedupId).at(-1) ?? kept;
   if (earlier === undefined) {
     return undefined;

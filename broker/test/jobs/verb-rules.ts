@@ -308,7 +308,7 @@ async function find(model: JobModel): Promise<void> {
   }
 
   const first = (await findInStore(model.leader, dedupId, true)) ?? -1;
-  if (Math.max(found, first) >= model.leader.fold.trimmed) {
+  if (Math.max(found, first) >= model.leader.state.trimmed) {
     assert.is(found, first, `find gives ${found} after an earlier one, and otherwise ${first}`);
   }
 }

@@ -44,7 +44,7 @@ test('wrong passwords for an imported user are throttled', () =>
 test("an import stores no digest of Mosquitto, needs an admin, and never changes a user or takes a user's name", () =>
   withAuth(async ({ auth, catalog }) => {
     assert.is((await auth.importUser(admin, 'door', hashes.mqtt)).admin, false);
-    const { passwordHash } = catalog.fold.user('door')!;
+    const { passwordHash } = catalog.state.user('door')!;
     assert.ok(passwordHash.startsWith('$mosquitto$7$101$gON/QXdTHkSJUbGg$argon2id$'));
     assert.not.match(passwordHash, hashes.mqtt.slice(-30, -2));
     for (const name of ['door', 'Door', 'Admin']) {
@@ -54,7 +54,7 @@ test("an import stores no digest of Mosquitto, needs an admin, and never changes
       await refusalOf(() => auth.importUser({ user: 'door', admin: false }, 'x', hashes.mqtt)),
       'forbidden',
     );
-    assert.is(catalog.fold.user('door')!.passwordHash, passwordHash);
+    assert.is(catalog.state.user('door')!.passwordHash, passwordHash);
   }));
 
 test('a MAC address is a user name in log-ins, paths and patterns, and a hash has bounded iterations', () =>

@@ -197,8 +197,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'deletion: a queue accepts messages until its seal is committed',
-    find: 'return this.sealing.has(id) || this.fold',
-    replace: 'return this.fold',
+    find: 'return this.sealing.has(id) || this.state',
+    replace: 'return this.state',
     killer: { test: '/sealing.test.ts' },
   },
   {
@@ -221,8 +221,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'cluster: a new leader ignores leases that were handed over',
-    find: 'for (const group of this.leader.fold.leasing)',
-    replace: 'for (const group of [...this.leader.fold.leasing].slice(0, 0))',
+    find: 'for (const group of this.leader.state.leasing)',
+    replace: 'for (const group of [...this.leader.state.leasing].slice(0, 0))',
     killer: { test: 'scenarios/cluster-scenarios.gate' },
   },
   {

@@ -14,6 +14,6 @@ export function estimatedLog(stored: StoredLog): PartitionLog {
   log.span.bytesFrom = (offset) => Math.max(0, log.committed - offset) * entryBytes;
 
   const get = () => snapshotBytes[log.writeEnd % snapshotBytes.length];
-  Object.defineProperty(log.fold, 'retainedBytes', { get });
+  Object.defineProperty(log.state, 'retainedBytes', { get });
   return log;
 }

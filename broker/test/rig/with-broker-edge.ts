@@ -61,7 +61,7 @@ export function withBrokerEdge(
     const log = recordingLog(logged, audited);
     const auth = createAuth({
       catalog: {
-        fold: runtime.catalog.log.fold,
+        state: runtime.catalog.log.state,
         append: (entry) => runtime.sharedCatalog.append(entry),
         catchUp: () => runtime.sharedCatalog.catchUp(),
       },

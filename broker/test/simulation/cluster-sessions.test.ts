@@ -262,7 +262,7 @@ testCluster(
     }
     await cluster.pass(
       'the earlier session ends',
-      () => cluster.nodes.get('n3')!.runtime!.catalog.log.fold.clients.size === 0,
+      () => cluster.nodes.get('n3')!.runtime!.catalog.log.state.clients.size === 0,
     );
   },
 );

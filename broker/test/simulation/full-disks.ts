@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { GroupFold } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
 import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';
@@ -31,12 +31,12 @@ export async function distortEstimates(
   isOver: () => boolean,
 ): Promise<void> {
   while (!isOver()) {
-    // A restart or a snapshot creates a new fold.
+    // A restart or a snapshot creates a new state object.
     const runners = [...nodes.values()].flatMap(({ runtime }) => runtime?.queueRunners ?? []);
-    for (const { fold } of runners.map(({ log }) => log)) {
+    for (const { state } of runners.map(({ log }) => log)) {
       const get = () =>
-        Math.round(factor * Reflect.get(GroupFold.prototype, 'retainedBytes', fold)!);
-      Object.defineProperty(fold, 'retainedBytes', { get, configurable: true });
+        Math.round(factor * Reflect.get(DataPartitionState.prototype, 'retainedBytes', state)!);
+      Object.defineProperty(state, 'retainedBytes', { get, configurable: true });
     }
     await world.time.wait(100);
   }

@@ -74,8 +74,8 @@ class Waiter {
     const takesAny = this.#random.chance(0.5);
     // The model knows a message as soon as it is on disk. A client learns its id only after the
     // commit.
-    const folded = this.#simulation.foldOf(partition)?.groups.get(queue.id)?.nextMatchFrom ?? 0;
-    const end = Math.max(folded, this.#committedEnds.get(queue) ?? 0);
+    const applied = this.#simulation.stateOf(partition)?.groups.get(queue.id)?.nextMatchFrom ?? 0;
+    const end = Math.max(applied, this.#committedEnds.get(queue) ?? 0);
     this.#committedEnds.set(queue, end);
     const committed = queue.messages.filter(({ offset }) => offset < end);
     const messages = committed.filter(

@@ -18,7 +18,7 @@ for (const { name, cluster, last } of [
   });
 }
 
-test('a leader that is elected again after a full disk confirms a send only once it is folded', async () => {
+test('a leader that is elected again after a full disk confirms a send only once it is applied', async () => {
   await runSeed(435, true);
 });
 

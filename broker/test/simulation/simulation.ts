@@ -212,14 +212,14 @@ export class Simulation {
     return this.coordinator.now.records.size > this.profile.partitions;
   }
 
-  /** Returns the fold of a data partition on the node that the coordinator names as its leader. */
-  readonly foldOf = (partition: number) => {
+  /** Returns the state of a data partition on the node that the coordinator names as its leader. */
+  readonly stateOf = (partition: number) => {
     const leader = this.profile.isStandalone
       ? 'n1'
       : this.coordinator.now.records.get(partition)?.record.leader;
     return leader === undefined
       ? undefined
-      : this.nodes.get(leader)!.runtime?.runner(partition)?.log.fold;
+      : this.nodes.get(leader)!.runtime?.runner(partition)?.log.state;
   };
 
   /** Whether the node is a replica of the partition, or the target of a move. */
@@ -282,7 +282,7 @@ export class Simulation {
     }
     for (const { name, runtime } of this.nodes.values()) {
       const [group] =
-        runtime?.queueRunners.find(({ log }) => log.fold.miscounted.size > 0)?.log.fold
+        runtime?.queueRunners.find(({ log }) => log.state.miscounted.size > 0)?.log.state
           .miscounted ?? [];
       if (group !== undefined) {
         this.ledger.insist('unfaithful log', `at ${name}, an entry contradicts ${group}`);
@@ -369,7 +369,7 @@ export class Simulation {
     // The standalone audit stops and starts the node itself.
     this.#restartsNodes = !this.profile.isStandalone;
     await (this.profile.isStandalone ? auditStandalone : auditCluster)(this, this.#random.fork());
-    this.#checker.compareFolds();
+    this.#checker.compareStates();
     if (this.#wrongClockMs > 0) {
       this.ledger.checkDates(this.profile.skewMs + 1);
     }

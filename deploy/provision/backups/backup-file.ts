@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../../broker/core/catalog/catalog-fold.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { emptyMetadata, type MemberMetadata } from '../../../broker/core/recovery/member-note.ts';
 import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
@@ -68,9 +68,9 @@ export async function verifyFile(
   });
 }
 
-/** Folds the whole catalog. A restore may also commit its uncommitted entries. */
-async function readCatalog(storage: StorageAdapter): Promise<CatalogFold> {
-  const log = new PartitionLog(new CatalogFold());
+/** Applies the whole catalog log. A restore may also commit its uncommitted entries. */
+async function readCatalog(storage: StorageAdapter): Promise<CatalogState> {
+  const log = new PartitionLog(new CatalogState());
   const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');
   if (checkpoint !== undefined) {
     log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
@@ -82,5 +82,5 @@ async function readCatalog(storage: StorageAdapter): Promise<CatalogFold> {
       log.replay(offset, bytes);
     }
   }
-  return log.fold;
+  return log.state;
 }

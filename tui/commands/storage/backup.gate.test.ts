@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CatalogFold } from '../../../broker/core/catalog/catalog-fold.ts';
-import { GroupFold } from '../../../broker/core/groups/group-fold.ts';
-import type { Fold } from '../../../broker/core/log/fold.ts';
+import { CatalogState } from '../../../broker/core/catalog/catalog-fold.ts';
+import { DataPartitionState } from '../../../broker/core/groups/group-fold.ts';
+import type { StateMachine } from '../../../broker/core/log/fold.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
@@ -18,32 +18,32 @@ import { runCommandLine } from '../test/with-commands.ts';
 const senders = 20;
 const messages = 1_000;
 
-interface Folded {
+interface AppliedLog {
   readonly end: number;
   readonly hash: string;
 }
 
-/** Folds each partition's log up to its end, or up to the end in `until`. */
-function foldsOf(
+/** Applies each partition's log up to its end, or up to the end in `until`. */
+function statesOf(
   store: string,
-  until?: ReadonlyMap<number, Folded>,
-): Promise<ReadonlyMap<number, Folded>> {
+  until?: ReadonlyMap<number, AppliedLog>,
+): Promise<ReadonlyMap<number, AppliedLog>> {
   return withExistingStore(store, async (storage, { partitions }) => {
-    const folds = new Map<number, Folded>();
+    const states = new Map<number, AppliedLog>();
     for (const state of partitions) {
       const { partition } = state;
       const end = until?.get(partition)?.end ?? state.end;
-      const log = new PartitionLog<Fold>(
-        partition === catalogPartition ? new CatalogFold() : new GroupFold(),
+      const log = new PartitionLog<StateMachine>(
+        partition === catalogPartition ? new CatalogState() : new DataPartitionState(),
       );
       for await (const rows of storedLog(storage, partition, 0, end)) {
         for (const { offset, bytes } of rows) {
           log.replay(offset, bytes);
         }
       }
-      folds.set(partition, { end, hash: String(log.fold.hash()) });
+      states.set(partition, { end, hash: String(log.state.hash()) });
     }
-    return folds;
+    return states;
   });
 }
 
@@ -132,9 +132,9 @@ test('a backup comes to the same state as the store that it was made of while me
       ended.abort();
       await Promise.all(traffic);
     });
-    const saved = await foldsOf(`sqlite:${file}`);
+    const saved = await statesOf(`sqlite:${file}`);
     assert.ok(saved.size > 1);
-    assert.equal(await foldsOf(store, saved), saved);
+    assert.equal(await statesOf(store, saved), saved);
   }));
 
 test('without a store there is nothing to back up, and nothing is made', () =>

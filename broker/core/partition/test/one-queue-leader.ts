@@ -38,7 +38,7 @@ export class OneQueueLeader extends TestLeader {
   }
 
   get group() {
-    return this.fold.groups.get(group)!;
+    return this.state.groups.get(group)!;
   }
 
   get deadOffsets(): number[] {

@@ -2,7 +2,7 @@ import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
 import { finishAtOnce } from '../../../../proto/steps.ts';
 import { assert } from '../../assert.ts';
 import type { DefinitionChange } from '../../catalog/definition-changes.ts';
-import { GroupFold } from '../../groups/group-fold.ts';
+import { DataPartitionState } from '../../groups/group-fold.ts';
 import type { OffsetBlock, OffsetRun } from '../../groups/known-offsets.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
 import { unpackOffsets } from '../../packed/offset-pack.ts';
@@ -62,8 +62,8 @@ export class TestLeader {
     this.restart();
   }
 
-  get fold(): GroupFold {
-    return this.partition.log.fold;
+  get state(): DataPartitionState {
+    return this.partition.log.state;
   }
 
   get log(): IEntry[] {
@@ -82,11 +82,11 @@ export class TestLeader {
 
   /** Whether a store that prunes at once would still have the entry at this offset. */
   isKept(offset: number): boolean {
-    if (offset >= this.fold.trimmed) {
+    if (offset >= this.state.trimmed) {
       return true;
     }
     const { stream, address } = Entry.decode(this.rows[offset]!).message ?? {};
-    return this.fold.isRetained(offset, stream ?? 0, address ?? '') !== false;
+    return this.state.isRetained(offset, stream ?? 0, address ?? '') !== false;
   }
 
   /** Sends a request and returns its id. */
@@ -165,13 +165,13 @@ export class TestLeader {
     if (log.highWatermark <= (this.#checkpoint?.offset ?? 0)) {
       return;
     }
-    const flushed = log.fold.beginFlush();
+    const flushed = log.state.beginFlush();
     this.indexBlocks.push(...flushed);
     this.#blocks.push(
       ...flushed.map((block) => ({ ...block, offsets: unpackOffsets(block.offsets) })),
     );
     const storedUntil = new Map(flushed.map(({ group, lastOffset }) => [group, lastOffset + 1]));
-    for (const { group, state } of log.fold.takeDirtyParts(storedUntil)) {
+    for (const { group, state } of log.state.takeDirtyParts(storedUntil)) {
       if (state === undefined) {
         this.#parts.delete(group);
       } else {
@@ -179,7 +179,7 @@ export class TestLeader {
       }
     }
     this.#checkpoint = { offset: log.highWatermark, header: log.checkpointHeader() };
-    log.fold.endFlush(flushed);
+    log.state.endFlush(flushed);
   }
 
   /**
@@ -189,11 +189,11 @@ export class TestLeader {
   restart(kept = 0): void {
     this.#write(this.writes.splice(0).flat().slice(0, kept));
     this.reads = [];
-    const log = new PartitionLog(new GroupFold());
+    const log = new PartitionLog(new DataPartitionState());
     if (this.#checkpoint) {
       log.restoreCheckpoint(this.#checkpoint.offset, this.#checkpoint.header, this.#parts.values());
     }
-    const full = new PartitionLog(new GroupFold());
+    const full = new PartitionLog(new DataPartitionState());
     assert(this.#replay(log) === this.#replay(full), 'the checkpoint and a full replay differ');
     log.beginLeaderEpoch((this.partition?.log.leaderEpoch ?? 0) + 1, this.now);
     this.#write(log.takeBatch()!.entries);
@@ -232,12 +232,12 @@ export class TestLeader {
     this.#isWorking = false;
   }
 
-  /** Folds the stored entries that the log lacks, and returns the hash of its fold. */
-  #replay(log: PartitionLog<GroupFold>): number {
+  /** Applies the stored entries that the log lacks, and returns the hash of its state. */
+  #replay(log: PartitionLog<DataPartitionState>): number {
     for (let offset = log.highWatermark; offset < this.rows.length; offset++) {
       log.replay(offset, this.rows[offset]!);
     }
-    return log.fold.hash();
+    return log.state.hash();
   }
 
   #write(entries: readonly Uint8Array[]): void {

@@ -1,4 +1,4 @@
-import type { Fold } from '../../log/fold.ts';
+import type { StateMachine } from '../../log/fold.ts';
 import { emptyLog, PartitionLog, type StoredLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/row-batch.ts';
 import type { PartitionRecord } from '../partition-record.ts';
@@ -22,8 +22,8 @@ export const record = (changes: Partial<PartitionRecord> = {}): PartitionRecord 
   ...changes,
 });
 
-/** A log without a fold. The replica never looks into entries. */
-export const logOf = (stored: StoredLog) => new PartitionLog({} as Fold, stored);
+/** A log without a state machine. The replica never looks into entries. */
+export const logOf = (stored: StoredLog) => new PartitionLog({} as StateMachine, stored);
 
 export const batch = (baseOffset: number, leaderEpoch = 1, count = 1): RowBatch => ({
   baseOffset,

@@ -1,11 +1,11 @@
 import { StorageError } from '../../../../storage-adapters/storage-adapter.ts';
-import { GroupFold } from '../../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../../core/groups/group-fold.ts';
 import type { Router } from '../../../router/router.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, ResponseLost } from '../world.ts';
 import { auditContents, auditListing, isSettled } from './audit-contents.ts';
-import { auditFold } from './audit-fold.ts';
+import { auditState } from './audit-fold.ts';
 import type { Audited, AuditedCluster } from './audited.ts';
 import { drain } from './drain.ts';
 
@@ -55,7 +55,7 @@ export async function auditPlacement(simulation: AuditedCluster): Promise<void> 
 }
 
 /**
- * Waits until all replicas are idle, then compares their folds and checkpoints with a full replay
+ * Waits until all replicas are idle, then compares their states and checkpoints with a full replay
  * of the log.
  */
 export async function auditReplicas(simulation: AuditedCluster): Promise<void> {
@@ -65,13 +65,13 @@ export async function auditReplicas(simulation: AuditedCluster): Promise<void> {
     return;
   }
   auditInboxes(simulation);
-  await auditFolds(simulation);
+  await auditStates(simulation);
 }
 
 /** Checks that every MQTT session accounts for each of its messages as the model does. */
-function auditInboxes({ models, foldOf, ledger }: AuditedCluster): void {
+function auditInboxes({ models, stateOf, ledger }: AuditedCluster): void {
   for (const [partition, { inboxes }] of models) {
-    for (const { session, counts } of foldOf(partition)?.inboxes.bySession.values() ?? []) {
+    for (const { session, counts } of stateOf(partition)?.inboxes.bySession.values() ?? []) {
       const [found, expected] = [counts, inboxes.countsOf(session)].map((one) =>
         JSON.stringify(one),
       );
@@ -97,16 +97,16 @@ function unsettled(simulation: AuditedCluster): string[] {
       simulation.isReplica(name, partition),
     );
     return [runtime.catalog, ...replicas].flatMap(
-      ({ partition, log: { fold, logEnd, highWatermark } }) => {
+      ({ partition, log: { state, logEnd, highWatermark } }) => {
         const who = `${name} has partition ${partition} up to ${highWatermark} of ${logEnd}`;
         const { length } = history.log(partition);
         if (logEnd !== highWatermark || length !== logEnd) {
           return [`${who}, committed are ${length}`];
         }
-        if (!(fold instanceof GroupFold) || isSettled(fold)) {
+        if (!(state instanceof DataPartitionState) || isSettled(state)) {
           return [];
         }
-        const { filling, seeking, sealed } = fold;
+        const { filling, seeking, sealed } = state;
         return [
           `${who}, fills ${filling.size}, moves ${seeking.size} and has sealed ${sealed.size}`,
         ];
@@ -115,12 +115,12 @@ function unsettled(simulation: AuditedCluster): string[] {
   });
 }
 
-async function auditFolds({ nodes, history, ledger }: AuditedCluster): Promise<void> {
+async function auditStates({ nodes, history, ledger }: AuditedCluster): Promise<void> {
   for (const { name, runtime, disk } of nodes.values()) {
     for (const runner of runtime === undefined ? [] : [runtime.catalog, ...runtime.queueRunners]) {
       const committed = history.log(runner.partition).slice(0, runner.log.highWatermark);
       try {
-        await auditFold(ledger, name, runner, committed, disk.store);
+        await auditState(ledger, name, runner, committed, disk.store);
       } catch (error) {
         if (!(disk.isDamaged && error instanceof StorageError && error.code === 'corrupt')) {
           throw error;
@@ -157,7 +157,7 @@ function asked(
     movedAt: simulation.movedAt,
     time: world.time,
     world: { ...world, isEnding: true, call },
-    foldOf: simulation.foldOf,
+    stateOf: simulation.stateOf,
     pass: (...given) => simulation.pass(...given),
     wait: (...given) => simulation.wait(...given),
   };

@@ -1,4 +1,4 @@
-import type { GroupFold } from '../../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../../core/groups/group-fold.ts';
 import { isSeekStalled } from '../../../core/groups/group-seek.ts';
 import type { NaiveDefinition } from '../naive-catalog.ts';
 import { auditGroup, liveGroups } from './audit-groups.ts';
@@ -17,13 +17,13 @@ export async function auditContents(simulation: Audited): Promise<void> {
 }
 
 /** Whether no subscription is being filled or seeking, and no queue is sealed for deletion. */
-export function isSettled(fold: GroupFold): boolean {
-  return fold.filling.size === 0 && areSeeksStalled(fold) && fold.sealed.size === 0;
+export function isSettled(state: DataPartitionState): boolean {
+  return state.filling.size === 0 && areSeeksStalled(state) && state.sealed.size === 0;
 }
 
 /** Whether every remaining seek is blocked until consumers take the messages that it returned. */
-export function areSeeksStalled(fold: GroupFold): boolean {
-  return [...fold.seeking].every(isSeekStalled);
+export function areSeeksStalled(state: DataPartitionState): boolean {
+  return [...state.seeking].every(isSeekStalled);
 }
 
 /** Checks that listings match the catalog's log. */

@@ -1,30 +1,30 @@
 import type { StorageAdapter } from '../../../../storage-adapters/storage-adapter.ts';
-import { CatalogFold } from '../../../core/catalog/catalog-fold.ts';
-import { GroupFold } from '../../../core/groups/group-fold.ts';
-import type { Fold } from '../../../core/log/fold.ts';
+import { CatalogState } from '../../../core/catalog/catalog-fold.ts';
+import { DataPartitionState } from '../../../core/groups/group-fold.ts';
+import type { StateMachine } from '../../../core/log/fold.ts';
 import { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { CommittedRow } from '../simulated-disk.ts';
 import type { Ledger } from './ledger.ts';
 
 interface Running {
   readonly partition: number;
-  readonly log: PartitionLog<Fold>;
+  readonly log: PartitionLog<StateMachine>;
 }
 
 /**
  * Checks that the running replica, a full replay and a replay from each checkpoint give the same
- * fold.
+ * state.
  */
-export async function auditFold(
+export async function auditState(
   ledger: Ledger,
   who: string,
   { partition, log }: Running,
   rows: readonly CommittedRow[],
   store: Pick<StorageAdapter, 'loadCheckpoint'>,
 ): Promise<void> {
-  const expected = foldedHash(emptyLog(partition), rows);
+  const expected = replayedHash(emptyLog(partition), rows);
   ledger.checks += 1;
-  if (log.fold.hash() !== expected) {
+  if (log.state.hash() !== expected) {
     ledger.report(
       'fold differs',
       `partition ${partition}: ${who} and a full replay of ${rows.length} entries`,
@@ -37,7 +37,7 @@ export async function auditFold(
     }
     const restored = emptyLog(partition);
     restored.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
-    const found = foldedHash(restored, rows.slice(checkpoint.offset));
+    const found = replayedHash(restored, rows.slice(checkpoint.offset));
     ledger.checks += 1;
     if (found !== expected) {
       const what = `partition ${partition}: the ${which} checkpoint of ${who} at ${checkpoint.offset} + suffix`;
@@ -46,17 +46,22 @@ export async function auditFold(
   }
 }
 
-function emptyLog(partition: number): PartitionLog<Fold> {
-  return new PartitionLog<Fold>(partition === 0 ? new CatalogFold() : new GroupFold());
+function emptyLog(partition: number): PartitionLog<StateMachine> {
+  return new PartitionLog<StateMachine>(
+    partition === 0 ? new CatalogState() : new DataPartitionState(),
+  );
 }
 
-/** Returns the fold's hash, or an error text if the entries cannot be applied. */
-function foldedHash(log: PartitionLog<Fold>, rows: readonly CommittedRow[]): number | string {
+/** Returns the state's hash, or an error text if the entries cannot be applied. */
+function replayedHash(
+  log: PartitionLog<StateMachine>,
+  rows: readonly CommittedRow[],
+): number | string {
   try {
     for (const { offset, bytes } of rows) {
       log.replay(offset, bytes);
     }
-    return log.fold.hash();
+    return log.state.hash();
   } catch (error) {
     return String(error);
   }

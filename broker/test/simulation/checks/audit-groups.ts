@@ -56,8 +56,8 @@ export async function auditGroup(simulation: Audited, group: LiveGroup): Promise
 }
 
 /** Checks that messages settled out of order use no more intervals than necessary. */
-function auditIntervals({ foldOf, ledger }: Audited, partition: number, queue: NaiveQueue): void {
-  const found = foldOf(partition)?.groups.get(queue.id)?.settled.count;
+function auditIntervals({ stateOf, ledger }: Audited, partition: number, queue: NaiveQueue): void {
+  const found = stateOf(partition)?.groups.get(queue.id)?.settled.count;
   const needed = intervalsNeeded(queue);
   ledger.checks += 1;
   if (found !== needed) {

@@ -110,7 +110,7 @@ export function readyNow(simulation: AuditedCluster, name: string): ReadonlySet<
   if (runtime === undefined || !isUp || Object.keys(simulation.profile.caps).length > 0) {
     return new Set();
   }
-  const { queues, subscriptions, topics } = runtime.catalog.log.fold;
+  const { queues, subscriptions, topics } = runtime.catalog.log.state;
   const record = queues.get(name) ?? subscriptions.get(name);
   if (record === undefined) {
     return new Set();
@@ -130,7 +130,7 @@ function readyIn(
   { partition, machine, log }: QueueRunner,
   id: number,
 ): string[] {
-  const group = log.fold.groups.get(id);
+  const group = log.state.groups.get(id);
   const dispatcher = machine?.dispatcher(id);
   if (group === undefined || group.definition.paused || group.seek || machine?.isLocked(id)) {
     return [];

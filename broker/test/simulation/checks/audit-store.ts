@@ -7,7 +7,7 @@ import { isHeld } from '../naive-queue.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { AuditedCluster } from './audited.ts';
 
-/** Checks that a pruned store keeps only data that the fold needs. */
+/** Checks that a pruned store keeps only data that the state machine needs. */
 export async function auditStore(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {
   if (simulation.ledger.anomalies.length > 0) {
     return;
@@ -30,7 +30,7 @@ async function auditBlocks(
   partition: number,
   { id, name }: { readonly id: number; readonly name: string },
 ): Promise<void> {
-  const first = runtime?.runner(partition)?.log.fold.firstNeeded(id) ?? Number.POSITIVE_INFINITY;
+  const first = runtime?.runner(partition)?.log.state.firstNeeded(id) ?? Number.POSITIVE_INFINITY;
   const blocks = await disk.store.readBlocks(partition, id, 0, 0, 1_000_000);
   const needless = blocks.filter(({ lastOffset }) => lastOffset < first);
   ledger.checks += 1;
@@ -49,7 +49,7 @@ async function auditRows(
       rows: 1_000_000,
       bytes: Number.MAX_SAFE_INTEGER,
     });
-    const needless = rows.filter((row) => !isShared(row) && !isRowRetained(log.fold, row));
+    const needless = rows.filter((row) => !isShared(row) && !isRowRetained(log.state, row));
     ledger.checks += 1;
     if (needless.length > 0) {
       const offsets = needless.map(({ offset }) => offset).join(' ');
@@ -69,7 +69,7 @@ function isShared({ stream, bytes }: LogRow): boolean {
 export function sharedRowCounts({ runtime }: SimulatedNode) {
   return (runtime?.queueRunners ?? []).map(({ partition, log }) => ({
     partition,
-    garbage: log.fold.garbage,
+    garbage: log.state.garbage,
     log,
   }));
 }

@@ -1,4 +1,4 @@
-import type { GroupFold } from '../../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../../core/groups/group-fold.ts';
 import type { ClientCalls } from '../client-calls.ts';
 import type { NaiveCatalog } from '../naive-catalog.ts';
 import type { NaivePartition } from '../naive-partition.ts';
@@ -17,8 +17,8 @@ export interface Audited {
   readonly time: { readonly now: number };
   /** Partition → first offset of the history that is known to survive snapshots. */
   readonly movedAt: ReadonlyMap<number, number>;
-  /** Returns the fold of the partition's leader. */
-  foldOf(partition: number): GroupFold | undefined;
+  /** Returns the state of the partition's leader. */
+  stateOf(partition: number): DataPartitionState | undefined;
   /** Advances time until `isDone` returns true. Reports `stuck` after a timeout. */
   pass(what: string | (() => string), isDone: () => boolean): Promise<void>;
   /** Advances time until `promise` settles. Returns undefined after a rejection or a timeout. */

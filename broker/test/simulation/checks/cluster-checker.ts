@@ -1,4 +1,4 @@
-import type { Fold } from '../../../core/log/fold.ts';
+import type { StateMachine } from '../../../core/log/fold.ts';
 import type { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { VersionedRecord } from '../../../core/replica/partition-record.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
@@ -15,10 +15,10 @@ export interface CheckedNode {
 
 interface CheckedReplica {
   readonly partition: number;
-  readonly log: Pick<PartitionLog<Fold>, 'fold' | 'highWatermark'>;
+  readonly log: Pick<PartitionLog<StateMachine>, 'state' | 'highWatermark'>;
 }
 
-/** Folds are compared whenever a high watermark is a multiple of this number. */
+/** States are compared whenever a high watermark is a multiple of this number. */
 const comparedEntries = 16;
 
 /**
@@ -32,7 +32,7 @@ export class ClusterChecker {
   readonly #seen = new WeakMap<object, number>();
   /** Partition and leader epoch → the leader's incarnation. */
   readonly #leaders = new Map<string, string>();
-  /** Partition and offset → the hash of the fold there. */
+  /** Partition and offset → the hash of the state there. */
   readonly #hashes = new Map<string, { readonly hash: number; readonly node: string }>();
   readonly #returns = new ReturnWatch();
   checks = 0;
@@ -75,25 +75,25 @@ export class ClusterChecker {
     this.#seen.set(log, highWatermark);
     this.#history.reached(name, partition, seen, highWatermark, disk);
     if (highWatermark % comparedEntries === 0) {
-      this.#compareFold(name, { partition, log });
+      this.#compareState(name, { partition, log });
     }
   }
 
-  /** Checks that equal logs give equal folds. */
-  compareFolds(): void {
+  /** Checks that equal logs give equal states. */
+  compareStates(): void {
     for (const { name, runtime } of this.#nodes.values()) {
       if (runtime === undefined) {
         continue;
       }
       for (const runner of [runtime.catalog, ...runtime.queueRunners]) {
-        this.#compareFold(name, runner);
+        this.#compareState(name, runner);
       }
     }
   }
 
-  #compareFold(name: string, { partition, log }: CheckedReplica): void {
+  #compareState(name: string, { partition, log }: CheckedReplica): void {
     const position = `${partition} at ${log.highWatermark}`;
-    const hash = log.fold.hash();
+    const hash = log.state.hash();
     const known = this.#hashes.get(position);
     this.checks += 1;
     if (known === undefined) {

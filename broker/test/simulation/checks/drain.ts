@@ -46,9 +46,9 @@ function leftIn({ parts }: LiveGroup): string[] {
 }
 
 /** Whether all seeks have gone as far as they can without a consumer. */
-function isMoved({ models, foldOf }: Audited): boolean {
-  const folds = [...models.keys()].map(foldOf);
-  return folds.every((fold) => fold !== undefined && areSeeksStalled(fold));
+function isMoved({ models, stateOf }: Audited): boolean {
+  const states = [...models.keys()].map(stateOf);
+  return states.every((state) => state !== undefined && areSeeksStalled(state));
 }
 
 /** Resumes the subscription if it is paused. */

@@ -72,9 +72,9 @@ export class DeadToSetter implements Participant {
 
   /** The names of the groups that have `deadTo` and dead letters. */
   #waiting(): string[] {
-    const { models, foldOf } = this.#around;
+    const { models, stateOf } = this.#around;
     const groups = [...models.keys()].flatMap((partition) => [
-      ...(foldOf(partition)?.groups.values() ?? []),
+      ...(stateOf(partition)?.groups.values() ?? []),
     ]);
     return groups.flatMap(({ definition, dead }) =>
       definition.deadTo && dead.count > 0 ? definition.name : [],

@@ -135,8 +135,8 @@ export class Guest implements Participant {
 /** Returns the identity that this node would give the user's token. */
 function guestAt(runtime: NodeRuntime, name: string): Actor {
   const catalog = {
-    get fold() {
-      return runtime.catalog.log.fold;
+    get state() {
+      return runtime.catalog.log.state;
     },
   };
   return new KnownUser(catalog, undefined, { user: name, sessionId: '', expiresAt: 0 });

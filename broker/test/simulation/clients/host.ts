@@ -66,7 +66,7 @@ export class Host implements Participant {
       if (permissions === undefined) {
         return grants.remove(actor, name, pattern);
       }
-      if (runtime.catalog.log.fold.user(name) === undefined) {
+      if (runtime.catalog.log.state.user(name) === undefined) {
         await runtime.sharedCatalog.append(newUser(name));
       }
       await grants.put(actor, name, pattern, permissions);
@@ -86,8 +86,8 @@ const newUser = (name: string) => ({ userDefined: { name, passwordHash: 'none' }
 
 function grantsAt(runtime: NodeRuntime): Grants {
   const catalog = {
-    get fold() {
-      return runtime.catalog.log.fold;
+    get state() {
+      return runtime.catalog.log.state;
     },
     append: (entry: IEntry) => runtime.sharedCatalog.append(entry),
     catchUp: () => runtime.sharedCatalog.catchUp(),

@@ -20,7 +20,7 @@ test('a subscription that is late at another node is recorded, and the next lead
   const call = <T>(ask: (router: Router) => Promise<T>) =>
     simulation.wait('an answer', other.call(ask));
   const records = () =>
-    [...other.runtime!.runner(1)!.log.fold.incidents.groups][0]?.incidents ?? [];
+    [...other.runtime!.runner(1)!.log.state.incidents.groups][0]?.incidents ?? [];
 
   const topic = await call((router) => router.topics.create(actor, 't', { partitions: 1 }));
   assert.not.ok(first.runtime!.runner(topic!.partitions[0]!)!.isServing);

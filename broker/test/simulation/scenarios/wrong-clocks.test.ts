@@ -62,7 +62,7 @@ class ClockCluster {
   /** The numbers of expired and of delayed messages, at the queue's leader. */
   get counts(): [expired: number, delayed: number] {
     const runners = [...this.simulation.nodes.values()].map(({ runtime }) => runtime?.runner(1));
-    const [group] = runners.find((runner) => runner?.isServing)!.log.fold.groups.values();
+    const [group] = runners.find((runner) => runner?.isServing)!.log.state.groups.values();
     return [group!.expired, group!.scheduled.count];
   }
 }

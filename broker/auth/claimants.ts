@@ -1,5 +1,5 @@
 import { tokenIdIn } from '../../proto/text/access-key-id.ts';
-import type { Claimant } from '../core/catalog/catalog-record.ts';
+import type { RefusedUser } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, type AccessTokens, claimedTokenId } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
@@ -16,7 +16,7 @@ export class Claimants {
     this.#tokens = tokens;
   }
 
-  ofToken(text: string): Claimant | undefined {
+  ofToken(text: string): RefusedUser | undefined {
     const claimant = this.#ofServiceToken(claimedTokenId(text));
     if (claimant !== undefined) {
       return claimant;
@@ -32,11 +32,11 @@ export class Claimants {
     );
   }
 
-  ofAccessKey(accessKeyId: string): Claimant | undefined {
+  ofAccessKey(accessKeyId: string): RefusedUser | undefined {
     return this.#ofServiceToken(tokenIdIn(accessKeyId));
   }
 
-  #ofServiceToken(id = ''): Claimant | undefined {
+  #ofServiceToken(id = ''): RefusedUser | undefined {
     const { state } = this.#env.catalog;
     const live = state.sessions.get(id);
     const known = live ?? state.sessions.endedToken(id);

@@ -5,7 +5,7 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
+import { may, patternMatchesName, requireAllowed } from '../core/catalog/may.ts';
 import { userView as viewOf } from '../core/catalog/quotas.ts';
 import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
@@ -167,7 +167,7 @@ export class NodeAuth implements Auth {
   }
 
   async importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     return viewOf(await this.#accounts.importUser(username, mosquittoHash));
   }
 
@@ -272,7 +272,7 @@ export class NodeAuth implements Auth {
     currentPassword: string | undefined,
     newPassword: string,
   ): Promise<void> {
-    mustBeAllowed(identity, 'changePassword');
+    requireAllowed(identity, 'changePassword');
     assertStrong(newPassword);
     // An admin can reset any password anyway, and nobody knows the password of a node's first
     // admin.
@@ -349,7 +349,7 @@ export class NodeAuth implements Auth {
   }
 
   listUsers(by: Actor, query: ListNames, deleted = false): ListPage<UserView> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     const isWanted = (user: UserRecord) => (user.deleted ?? false) === deleted;
     const { items, ...page } = pageOfNames<UserRecord>(
       this.#env.catalog.state.users,
@@ -360,7 +360,7 @@ export class NodeAuth implements Auth {
   }
 
   async listTokens(by: Actor, username: string): Promise<readonly ServiceTokenView[]> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     const { name } = await this.#accounts.find(username);
     return this.serviceTokens.of(name);
   }
@@ -370,7 +370,7 @@ export class NodeAuth implements Auth {
     username: string,
     change: UserChange,
   ): Promise<AlteredUser> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     const user = await this.#accounts.find(username);
     const { name } = user;
     if (change.disabled || change.admin === false) {
@@ -402,7 +402,7 @@ export class NodeAuth implements Auth {
   }
 
   async removeUser(by: Actor, username: string, endClient: EndClient): Promise<RemovedUser> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     const user = await this.#accounts.find(username);
     mustBeAnother(by, user);
     const removed = await removeUser(this.#env, user, by.user, endClient);
@@ -411,7 +411,7 @@ export class NodeAuth implements Auth {
   }
 
   async freeName(by: Actor, username: string): Promise<void> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     await freeName(this.#env, await this.#accounts.find(username));
   }
 
@@ -420,7 +420,7 @@ export class NodeAuth implements Auth {
     username: string,
     { to, pattern = '*', kind: only }: Handover,
   ): Promise<HandoverCounts> {
-    mustBeAllowed(by, 'manageUsers');
+    requireAllowed(by, 'manageUsers');
     const { catalog, clock } = this.#env;
     const from = await this.#accounts.find(username);
     const successor = await this.#accounts.find(to);
@@ -430,7 +430,7 @@ export class NodeAuth implements Auth {
       });
     }
     const owned = ownedBy(catalog.state, from.name).filter(
-      ({ name, kind }) => isNamedBy(pattern, name) && kind === (only ?? kind),
+      ({ name, kind }) => patternMatchesName(pattern, name) && kind === (only ?? kind),
     );
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
     for (const { kind } of owned) {

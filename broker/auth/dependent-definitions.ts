@@ -1,8 +1,8 @@
 import type { Affected } from '../../proto/http/users.ts';
 import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord } from '../core/catalog/catalog-record.ts';
-import { ordersOf, type StandingOrder } from '../core/catalog/standing-orders.ts';
-import { webhookStop } from '../core/catalog/webhook-rights.ts';
+import { type Delegation, delegationsOf } from '../core/catalog/standing-orders.ts';
+import { webhookStopReason } from '../core/catalog/webhook-rights.ts';
 import { destinationOf } from '../core/schedules/schedule-rights.ts';
 
 /**
@@ -30,14 +30,14 @@ export function affectedOf(
       return [];
     }
     const target = new URL(record.options.webhook.url).origin;
-    return [{ kind, name, target, stopped: webhookStop(catalog, record, now) !== undefined }];
+    return [{ kind, name, target, stopped: webhookStopReason(catalog, record, now) !== undefined }];
   });
 }
 
 /** The definitions with a standing order that runs on this user's permissions. */
 export const setUpBy = (catalog: CatalogState, user: string): DefinitionRecord[] =>
   [...catalog.definitions()].filter((record) =>
-    ordersOf(catalog, record).some(({ setBy }) => setBy === user),
+    delegationsOf(catalog, record).some(({ setBy }) => setBy === user),
   );
 
 /**
@@ -45,8 +45,8 @@ export const setUpBy = (catalog: CatalogState, user: string): DefinitionRecord[]
  * user set up.
  */
 export function dependingOn(catalog: CatalogState, user: string): DefinitionRecord[] {
-  const isOwn = ({ use, setBy }: StandingOrder) => use !== 'dead_to' && setBy === user;
+  const isOwn = ({ use, setBy }: Delegation) => use !== 'dead_to' && setBy === user;
   return [...catalog.definitions()].filter(
-    (record) => record.owner === user || ordersOf(catalog, record).some(isOwn),
+    (record) => record.owner === user || delegationsOf(catalog, record).some(isOwn),
   );
 }

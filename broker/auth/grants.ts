@@ -12,15 +12,15 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
 import { revocationOf } from '../core/catalog/complete-entry.ts';
-import { topicToBe } from '../core/catalog/creation.ts';
+import { existingOrAutoTopic } from '../core/catalog/creation.ts';
 import { explainAccess } from '../core/catalog/explain-access.ts';
 import {
   type AccessGrant,
   type Actor,
-  isNamedBy,
+  forbiddenError,
   may,
   type Permission,
-  refusalOf,
+  patternMatchesName,
 } from '../core/catalog/may.ts';
 import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
@@ -100,7 +100,7 @@ export class Grants {
     const user = wanted === everyUser ? wanted : nameOfUser(state, wanted);
     const named = owner && nameOfUser(state, owner);
     if (named && named !== by.user && !isAdmin) {
-      throw refusalOf(by, 'manageGrants');
+      throw forbiddenError(by, 'manageGrants');
     }
     const bound = named || (!isAdmin && state.featureLevel >= teamsFeatureLevel && by.user);
     const grant = { user, pattern, rights, createdAt: clock.now(), ...(bound && { owner: bound }) };
@@ -128,7 +128,7 @@ export class Grants {
       mustShare(state, by, pattern);
     }
     if (grants.length === 0 && state.grants.get(grantName(user, pattern)) !== undefined) {
-      throw refusalOf(by, 'manageGrants');
+      throw forbiddenError(by, 'manageGrants');
     }
     await Promise.all(grants.map((grant) => catalog.append(revocationOf(grant))));
   }
@@ -170,7 +170,7 @@ function mustShare(state: CatalogState, by: Actor, pattern: string): void {
   if (mayShare(state, by, pattern)) {
     return;
   }
-  throw refusalOf(by, pattern === '' ? 'manageGrants' : 'share');
+  throw forbiddenError(by, pattern === '' ? 'manageGrants' : 'share');
 }
 
 /**
@@ -221,7 +221,7 @@ function mustBeBelowLimits(
 function appliesTo(pattern: string, name: string): boolean {
   return isAddressPattern(pattern)
     ? (topicOfPattern(pattern) ?? name) === name
-    : isNamedBy(pattern, name);
+    : patternMatchesName(pattern, name);
 }
 
 /**
@@ -239,7 +239,7 @@ function warningOf(state: CatalogState, { pattern, owner }: AccessGrant): string
   }
   const create = `chasqui topic create ${name} --private yes`;
   if (record === undefined) {
-    if (topicToBe(state, name).options.private || !isAddressPattern(pattern)) {
+    if (existingOrAutoTopic(state, name).options.private || !isAddressPattern(pattern)) {
       return undefined;
     }
     if (topicOfPattern(pattern)) {

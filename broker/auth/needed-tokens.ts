@@ -1,6 +1,6 @@
 import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, SessionRecord } from '../core/catalog/catalog-record.ts';
-import { ordersOf } from '../core/catalog/standing-orders.ts';
+import { delegationsOf } from '../core/catalog/standing-orders.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 
 const dayMs = 24 * 3_600_000;
@@ -73,7 +73,7 @@ function addTokensOf(catalog: CatalogState, record: DefinitionRecord, add: AddTo
   if (record.kind === 'schedule' && record.paused) {
     return;
   }
-  for (const { use, token, survivesExpiry } of ordersOf(catalog, record)) {
+  for (const { use, token, survivesExpiry } of delegationsOf(catalog, record)) {
     if (token === undefined || (survivesExpiry && catalog.sessions.get(token))) {
       continue;
     }

@@ -1,7 +1,7 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import { endsWithKey, type SessionRecord } from '../core/catalog/catalog-record.ts';
 import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
-import { mustBeAllowed } from '../core/catalog/may.ts';
+import { requireAllowed } from '../core/catalog/may.ts';
 import { createSigningKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
@@ -14,7 +14,7 @@ export async function replaceSigningKey(
   env: AuthEnvironment,
   by: Identity,
 ): Promise<KeyReplacement> {
-  mustBeAllowed(by, 'manageNodes');
+  requireAllowed(by, 'manageNodes');
   const { catalog, clock } = env;
   await catalog.catchUp();
   if (by.isKeyReplaced) {

@@ -7,7 +7,7 @@ import {
 import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
-import { type AccessGrant, mustBeAllowed } from '../core/catalog/may.ts';
+import { type AccessGrant, requireAllowed } from '../core/catalog/may.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
@@ -48,7 +48,7 @@ export class ServiceTokens {
 
   /** Creates a token. Only this response contains the token text. */
   async create(by: Identity, request: NewServiceToken): Promise<CreatedToken> {
-    mustBeAllowed(by, 'manageTokens');
+    requireAllowed(by, 'manageTokens');
     const { env, perUser, tokens, live } = this.#deps;
     const { name, pattern, rights, lifetimeMs } = request;
     checkPattern(pattern, rights);
@@ -109,7 +109,7 @@ export class ServiceTokens {
 
   /** Lists the caller's tokens, oldest first. */
   list(by: Identity): readonly ServiceTokenView[] {
-    mustBeAllowed(by, 'manageTokens');
+    requireAllowed(by, 'manageTokens');
     return this.of(by.user);
   }
 
@@ -120,7 +120,7 @@ export class ServiceTokens {
 
   /** Revokes a token by its id or its `accessKeyId`. */
   async remove(by: Identity, id: string): Promise<void> {
-    mustBeAllowed(by, 'manageTokens');
+    requireAllowed(by, 'manageTokens');
     const { env, live } = this.#deps;
     await env.catalog.catchUp();
     const session = env.catalog.state.sessions.get(tokenIdIn(id) ?? id);

@@ -1,7 +1,7 @@
 // The share of a node's CPU time that goes to measuring waits and run times. Two builds differ by
 // more than that from run to run, so the measuring is timed alone, and set against the node's time
 // for whole jobs.
-import { Timings } from '../core/diagnosis/timings.ts';
+import { PartitionTimings } from '../core/diagnosis/timings.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
 import type { Finding, Question, Scale } from './question.ts';
@@ -49,7 +49,7 @@ async function jobMicros(
  * the costly case.
  */
 function timingMicros(batch: number, count: number): number {
-  const timings = new Timings();
+  const timings = new PartitionTimings();
   const before = process.cpuUsage();
   for (let now = 0; now < count / batch; now++) {
     const lease = { ...workers[now % workers.length]!, grantedAt: now };

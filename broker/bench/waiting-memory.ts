@@ -3,7 +3,7 @@
 import type { IMessage } from '../../proto/log/log-messages.ts';
 import { DataPartitionState } from '../core/groups/group-fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
-import { QueuePartition } from '../core/partition/queue-partition.ts';
+import { PartitionLeader } from '../core/partition/queue-partition.ts';
 
 const million = 1_000_000;
 const now = Date.now();
@@ -33,7 +33,7 @@ function measure(
     });
   }
   state.endFlush(state.beginFlush());
-  const leader = new QueuePartition(new PartitionLog(state));
+  const leader = new PartitionLeader(new PartitionLog(state));
   leader.becomeLeader(now);
   const used = (usedMiB() - before).toFixed(0);
   const parts = state

@@ -1,10 +1,10 @@
 import { Controller } from '../core/controller/controller.ts';
 import type {
+  ControllerDecision,
   ControllerSettings,
-  Decision,
   NodeReport,
 } from '../core/controller/controller-view.ts';
-import { ControllerWatch } from '../core/controller/controller-watch.ts';
+import { ControllerFailover } from '../core/controller/controller-watch.ts';
 import { peerGroups, type Zones, zonesOf } from '../core/controller/zones.ts';
 import type { VersionedRecord } from '../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../core/replica/replica-input.ts';
@@ -29,14 +29,14 @@ export interface ControllerDriverOptions {
    * Asks a partition's outgoing leader to log its consumers' leases. Calls `propose` when done,
    * or after a timeout.
    */
-  readonly handOver?: (decision: Decision, propose: Propose) => void;
+  readonly handOver?: (decision: ControllerDecision, propose: Propose) => void;
   /**
    * Whether this node may take the role from a controller that it cannot reach. Default: always.
    */
   readonly mayReplace?: (controller: string) => boolean;
   /** Returns the cluster's feature level. Default: the first. */
   readonly featureLevel?: () => number;
-  readonly decided?: (decision: Decision) => void;
+  readonly decided?: (decision: ControllerDecision) => void;
 }
 
 interface OwnSeat {
@@ -73,7 +73,7 @@ const calmMs = 1_000;
  */
 export class ControllerDriver {
   readonly #options: ControllerDriverOptions;
-  readonly #watch = new ControllerWatch();
+  readonly #watch = new ControllerFailover();
   #incarnation: string | undefined;
   #isReachable = true;
   #cluster: ClusterRecord;
@@ -293,7 +293,7 @@ export class ControllerDriver {
    */
   #propose(
     { controller, controllerEpoch, asked }: OwnSeat,
-    decision: Decision,
+    decision: ControllerDecision,
     onOutcome?: (outcome: ProposalOutcome) => void,
   ): void {
     const { partition, proposal } = decision;

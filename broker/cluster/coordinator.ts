@@ -1,6 +1,6 @@
 import type {
-  Announcement,
   CoordinatorView,
+  NodeAnnouncement,
   RecoveryRequest,
 } from '../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
@@ -265,7 +265,7 @@ export interface RecoveryCalls {
    * removes both.
    */
   announce(
-    announcement: Announcement | undefined,
+    announcement: NodeAnnouncement | undefined,
     report: StoreReport | undefined,
     callback: OnOutcome,
   ): void;

@@ -5,7 +5,11 @@ import type { NotHeldReason } from '../../proto/holds.ts';
 import { encodeReusing } from '../../proto/log/encode-entries.ts';
 import type { PeerResponse } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { PublishOutcome, Refused, SettleOutcome } from '../core/partition/partition-input.ts';
+import type {
+  PublishOutcome,
+  RefusedOutcome,
+  SettleOutcome,
+} from '../core/partition/partition-input.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import { fromClaim } from './call-codec.ts';
 import { decoded, Malformed, numberOf } from './malformed-input.ts';
@@ -57,14 +61,16 @@ function toReply(reply: PeerReply): ICallAnswer {
       };
     case 'settled':
       return {
-        settled: { outcomes: reply.outcomes.map(unlessRefused<Exclude<SettleOutcome, Refused>>) },
+        settled: {
+          outcomes: reply.outcomes.map(unlessRefused<Exclude<SettleOutcome, RefusedOutcome>>),
+        },
       };
     default:
       return { plain: encodePlain(reply) };
   }
 }
 
-function unlessRefused<T extends object>(outcome: T | Refused): T | { refused: IRefused } {
+function unlessRefused<T extends object>(outcome: T | RefusedOutcome): T | { refused: IRefused } {
   if (!('refused' in outcome)) {
     return outcome;
   }
@@ -197,7 +203,7 @@ function fromSettled({
   };
 }
 
-function fromRefused({ code, detail }: IRefused): Refused {
+function fromRefused({ code, detail }: IRefused): RefusedOutcome {
   const named = code ?? '';
   if (!isErrorCode(named)) {
     return { refused: 'internal', detail: `The other node refused: ${named}.` };

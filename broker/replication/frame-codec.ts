@@ -3,8 +3,8 @@ import { encodeReusing } from '../../proto/log/encode-entries.ts';
 import { encodeFields, field } from '../../proto/log/nested-bytes.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerHealth } from '../core/node-health/outage-watch.ts';
-import type { PeerReach } from '../core/reach/surroundings.ts';
-import type { Append, PeerMessage } from '../core/replica/peer-message.ts';
+import type { PeerConnectivity } from '../core/reach/surroundings.ts';
+import type { AppendRequest, PeerMessage } from '../core/replica/peer-message.ts';
 import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { ReportedClocks } from '../runtime/time/compare-clocks.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
@@ -23,7 +23,7 @@ import {
 export interface Vitals extends ReportedClocks {
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
-  readonly reach?: PeerReach | undefined;
+  readonly reach?: PeerConnectivity | undefined;
   readonly pace?: StoreLatency | undefined;
   readonly health?: PeerHealth | undefined;
   /** Whether the heartbeat's sender is in the middle of receiving a long frame. */
@@ -47,7 +47,7 @@ export function encodeMessage(partition: number, message: PeerMessage): Uint8Arr
 }
 
 /** Encodes a frame with log entries, and copies each entry only once. */
-function encodeAppend(partition: number, { batches, ...positions }: Append): Uint8Array {
+function encodeAppend(partition: number, { batches, ...positions }: AppendRequest): Uint8Array {
   const positionBytes = encodeReusing((writer) => AppendMessage.encode(positions, writer));
   const append = field(fields.append, [positionBytes, ...batches.map(toBatchField)]);
 
@@ -128,7 +128,11 @@ function toHealth({ runningMs, problems }: NonNullable<IHeartbeat['health']>): P
   return { runningMs: numberOf(runningMs), problems: (problems ?? []).map(scalarsOf) };
 }
 
-function toReach({ catalogEnd, heard, uncallable }: NonNullable<IHeartbeat['reach']>): PeerReach {
+function toReach({
+  catalogEnd,
+  heard,
+  uncallable,
+}: NonNullable<IHeartbeat['reach']>): PeerConnectivity {
   return { catalogEnd: numberOf(catalogEnd), heard: heard ?? [], uncallable: uncallable ?? [] };
 }
 

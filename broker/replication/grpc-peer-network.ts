@@ -8,7 +8,7 @@ import {
   type PeerVitals,
 } from '../cluster/peer-network.ts';
 import type { PeerHealth } from '../core/node-health/outage-watch.ts';
-import type { PeerReach } from '../core/reach/surroundings.ts';
+import type { PeerConnectivity } from '../core/reach/surroundings.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
@@ -43,7 +43,7 @@ export interface GrpcPeerOptions {
   /** Free space in this node's store, sent with each heartbeat. */
   readonly freeBytes?: () => number | undefined;
   /** This node's reach, sent with each heartbeat. */
-  readonly reach?: () => PeerReach;
+  readonly reach?: () => PeerConnectivity;
   /** The speed of this node's store, sent with each heartbeat. */
   readonly pace?: () => StoreLatency | undefined;
   /** This node's problems, sent with each heartbeat. */

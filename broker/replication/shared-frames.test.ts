@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Append } from '../core/replica/peer-message.ts';
+import type { AppendRequest } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { encodeMessage } from './frame-codec.ts';
 import { SharedFrames } from './shared-frames.ts';
@@ -9,7 +9,7 @@ import { introduceAll, startPeer, stopPeer } from './test/with-peers.ts';
 const entries = [new Uint8Array(100_000)];
 const batch = { baseOffset: 1, leaderEpoch: 1, streams: [1], entries, crcs: [1] };
 
-function appendOf(changes: Partial<Append>) {
+function appendOf(changes: Partial<AppendRequest>) {
   const append = { leaderEpoch: 1, base: 1, previousEpoch: 1, batches: [batch], highWatermark: 0 };
   return { type: 'append', append: { ...append, ...changes } } as const;
 }
@@ -45,7 +45,7 @@ test('a batch is encoded once for all followers', async () => {
 
 test('an append that differs in anything gets its own frame', () => {
   const frames = new SharedFrames();
-  const others: [partition: number, changes: Partial<Append>][] = [
+  const others: [partition: number, changes: Partial<AppendRequest>][] = [
     [2, {}],
     [1, { leaderEpoch: 2 }],
     [1, { base: 2 }],

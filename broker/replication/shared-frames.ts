@@ -1,4 +1,4 @@
-import type { Append, PeerMessage } from '../core/replica/peer-message.ts';
+import type { AppendRequest, PeerMessage } from '../core/replica/peer-message.ts';
 import { encodeMessage } from './frame-codec.ts';
 
 /**
@@ -7,7 +7,7 @@ import { encodeMessage } from './frame-codec.ts';
  */
 export class SharedFrames {
   /** The last frame with entries. It is kept only for the current step, because it may be large. */
-  #last: { partition: number; append: Append; frame: Uint8Array } | undefined;
+  #last: { partition: number; append: AppendRequest; frame: Uint8Array } | undefined;
 
   encode(partition: number, message: PeerMessage): Uint8Array {
     if (message.type !== 'append' || message.append.batches.length === 0) {
@@ -28,7 +28,7 @@ export class SharedFrames {
   }
 }
 
-function isSame(one: Append, other: Append): boolean {
+function isSame(one: AppendRequest, other: AppendRequest): boolean {
   return (
     one.leaderEpoch === other.leaderEpoch &&
     one.base === other.base &&

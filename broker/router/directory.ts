@@ -10,16 +10,16 @@ import type {
   SubscriptionRecord,
   TopicRecord,
 } from '../core/catalog/catalog-record.ts';
-import { mustTakeName } from '../core/catalog/creation.ts';
+import { requireMayUseName } from '../core/catalog/creation.ts';
 import { type Action, type Actor, may } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import {
-  allowed,
-  isShownTo,
-  mayCreate,
+  authorized,
+  isVisibleTo,
+  requireMayCreate,
   withTopicPrivacy,
 } from '../core/catalog/resource-access.ts';
-import { growthOf } from '../core/memory/catalog-bytes.ts';
+import { memoryGrowthOf } from '../core/memory/catalog-bytes.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
@@ -156,7 +156,7 @@ export class CatalogService {
     if (action === 'see' && this.#isShownAsMember(actor, record)) {
       return withTopicPrivacy(this.state, record);
     }
-    return allowed(this.state, actor, action, record);
+    return authorized(this.state, actor, action, record);
   }
 
   /**
@@ -183,7 +183,7 @@ export class CatalogService {
     if (record.kind !== 'subscription' || !record.maker) {
       return false;
     }
-    const isShown = isShownTo(this.state, actor);
+    const isShown = isVisibleTo(this.state, actor);
     return (
       !isShown(record) &&
       isShown({ ...record, maker: actor.user }) &&
@@ -271,12 +271,12 @@ export class CatalogService {
     }
     // The broker may just have been closed through another node.
     await this.catchUp();
-    mayCreate(actor, name);
+    requireMayCreate(actor, name);
     const existing = this.records(kind).get(name);
     const isTaken = existing !== undefined && !('automatic' in existing);
     // "Create if it does not exist" needs no grant for a resource that the actor can use.
-    if (!isTaken || !isShownTo(this.state, actor)(existing)) {
-      mustTakeName(this.state, actor, name);
+    if (!isTaken || !isVisibleTo(this.state, actor)(existing)) {
+      requireMayUseName(this.state, actor, name);
     }
     if (isTaken) {
       throw new BrokerError(`${kind}_exists`);
@@ -319,7 +319,7 @@ export class CatalogService {
    * has it.
    */
   async append(entry: IEntry): Promise<number> {
-    using _growth = this.runtime.memory.definitions.hold(...growthOf(this.state, entry));
+    using _growth = this.runtime.memory.definitions.hold(...memoryGrowthOf(this.state, entry));
     return await this.runtime.sharedCatalog.append(entry);
   }
 

@@ -112,10 +112,10 @@ test('a receive without a wait still gets messages that must be read from the st
       )!;
       const { id } = await rig.router.getQueue(ann, 'orders');
       rig.clock.tick(50);
-      for (let tick = 0; log.state.knownOffsets.storedUntil(id) === 0 && tick < 1_000; tick++) {
+      for (let tick = 0; log.state.offsetIndex.storedUntil(id) === 0 && tick < 1_000; tick++) {
         await Promise.resolve();
       }
-      assert.ok(log.state.knownOffsets.storedUntil(id) > 0, 'the backlog is in index blocks');
+      assert.ok(log.state.offsetIndex.storedUntil(id) > 0, 'the backlog is in index blocks');
       const received = receive(rig, 'orders', 1);
       rig.clock.tick(100); // The wait ends before the read does.
       assert.equal((await received).map(textOf), ['m0']);

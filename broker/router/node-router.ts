@@ -6,9 +6,9 @@ import { lacksDiskSpace } from '../../proto/limits.ts';
 import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/log/feature-level.ts';
 import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
+import { type QueueRecord, versionBumpEntry } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import { may, mustBeAllowed } from '../core/catalog/may.ts';
+import { may, requireAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { outageText } from '../runtime/store/space-watch.ts';
@@ -325,7 +325,7 @@ export class NodeRouter implements Router {
   }
 
   async events(actor: Actor, cursor: string | undefined): Promise<EventsView> {
-    mustBeAllowed(actor, 'manageNodes');
+    requireAllowed(actor, 'manageNodes');
     const { name, events, membership } = this.#runtime;
     const ask: EventSources['ask'] = async (node, position) =>
       node === name
@@ -338,12 +338,12 @@ export class NodeRouter implements Router {
   }
 
   async setDraining(actor: Actor, node: string, isDraining: boolean): Promise<void> {
-    mustBeAllowed(actor, 'manageNodes');
+    requireAllowed(actor, 'manageNodes');
     await this.#runtime.membership.setDraining(node, isDraining);
   }
 
   async moveLeader(actor: Actor, partition: number, node: string): Promise<void> {
-    mustBeAllowed(actor, 'manageNodes');
+    requireAllowed(actor, 'manageNodes');
     await this.#runtime.membership.moveLeader(partition, node);
   }
 
@@ -376,7 +376,8 @@ async function removeIfEmpty(
     'done',
     await catalog.ports.ofQueue(record).request({ type: 'seal', group: id, definedAt }),
   );
-  const unseal = async () => catalog.propagate(record, await catalog.append(definedAnew(record)));
+  const unseal = async () =>
+    catalog.propagate(record, await catalog.append(versionBumpEntry(record)));
   const offset = await catalog
     .append({ groupRemoved: { id, by, ifDefinedAt: definedAt } })
     .catch((error) => {

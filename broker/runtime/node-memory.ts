@@ -33,8 +33,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import { payerOf } from '../core/catalog/catalog-record.ts';
 import type { DataPartitionState } from '../core/groups/group-fold.ts';
-import { Budget, Tally } from '../core/memory/budget.ts';
-import type { QueuePartition } from '../core/partition/queue-partition.ts';
+import { ByteTally, MemoryBudget } from '../core/memory/budget.ts';
+import type { PartitionLeader } from '../core/partition/queue-partition.ts';
 import { type After, systemAfter } from './time/clock.ts';
 import { UsedUpBudgets } from './used-up-budgets.ts';
 import { WaitingBudget } from './waiting-budget.ts';
@@ -51,7 +51,7 @@ const waitingBytes = 30;
 
 interface Partition {
   readonly log: { readonly state: DataPartitionState };
-  readonly machine?: Pick<QueuePartition, 'addLeaseBytesTo'> | undefined;
+  readonly machine?: Pick<PartitionLeader, 'addLeaseBytesTo'> | undefined;
 }
 
 const waysOut = {
@@ -64,10 +64,10 @@ function partOfHeap(
   name: string,
   part: number,
   bytesMax = Number.POSITIVE_INFINITY,
-  stored?: () => Tally,
-): Budget {
+  stored?: () => ByteTally,
+): MemoryBudget {
   const heapLimit = getHeapStatistics().heap_size_limit;
-  return new Budget(name, Math.min(heapLimit * part, bytesMax), stored);
+  return new MemoryBudget(name, Math.min(heapLimit * part, bytesMax), stored);
 }
 
 /**
@@ -80,7 +80,7 @@ export class NodeMemory {
     'definitions',
     0.2,
     undefined,
-    () => this.#catalog?.().bytes ?? new Tally(),
+    () => this.#catalog?.().bytes ?? new ByteTally(),
   );
   readonly retained = partOfHeap('retained', 0.08, undefined, () => this.#retained);
   readonly addresses = partOfHeap('addresses', 0.1);
@@ -93,7 +93,7 @@ export class NodeMemory {
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogState) | undefined;
   readonly #usedUp = new UsedUpBudgets();
-  #retained = new Tally();
+  #retained = new ByteTally();
   #measureAt = 0;
   #weighAt = 0;
   /**
@@ -152,7 +152,7 @@ export class NodeMemory {
   #measureRetained(partitions: readonly Partition[]): void {
     const ownerOf = (topic: number) => payerOf(this.#catalog?.().topicById(topic));
 
-    this.#retained = new Tally();
+    this.#retained = new ByteTally();
     for (const { retained } of partitions.map(({ log }) => log.state)) {
       for (const [topic, bytes] of retained.sizes()) {
         this.#retained.add(ownerOf(topic), bytes);
@@ -181,8 +181,8 @@ export class NodeMemory {
     }
     this.#weighAt = now + 4 * measureMs;
 
-    const sent = new Tally();
-    const leased = new Tally();
+    const sent = new ByteTally();
+    const leased = new ByteTally();
     for (const { log, machine } of partitions) {
       for (const { session, waiting } of log.state.inboxes.bySession.values()) {
         const user = this.#catalog?.().clientById(session)?.user ?? '';

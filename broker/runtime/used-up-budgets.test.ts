@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Budget } from '../core/memory/budget.ts';
+import { MemoryBudget } from '../core/memory/budget.ts';
 import { UsedUpBudgets } from './used-up-budgets.ts';
 
 test('a budget is used up from a refusal until the call would fit, and for ten seconds at least', () => {
-  const budget = new Budget('definitions', 1_000);
+  const budget = new MemoryBudget('definitions', 1_000);
   const usedUp = new UsedUpBudgets();
   const namesAt = (now: number) => {
     usedUp.tick([budget], now);

@@ -1,4 +1,4 @@
-import type { Budget, Refused } from '../core/memory/budget.ts';
+import type { BudgetRefusal, MemoryBudget } from '../core/memory/budget.ts';
 
 /**
  * A budget counts as used up for `min` after a refusal, and up to `max` while the refused call
@@ -10,13 +10,13 @@ const usedUpMs = { min: 10_000, max: 3_600_000 };
  * Remembers which memory budgets have refused a call lately, so that `chasqui why` can name them.
  */
 export class UsedUpBudgets {
-  readonly #refusals = new Map<Budget, Refused & { readonly at: number }>();
+  readonly #refusals = new Map<MemoryBudget, BudgetRefusal & { readonly at: number }>();
 
   get names(): string[] {
     return Array.from(this.#refusals.keys(), ({ name }) => name);
   }
 
-  tick(budgets: readonly Budget[], now: number): void {
+  tick(budgets: readonly MemoryBudget[], now: number): void {
     for (const budget of budgets) {
       if (budget.refused) {
         this.#refusals.set(budget, { ...budget.refused, at: now });

@@ -1,5 +1,5 @@
 import type { MemoryReservation } from '../core/dispatch/lease.ts';
-import { Budget } from '../core/memory/budget.ts';
+import { MemoryBudget } from '../core/memory/budget.ts';
 import { type After, withinTime } from './time/clock.ts';
 
 // In this file, "capacity" is free memory in a user's share of a budget. node-memory.ts explains
@@ -27,7 +27,7 @@ interface Wait {
  * A budget for bytes that are on their way to clients. Calls wait for its capacity in order, with
  * one queue per user.
  */
-export class WaitingBudget extends Budget {
+export class WaitingBudget extends MemoryBudget {
   readonly readers = new Set<ResponseReader>();
   /** The number of this node's receives that wait at a leader on another node. */
   forwarded = 0;

@@ -7,7 +7,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { storedActor } from '../core/catalog/resource-access.ts';
-import { webhookStop } from '../core/catalog/webhook-rights.ts';
+import { webhookStopReason } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf } from '../core/groups/group-options.ts';
 import { GroupConsumer } from '../router/groups/group-consumer.ts';
 import type { GroupCalls } from '../router/groups/group-types.ts';
@@ -268,7 +268,7 @@ export class Pusher {
 
   #whyStopped(): WebhookStop | undefined {
     const { catalog, now } = this.#tools.runtime;
-    return webhookStop(catalog.log.state, this.#record, now);
+    return webhookStopReason(catalog.log.state, this.#record, now);
   }
 
   /**

@@ -1,8 +1,8 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type {
-  Announcement,
   CoordinatorView,
+  NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
@@ -88,7 +88,7 @@ export class RecoveryZnodes {
 
   async announce(
     session: ZooKeeperSession,
-    announcement: Announcement | undefined,
+    announcement: NodeAnnouncement | undefined,
     report: StoreReport | undefined,
   ): Promise<ProposalOutcome> {
     const path = `${this.#paths.announcements}/${this.#node}`;

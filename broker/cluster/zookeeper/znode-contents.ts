@@ -1,12 +1,16 @@
 import { assert } from '../../core/assert.ts';
-import type { Announcement, RecoveryRequest, WaitReason } from '../../core/recovery/judge-store.ts';
+import type {
+  NodeAnnouncement,
+  RecoveryRequest,
+  WaitReason,
+} from '../../core/recovery/judge-store.ts';
 import type {
   CatalogExtension,
+  PartitionRevival,
   RecoveredStore,
-  Revival,
   Timeline,
 } from '../../core/recovery/timeline.ts';
-import type { Member, PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { InSyncMember, PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import { ZooKeeperRefusal } from './znode.ts';
@@ -44,7 +48,9 @@ const contentsBytesMax = 262_144;
 type OfCluster = ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents;
 
 /** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
-export function encode(contents: OfCluster | Timeline | RecoveryRequest | Announcement): Buffer {
+export function encode(
+  contents: OfCluster | Timeline | RecoveryRequest | NodeAnnouncement,
+): Buffer {
   const bytes = Buffer.from(JSON.stringify(contents));
   assert(
     bytes.length <= contentsBytesMax,
@@ -137,7 +143,7 @@ export const decodeRecord = decoder<PartitionRecord>({
   leader: optional(text),
   leaderIncarnation: optional(text),
   leaderEpoch: count,
-  inSync: list(object<Member>({ node: text, storageId: text })),
+  inSync: list(object<InSyncMember>({ node: text, storageId: text })),
   replicas: list(text),
   target: optional(list(text)),
   minInSync: count,
@@ -162,7 +168,7 @@ export const decodeRequest = decoder<RecoveryRequest>({
   id: text,
   partitions: optional(list(count)),
 });
-export const decodeAnnouncement = decoder<Announcement>({
+export const decodeAnnouncement = decoder<NodeAnnouncement>({
   node: text,
   reason: optional(text as Reader<WaitReason>),
   answered: optional(text),
@@ -171,11 +177,13 @@ export const decodeAnnouncement = decoder<Announcement>({
 const removals = list(object<CatalogExtension['removals'][number]>({ kind: text, id: count }));
 const catalog = optional(object<CatalogExtension>({ end: count, leaderEpoch: count, removals }));
 const logs = list(
-  object<Revival['logs'][number]>({ partition: count, lastEpoch: count, end: count }),
+  object<PartitionRevival['logs'][number]>({ partition: count, lastEpoch: count, end: count }),
 );
 export const decodeTimeline = decoder<Timeline>({
   id: text,
   recoveries: count,
   stores: list(object<RecoveredStore>({ token: text, cuts: list(list(count)), catalog })),
-  revivals: list(object<Revival>({ id: text, leaderEpoch: count, stores: list(text), logs })),
+  revivals: list(
+    object<PartitionRevival>({ id: text, leaderEpoch: count, stores: list(text), logs }),
+  ),
 });

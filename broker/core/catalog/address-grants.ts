@@ -49,7 +49,7 @@ function filledIn(level: string, { user, client = '' }: Caller): string | undefi
 const isLiteral = (name: string) => name !== '' && !/[/+#*]/.test(name);
 
 /** Whether a pattern matches an address, or every address that a filter matches. */
-export function covers(pattern: Levels, caller: Caller, wanted: Levels): boolean {
+export function patternCovers(pattern: Levels, caller: Caller, wanted: Levels): boolean {
   for (let at = 0; at < pattern.length; at++) {
     const level = pattern[at]!;
     if (level === '#') {
@@ -69,7 +69,11 @@ export function covers(pattern: Levels, caller: Caller, wanted: Levels): boolean
  * The filter that matches the addresses which both a pattern and a filter match. Undefined if there
  * are none. Levels after a `#` are ignored, so the result may match more than such a filter.
  */
-export function overlap(pattern: Levels, caller: Caller, filter: Levels): Levels | undefined {
+export function intersectFilter(
+  pattern: Levels,
+  caller: Caller,
+  filter: Levels,
+): Levels | undefined {
   const levels = pattern.map((level) => filledIn(level, caller));
   if (!levels.every((level) => level !== undefined)) {
     return undefined;

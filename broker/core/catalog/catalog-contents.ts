@@ -5,24 +5,24 @@ import {
 } from '../../../proto/log/feature-level.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { assert } from '../assert.ts';
-import { Tally } from '../memory/budget.ts';
-import { chargeOf } from '../memory/catalog-bytes.ts';
+import { ByteTally } from '../memory/budget.ts';
+import { memoryChargeOf } from '../memory/catalog-bytes.ts';
 import type { ClientRecord } from '../mqtt/client-record.ts';
 import { ClientRecords } from '../mqtt/client-records.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import {
   type CatalogRecord,
+  checkpointKeyOf,
   type DefinitionRecord,
   type DeletedTopicRecord,
   type FeatureLevelRecord,
   type GroupRecord,
-  partOf,
   type QueueRecord,
   type SettingsRecord,
   type SigningKeyRecord,
   type SubscriptionRecord,
-  settingsOf,
+  settingsRecordOf,
   type TopicRecord,
   type UserRecord,
 } from './catalog-record.ts';
@@ -81,12 +81,12 @@ export abstract class CatalogContents {
   protected readonly records = new Map<number, CatalogRecord>();
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   /** The estimated memory of the records, by user. Not stored. */
-  bytes = new Tally();
+  bytes = new ByteTally();
   /** The cluster's identity, or undefined before the cluster is created. */
   cluster: ClusterIdentity | undefined;
   protected featureLevelRecord: FeatureLevelRecord | undefined;
   /** The settings of the whole cluster. Their id is 0 until one is changed. */
-  settings = settingsOf({}, 0);
+  settings = settingsRecordOf({}, 0);
 
   get featureLevel(): number {
     return this.featureLevelRecord?.level ?? firstFeatureLevel;
@@ -166,9 +166,9 @@ export abstract class CatalogContents {
 
   /** Adds a record to every index, in place of its earlier version. */
   protected index(record: CatalogRecord): void {
-    this.bytes.set(partOf(record), ...chargeOf(this, record));
-    this.quotaIndex.replace(this.records.get(partOf(record)), record);
-    this.records.set(partOf(record), record);
+    this.bytes.set(checkpointKeyOf(record), ...memoryChargeOf(this, record));
+    this.quotaIndex.replace(this.records.get(checkpointKeyOf(record)), record);
+    this.records.set(checkpointKeyOf(record), record);
     if (record.kind === 'feature-level') {
       assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
       this.featureLevelRecord = record;
@@ -182,9 +182,9 @@ export abstract class CatalogContents {
   }
 
   protected unindex(record: RemovableRecord): void {
-    this.bytes.set(partOf(record), '', 0);
+    this.bytes.set(checkpointKeyOf(record), '', 0);
     this.quotaIndex.replace(record, undefined);
-    this.records.delete(partOf(record));
+    this.records.delete(checkpointKeyOf(record));
     if (record.kind === 'signing-key') {
       this.#signingKeys.delete(record.id);
     } else {
@@ -197,9 +197,9 @@ export abstract class CatalogContents {
       index.clear();
     }
     this.quotaIndex.clear();
-    this.bytes = new Tally();
+    this.bytes = new ByteTally();
     this.cluster = undefined;
     this.featureLevelRecord = undefined;
-    this.settings = settingsOf({}, 0);
+    this.settings = settingsRecordOf({}, 0);
   }
 }

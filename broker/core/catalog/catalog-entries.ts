@@ -1,4 +1,4 @@
-// Questions about a catalog entry that need no state of the catalog.
+// Predicates on a catalog entry that need no state of the catalog.
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { DefinitionRecord } from './catalog-record.ts';
@@ -38,7 +38,7 @@ export function mayRevokePermissions(entry: IEntry): boolean {
  * Whether a definition still has the version that a conditional change expects. True if
  * unconditional.
  */
-export function isAsExpected(
+export function hasExpectedVersion(
   { catalogOffset }: DefinitionRecord,
   { ifDefinedAt }: { ifDefinedAt?: number | null },
 ): boolean {

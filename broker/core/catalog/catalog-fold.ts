@@ -8,28 +8,28 @@ import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { CatalogContents, type RemovableRecord } from './catalog-contents.ts';
-import { isAsExpected, isClientEntry, mayRevokePermissions } from './catalog-entries.ts';
+import { hasExpectedVersion, isClientEntry, mayRevokePermissions } from './catalog-entries.ts';
 import {
   type CatalogRecord,
+  checkpointKeyOf,
   type DefinitionRecord,
   decodeRecord,
   encodeRecord,
   endsWithKey,
   type GroupRecord,
   grantEntry,
-  grantOf,
-  groupOf,
-  partOf,
-  sessionOf,
-  settingsOf,
+  grantRecordOf,
+  groupRecordOf,
+  sessionRecordOf,
+  settingsRecordOf,
   signingKeyOf,
-  topicOf,
-  userOf,
+  topicRecordOf,
+  userRecordOf,
 } from './catalog-record.ts';
 import { clientChangeOf, placementsFor } from './client-changes.ts';
 import { changedUser } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
-import { accessRecordsOf, clientsOf, isLastAdmin, reservedName } from './removed-user.ts';
+import { accessRecordsOf, clientsOf, isLastAdmin, userTombstone } from './removed-user.ts';
 
 /**
  * How many recent changes of queues, topics and subscriptions are cached, so that partitions catch
@@ -132,7 +132,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
     } else if (entry.scheduleRemoved) {
       this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
     } else if (entry.settingsDefined) {
-      this.#put(settingsOf(entry.settingsDefined, this.settings.id || offset, this.settings));
+      this.#put(settingsRecordOf(entry.settingsDefined, this.settings.id || offset, this.settings));
     } else if (entry.epochStart?.isPadding) {
       this.#forgetChanges();
     } else {
@@ -194,13 +194,13 @@ export class CatalogState extends CatalogContents implements StateMachine {
   }
 
   #applyGroup(offset: number, definition: NonNullable<IEntry['groupDefined']>): void {
-    const group = groupOf(definition, definition.id || offset, offset);
+    const group = groupRecordOf(definition, definition.id || offset, offset);
     const existing = (group.kind === 'queue' ? this.queues : this.subscriptions).get(group.name);
     if (existing === undefined && group.id === offset) {
       if (this.#hasItsTopic(group)) {
         this.#define(group);
       }
-    } else if (existing?.id === group.id && isAsExpected(existing, definition)) {
+    } else if (existing?.id === group.id && hasExpectedVersion(existing, definition)) {
       const { owner, createdAt, filter, start } = existing;
       // An entry without a maker or routes keeps the earlier ones.
       this.#define({ ...existing, ...group, owner, createdAt, filter, start });
@@ -215,7 +215,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
   #removeGroup(offset: number, removed: NonNullable<IEntry['groupRemoved']>): void {
     const { id, by } = removed;
     const group = this.groupById(id ?? 0);
-    if (group === undefined || !isAsExpected(group, removed)) {
+    if (group === undefined || !hasExpectedVersion(group, removed)) {
       return;
     }
     this.#remove(group);
@@ -228,7 +228,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
     const topic = this.topicById(id ?? 0);
     if (
       topic === undefined ||
-      !isAsExpected(topic, removed) ||
+      !hasExpectedVersion(topic, removed) ||
       this.subscriptionOf(topic.name) !== undefined
     ) {
       return;
@@ -244,7 +244,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
   }
 
   #applyTopic(offset: number, definition: NonNullable<IEntry['topicDefined']>): void {
-    const topic = topicOf(definition, definition.id || offset, offset);
+    const topic = topicRecordOf(definition, definition.id || offset, offset);
     const existing = this.topics.get(topic.name);
     if (existing === undefined && topic.id === offset) {
       const deleted = this.deletedTopics.get(topic.name);
@@ -253,7 +253,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
       }
       this.#remove(deleted);
       this.#define(topic);
-    } else if (existing?.id === topic.id && isAsExpected(existing, definition)) {
+    } else if (existing?.id === topic.id && hasExpectedVersion(existing, definition)) {
       const { createdAt, partitions, automatic } = existing;
       const { owner } = automatic ? topic : existing;
       this.#define({ ...topic, owner, createdAt, partitions });
@@ -265,7 +265,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
     const existing = this.schedules.get(schedule.name);
     if (existing === undefined && schedule.id === offset) {
       this.#define(schedule);
-    } else if (existing?.id === schedule.id && isAsExpected(existing, definition)) {
+    } else if (existing?.id === schedule.id && hasExpectedVersion(existing, definition)) {
       const { owner, createdAt, queue } = existing;
       this.#define({ ...schedule, owner, createdAt, queue });
     }
@@ -315,7 +315,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
     const id = definition.id || offset;
     if (id === offset) {
       if (existing === undefined) {
-        this.#put(userOf(definition, id));
+        this.#put(userRecordOf(definition, id));
       }
     } else if (existing?.id === id && !existing.deleted) {
       this.#put(changedUser(existing, definition));
@@ -337,13 +337,13 @@ export class CatalogState extends CatalogContents implements StateMachine {
     if (freesName && user.deleted) {
       this.#remove(user);
     } else {
-      this.#put(reservedName(user));
+      this.#put(userTombstone(user));
     }
   }
 
   #applySession(offset: number, definition: NonNullable<IEntry['sessionDefined']>): void {
     const existing = this.sessions.get(definition.id ?? '');
-    const session = sessionOf(definition, existing?.offset ?? offset);
+    const session = sessionRecordOf(definition, existing?.offset ?? offset);
     const opens = session.previousHash.length === 0;
     const isValid = opens
       ? existing === undefined && this.users.get(session.user) !== undefined
@@ -354,9 +354,9 @@ export class CatalogState extends CatalogContents implements StateMachine {
   }
 
   #applyGrant(offset: number, definition: NonNullable<IEntry['grantDefined']>): void {
-    const { name } = grantOf(definition, offset);
+    const { name } = grantRecordOf(definition, offset);
     const existing = this.grants.get(name);
-    const grant = grantOf(definition, existing?.id ?? offset);
+    const grant = grantRecordOf(definition, existing?.id ?? offset);
     if (grant.rights.length > 0) {
       this.#put(grant);
     } else {
@@ -413,7 +413,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
         continue;
       }
       this.grants.delete(grant);
-      this.#put(grantOf(grantEntry({ ...grant, owner }).grantDefined, grant.id));
+      this.#put(grantRecordOf(grantEntry({ ...grant, owner }).grantDefined, grant.id));
     }
     this.permissionsVersion = {};
   }
@@ -430,7 +430,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
   }
 
   #put(record: CatalogRecord): void {
-    this.#dirty.add(partOf(record));
+    this.#dirty.add(checkpointKeyOf(record));
     this.index(record);
   }
 
@@ -438,7 +438,7 @@ export class CatalogState extends CatalogContents implements StateMachine {
     if (record === undefined) {
       return;
     }
-    this.#dirty.add(partOf(record));
+    this.#dirty.add(checkpointKeyOf(record));
     this.unindex(record);
   }
 

@@ -5,7 +5,7 @@ import { defaultGroupOptions } from '../groups/group-options.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
 import { CatalogState } from './catalog-fold.ts';
-import { CatalogPartition } from './catalog-partition.ts';
+import { CatalogLeader } from './catalog-partition.ts';
 
 const queue = (more: object = {}): IEntry => ({
   groupDefined: { name: 'bills', owner: 'ada', options: defaultGroupOptions, ...more },
@@ -17,14 +17,14 @@ const grant = (user: string, pattern = 'bills'): IEntry => ({
 /** A leader whose entries are committed when the test says so. */
 class Leader {
   readonly state = new CatalogState();
-  readonly #machine: CatalogPartition;
+  readonly #machine: CatalogLeader;
   readonly #replies = new Map<number, ReplyValue>();
   #id = 0;
 
   constructor() {
     const log = new PartitionLog(this.state);
     log.beginLeaderEpoch(1, 0);
-    this.#machine = new CatalogPartition(log);
+    this.#machine = new CatalogLeader(log);
     this.commit();
   }
 
@@ -46,7 +46,7 @@ class Leader {
     return this.state.grants.sorted().map(({ name }) => name);
   }
 
-  #step(input: Parameters<CatalogPartition['step']>[0]): void {
+  #step(input: Parameters<CatalogLeader['step']>[0]): void {
     for (const effect of this.#machine.step(input, 1)) {
       if (effect.type === 'reply') {
         this.#replies.set(effect.id, effect.value);

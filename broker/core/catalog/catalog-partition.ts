@@ -1,11 +1,11 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { InputOf, PartitionEffect, Refused } from '../partition/partition-input.ts';
+import type { InputOf, PartitionEffect, RefusedOutcome } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
 import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import { timeOfClientEntry } from './client-changes.ts';
-import { completeEntry } from './complete-entry.ts';
+import { validateAndExpandEntry } from './complete-entry.ts';
 import { refuseBeyondQuota } from './quotas.ts';
 
 export type CatalogInput =
@@ -21,7 +21,7 @@ export type CatalogInput =
  * The state machine of the catalog's leader. It appends entries in order and replies with each
  * committed offset.
  */
-export class CatalogPartition {
+export class CatalogLeader {
   readonly log: PartitionLog<CatalogState>;
   /**
    * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
@@ -70,7 +70,7 @@ export class CatalogPartition {
   }
 
   #append(id: number, entry: IEntry, now: number): void {
-    const more = this.#refusalOf(entry) ?? completeEntry(this.log, entry, now);
+    const more = this.#refusalOf(entry) ?? validateAndExpandEntry(this.log, entry, now);
     if ('refused' in more) {
       this.#effects.push({ type: 'reply', id, value: { type: 'refused', ...more } });
       return;
@@ -111,7 +111,7 @@ export class CatalogPartition {
     });
   }
 
-  #refusalOf(entry: IEntry): Refused | undefined {
+  #refusalOf(entry: IEntry): RefusedOutcome | undefined {
     if (!this.#hasEnoughReplicas) {
       return { refused: 'not_enough_replicas' };
     }

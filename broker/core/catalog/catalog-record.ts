@@ -4,7 +4,7 @@ import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../groups/group-options.ts';
-import { type ClientRecord, clientOf, clientState } from '../mqtt/client-record.ts';
+import { type ClientRecord, clientRecordOf, clientState } from '../mqtt/client-record.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';
 import { type AccessGrant, isPermission } from './may.ts';
 
@@ -115,7 +115,7 @@ export interface SessionRecord {
 }
 
 /** The user whose credential was refused. It is for diagnosis, and must give no access. */
-export interface Claimant {
+export interface RefusedUser {
   readonly user: string;
   /** The id of the token or session. Absent for a password. */
   readonly id?: string;
@@ -166,7 +166,7 @@ export interface FeatureLevelRecord {
 }
 
 /** The settings that apply to the whole cluster. */
-export interface SharedSettings {
+export interface ClusterWideSettings {
   /** New queues, topics and subscriptions are private, and creating one needs a grant. */
   readonly closed: boolean;
   /** The session of an absent MQTT client keeps no QoS 0 messages. */
@@ -177,7 +177,7 @@ export interface SharedSettings {
   readonly historyBytes?: number;
 }
 
-export interface SettingsRecord extends SharedSettings {
+export interface SettingsRecord extends ClusterWideSettings {
   readonly kind: 'settings';
   readonly id: number;
 }
@@ -205,7 +205,7 @@ const copyOf = (bytes: Uint8Array | null | undefined) => new Uint8Array(bytes ??
 
 type Definition<K extends keyof IEntry> = NonNullable<IEntry[K]>;
 
-export function groupOf(
+export function groupRecordOf(
   definition: Definition<'groupDefined'>,
   id: number,
   catalogOffset: number,
@@ -233,7 +233,7 @@ function startOf(start: Definition<'groupDefined'>['start']): SubscriptionStart 
  * Builds a catalog entry that only raises the version of a group. This cancels pending conditional
  * changes, such as a delete-if-empty.
  */
-export function definedAnew({
+export function versionBumpEntry({
   id,
   name,
   owner,
@@ -247,7 +247,7 @@ export function definedAnew({
   };
 }
 
-export function topicOf(
+export function topicRecordOf(
   definition: Definition<'topicDefined'>,
   id: number,
   catalogOffset: number,
@@ -263,7 +263,7 @@ export function topicOf(
   };
 }
 
-export function userOf(definition: Definition<'userDefined'>, id: number): UserRecord {
+export function userRecordOf(definition: Definition<'userDefined'>, id: number): UserRecord {
   return {
     kind: 'user',
     id,
@@ -277,7 +277,10 @@ export function userOf(definition: Definition<'userDefined'>, id: number): UserR
   };
 }
 
-export function sessionOf(definition: Definition<'sessionDefined'>, offset: number): SessionRecord {
+export function sessionRecordOf(
+  definition: Definition<'sessionDefined'>,
+  offset: number,
+): SessionRecord {
   return {
     kind: 'session',
     offset,
@@ -295,7 +298,7 @@ export function sessionOf(definition: Definition<'sessionDefined'>, offset: numb
   };
 }
 
-export function grantOf(
+export function grantRecordOf(
   { user, grant, createdAt, owner }: Definition<'grantDefined'>,
   id: number,
 ): GrantRecord {
@@ -358,10 +361,10 @@ export function signingKeyOf(
   };
 }
 
-export function settingsOf(
+export function settingsRecordOf(
   given: Definition<'settingsDefined'>,
   id: number,
-  before?: SharedSettings,
+  before?: ClusterWideSettings,
 ): SettingsRecord {
   const read = (name: 'closed' | 'dropsAbsentQos0') => given[name] ?? before?.[name] ?? false;
   const historyMs = given.historyMs || before?.historyMs;
@@ -377,7 +380,7 @@ export function settingsOf(
 }
 
 /** The key under which a checkpoint stores a catalog record: the log offset of its creation. */
-export function partOf(record: CatalogRecord): number {
+export function checkpointKeyOf(record: CatalogRecord): number {
   return record.kind === 'session' || record.kind === 'signing-key' ? record.offset : record.id;
 }
 
@@ -440,10 +443,10 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
     grantDefined,
   } = entry;
   if (groupDefined) {
-    return groupOf(groupDefined, part, groupDefined.catalogOffset ?? 0);
+    return groupRecordOf(groupDefined, part, groupDefined.catalogOffset ?? 0);
   }
   if (topicDefined) {
-    return topicOf(topicDefined, part, topicDefined.catalogOffset ?? 0);
+    return topicRecordOf(topicDefined, part, topicDefined.catalogOffset ?? 0);
   }
   if (entry.deletedTopic) {
     return { kind: 'deleted-topic', id: part, name: entry.deletedTopic.name ?? '' };
@@ -452,19 +455,19 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
     return scheduleOf(entry.scheduleDefined);
   }
   if (userDefined) {
-    return userOf(userDefined, part);
+    return userRecordOf(userDefined, part);
   }
   if (sessionDefined) {
-    return sessionOf(sessionDefined, part);
+    return sessionRecordOf(sessionDefined, part);
   }
   if (entry.clientState) {
-    return clientOf(entry.clientState, part);
+    return clientRecordOf(entry.clientState, part);
   }
   if (grantDefined) {
-    return grantOf(grantDefined, part);
+    return grantRecordOf(grantDefined, part);
   }
   if (entry.settingsDefined) {
-    return settingsOf(entry.settingsDefined, part);
+    return settingsRecordOf(entry.settingsDefined, part);
   }
   if (entry.featureLevelRaised) {
     return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };

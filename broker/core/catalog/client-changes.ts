@@ -1,17 +1,22 @@
 // Decides what a catalog entry does to the stored MQTT sessions.
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import {
-  attached,
+  afterConnect,
+  afterDisconnect,
   type ClientRecord,
   changedFilters,
   clientName,
-  detached,
   filterOf,
 } from '../mqtt/client-record.ts';
-import { type ClientRecords, collectsFrom, placed, type Topology } from '../mqtt/client-records.ts';
+import {
+  type ClientRecords,
+  collectsFrom,
+  type TopicTopology,
+  withNeededPartitions,
+} from '../mqtt/client-records.ts';
 import type { TopicRecord } from './catalog-record.ts';
 
-interface Catalog extends Topology {
+interface Catalog extends TopicTopology {
   readonly clients: ClientRecords;
   clientById(id: number): ClientRecord | undefined;
 }
@@ -34,7 +39,7 @@ export function clientChangeOf(
     const known = catalog.clients.get(
       clientName(clientAttached.user ?? '', clientAttached.client ?? ''),
     );
-    return [known, attached(known, clientAttached, offset, now)];
+    return [known, afterConnect(known, clientAttached, offset, now)];
   }
   const { session, epoch } = (clientDetached ?? clientSubscribed)!;
   const known = catalog.clientById(session ?? 0);
@@ -42,7 +47,7 @@ export function clientChangeOf(
     return undefined;
   }
   if (clientDetached) {
-    return [known, detached(known, clientDetached, now)];
+    return [known, afterDisconnect(known, clientDetached, now)];
   }
   if (known.version !== (clientSubscribed!.ifVersion ?? 0)) {
     return undefined;
@@ -52,7 +57,7 @@ export function clientChangeOf(
   if (catalog.clients.exceedsWildcards(known.filters, filters)) {
     return undefined;
   }
-  return [known, placed(catalog, { ...known, filters }, added, offset)];
+  return [known, withNeededPartitions(catalog, { ...known, filters }, added, offset)];
 }
 
 /**
@@ -89,7 +94,7 @@ export function* placementsFor(
   }
   for (const known of catalog.clients.values()) {
     if (collectsFrom(known.filters, name)) {
-      yield [known, placed(catalog, known, known.filters, catalogOffset)];
+      yield [known, withNeededPartitions(catalog, known, known.filters, catalogOffset)];
     }
   }
 }

@@ -1,16 +1,16 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { Refused } from '../partition/partition-input.ts';
+import type { RefusedOutcome } from '../partition/partition-input.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import {
   type GrantRecord,
   type GroupRecord,
   grantEntry,
-  grantOf,
-  groupOf,
+  grantRecordOf,
+  groupRecordOf,
   type TopicRecord,
-  topicOf,
+  topicRecordOf,
 } from './catalog-record.ts';
 import { markOlderPolicies } from './dead-to-rights.ts';
 
@@ -18,11 +18,11 @@ import { markOlderPolicies } from './dead-to-rights.ts';
  * Validates a catalog change. Returns a refusal, or further entries to append with it, such as
  * revoked grants.
  */
-export function completeEntry(
+export function validateAndExpandEntry(
   log: PartitionLog<CatalogState>,
   entry: IEntry,
   now: number,
-): readonly IEntry[] | Refused {
+): readonly IEntry[] | RefusedOutcome {
   // These rules run before the append, because nodes of every release must replay the same log
   // alike. They also read uncommitted entries, because writers at other nodes can race.
   const { userDefined, groupRemoved, topicRemoved } = entry;
@@ -79,7 +79,10 @@ function refuseSharedName(
 }
 
 /** Refuses a new user whose name differs from an existing one only by case. */
-function refuseTakenName(log: PartitionLog<CatalogState>, name: string): Refused | undefined {
+function refuseTakenName(
+  log: PartitionLog<CatalogState>,
+  name: string,
+): RefusedOutcome | undefined {
   const isSame = ({ entry }: { entry: IEntry }) =>
     entry.userDefined?.name?.toLowerCase() === name.toLowerCase() && !entry.userDefined.id;
   const taken = log.state.users.taken(name) ?? log.suffix().find(isSame)?.entry.userDefined?.name;
@@ -151,7 +154,7 @@ function grantsFor(state: CatalogState, appended: readonly IEntry[], name: strin
     if (!grantDefined || nameOfPattern(grantDefined.grant?.pattern ?? '') !== name) {
       continue;
     }
-    const grant = grantOf(grantDefined, Number.POSITIVE_INFINITY);
+    const grant = grantRecordOf(grantDefined, Number.POSITIVE_INFINITY);
     grants.set(grant.name, grant);
   }
   return [...grants.values()].filter(({ rights }) => rights.length > 0);
@@ -203,9 +206,9 @@ function isSubscribed(
 function createdBy(entries: readonly IEntry[]): (GroupRecord | TopicRecord)[] {
   return entries.flatMap<GroupRecord | TopicRecord>(({ groupDefined, topicDefined }) => {
     if (groupDefined && !groupDefined.id) {
-      return groupOf(groupDefined, 0, 0);
+      return groupRecordOf(groupDefined, 0, 0);
     }
-    return topicDefined && !topicDefined.id ? topicOf(topicDefined, 0, 0) : [];
+    return topicDefined && !topicDefined.id ? topicRecordOf(topicDefined, 0, 0) : [];
   });
 }
 

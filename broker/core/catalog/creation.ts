@@ -6,7 +6,7 @@ import { refusalText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
-import { type Actor, may, type Thing } from './may.ts';
+import { type Actor, may, type Resource } from './may.ts';
 
 /**
  * Whether the actor's user is an admin, or has a grant with the `admin` permission to this name.
@@ -18,15 +18,15 @@ function controlsName({ user, admin, grants }: Actor, name: string): boolean {
 
 /**
  * Whether the actor's user may create something of this name. The limits of a token are checked by
- * `mayCreate`.
+ * `requireMayCreate`.
  */
-export function mayTakeName({ settings }: CatalogState, actor: Actor, name: string): boolean {
+export function mayUseName({ settings }: CatalogState, actor: Actor, name: string): boolean {
   return name === reservedTopic ? actor.admin : !settings.closed || controlsName(actor, name);
 }
 
 /** Throws `forbidden` unless the actor's user may create something of this name. */
-export function mustTakeName(catalog: CatalogState, actor: Actor, name: string): void {
-  if (mayTakeName(catalog, actor, name)) {
+export function requireMayUseName(catalog: CatalogState, actor: Actor, name: string): void {
+  if (mayUseName(catalog, actor, name)) {
     return;
   }
   const closed = refusalText('create', { name });
@@ -40,7 +40,11 @@ export function mustTakeName(catalog: CatalogState, actor: Actor, name: string):
  * closed broker, or if a private topic had its name. It then belongs to a `publisher` who controls
  * the name.
  */
-export function topicToBe(catalog: CatalogState, name: string, publisher?: Actor): Thing {
+export function existingOrAutoTopic(
+  catalog: CatalogState,
+  name: string,
+  publisher?: Actor,
+): Resource {
   const topic = catalog.topics.get(name);
   if (topic !== undefined) {
     return topic;

@@ -2,10 +2,10 @@ import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { arnLabel, deadChainOf } from '../../../proto/options.ts';
 import type { CatalogState } from './catalog-fold.ts';
-import { definedAnew, type GroupRecord, type QueueRecord } from './catalog-record.ts';
+import { type GroupRecord, type QueueRecord, versionBumpEntry } from './catalog-record.ts';
 import { type Actor, may } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { hasTokenEnded, orderOf, replacesToken, setterProblem } from './standing-orders.ts';
+import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './standing-orders.ts';
 import { maySetWebhook } from './webhook-rights.ts';
 
 /**
@@ -34,7 +34,7 @@ export function deadTargetOf(catalog: CatalogState, record: GroupRecord, now: nu
     return 'queue_not_found';
   }
   const hasPermissions = (setter: Actor) => maySetDeadTo(catalog, setter, record, target);
-  if (setterProblem(catalog, orderOf(catalog, record, 'dead_to')!, now, hasPermissions)) {
+  if (setterProblem(catalog, delegationOf(catalog, record, 'dead_to')!, now, hasPermissions)) {
     return 'setter_has_no_right';
   }
   const owner = storedActor(catalog, record.owner);
@@ -68,7 +68,7 @@ export function isDeadToOutdated(
   }
   return (
     problem === 'setter_has_no_right' ||
-    replacesToken(catalog, actor, orderOf(catalog, record, 'dead_to'))
+    replacesToken(catalog, actor, delegationOf(catalog, record, 'dead_to'))
   );
 }
 
@@ -121,7 +121,7 @@ export function markOlderPolicies(catalog: CatalogState, level: number, now: num
       return [];
     }
     const token = deadRoute?.token || undefined;
-    const marked = definedAnew({
+    const marked = versionBumpEntry({
       ...queue,
       options: { ...queue.options, deadRoute: { ...deadRoute, isSqsPolicy: true } },
     });

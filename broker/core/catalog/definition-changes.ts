@@ -214,7 +214,7 @@ function definitionOf(record: Record, partition: number): DefinitionChange {
     };
     return { type: 'defineTopic', definition };
   }
-  const fill = record.start && fillOf(record.start, partition);
+  const fill = record.start && backfillStartOf(record.start, partition);
   const { filter, routes } = record;
   const definition: GroupDefinition = {
     ...common,
@@ -230,7 +230,7 @@ function definitionOf(record: Record, partition: number): DefinitionChange {
  * The position from which this partition backfills a new subscription. Undefined: only new
  * messages.
  */
-export function fillOf(
+export function backfillStartOf(
   { earliest, time, offsets }: SubscriptionStart,
   partition: number,
 ): GroupDefinition['fill'] {

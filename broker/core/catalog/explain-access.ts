@@ -15,13 +15,13 @@ import {
   reservedTopic,
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
-import { coreFilters } from '../routing/filter.ts';
+import { canonicalFiltersOf } from '../routing/filter.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
-import { mustTakeName, topicToBe } from './creation.ts';
-import { type Actor, may, refusalOf, ruleFor, type Thing } from './may.ts';
+import { existingOrAutoTopic, requireMayUseName } from './creation.ts';
+import { type Actor, forbiddenError, may, type Resource, ruleFor } from './may.ts';
 import { readableParts } from './readers.ts';
-import { allowed, mayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
+import { authorized, requireMayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
 /** The action that a question about a permission stands for. */
 const actionOfPermission: Record<Permission, Action> = {
@@ -31,9 +31,9 @@ const actionOfPermission: Record<Permission, Action> = {
   watch: 'watch',
 };
 
-type Verdict = Pick<AccessDecision, 'allowed' | 'rule' | 'sentence'>;
+type AccessVerdict = Pick<AccessDecision, 'allowed' | 'rule' | 'sentence'>;
 
-/** Admins ask about any user, owners about their own things, and everybody about themselves. */
+/** Admins ask about any user, owners about their own resources, and everybody about themselves. */
 export function explainAccess(
   catalog: CatalogState,
   by: Actor,
@@ -48,9 +48,9 @@ export function explainAccess(
       ? []
       : catalog.named(name).filter(({ kind }) => !address || kind === 'topic');
   const isOpen = user === by.user || may(by, 'manageUsers');
-  const records = found.filter((record) => isOpen || may(by, 'share', record as Thing));
+  const records = found.filter((record) => isOpen || may(by, 'share', record as Resource));
   if (!isOpen && records.length === 0) {
-    throw refusalOf(by, 'manageUsers');
+    throw forbiddenError(by, 'manageUsers');
   }
   if (user === undefined) {
     throw new BrokerError('user_not_found');
@@ -62,7 +62,7 @@ export function explainAccess(
     query.client,
   );
   const lockedOut = catalog.user(user)?.deleted ? 'deleted' : 'disabled';
-  const decide = (record?: GroupRecord | TopicRecord): Verdict => {
+  const decide = (record?: GroupRecord | TopicRecord): AccessVerdict => {
     if (actor === undefined) {
       return no('disabled', `${user} is ${lockedOut}.`);
     }
@@ -76,14 +76,14 @@ export function explainAccess(
       actor,
       action,
       record
-        ? (withTopicPrivacy(catalog, record) as Thing)
-        : topicToBe(catalog, name, action === 'send' ? actor : undefined),
+        ? (withTopicPrivacy(catalog, record) as Resource)
+        : existingOrAutoTopic(catalog, name, action === 'send' ? actor : undefined),
       address,
     );
     const refusal =
       verdict.allowed &&
       record?.kind === 'subscription' &&
-      refusalOfCall(() => allowed(catalog, actor, action, record));
+      refusalOfCall(() => authorized(catalog, actor, action, record));
     return refusal ? no('none', refusal) : verdict;
   };
   const decisions = records.map((record) => ({ kind: record.kind, name, ...decide(record) }));
@@ -106,7 +106,7 @@ function addressOf(text: string): string | undefined {
     return undefined;
   }
   const name = nameOfAddress(text);
-  if (coreFilters(name) !== undefined && !/^[+#]/.test(name)) {
+  if (canonicalFiltersOf(name) !== undefined && !/^[+#]/.test(name)) {
     return addressOfName(name);
   }
   throw new BrokerError('invalid_request', {
@@ -117,14 +117,14 @@ function addressOf(text: string): string | undefined {
 function verdictOf(
   actor: Actor,
   action: Action,
-  thing: Thing,
+  resource: Resource,
   address: string | undefined,
-): Verdict {
-  const rule = ruleFor(actor, action, thing, address);
+): AccessVerdict {
+  const rule = ruleFor(actor, action, resource, address);
   if (rule === undefined) {
-    return denial(actor, action, thing, address);
+    return denial(actor, action, resource, address);
   }
-  if (!may(actor, action, thing, address)) {
+  if (!may(actor, action, resource, address)) {
     return no('token', `The user may, but this token has only ${describe(actor.scope!)}.`);
   }
   if (rule === 'public') {
@@ -137,7 +137,12 @@ function verdictOf(
   return yes('grant', `A grant gives ${holder} ${describe(rule)}.`);
 }
 
-function denial(actor: Actor, action: Action, thing: Thing, address: string | undefined): Verdict {
+function denial(
+  actor: Actor,
+  action: Action,
+  resource: Resource,
+  address: string | undefined,
+): AccessVerdict {
   const { who, right }: AccessRule = accessTable[action];
   const reason = who === 'everyone' ? 'It is private' : 'That is for its owner and admins';
   if (right === undefined) {
@@ -147,12 +152,14 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
   const sentences = [
     `${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any permission' : right}${addressText}.`,
   ];
-  if (thing.kind === 'topic' && (right === 'consume' || right === 'watch')) {
-    const filter = nameOfAddress(address ?? `${thing.name}/#`);
-    const parts = readableParts(actor, right === 'watch' ? right : 'browse', thing, filter).slice(
-      0,
-      5,
-    );
+  if (resource.kind === 'topic' && (right === 'consume' || right === 'watch')) {
+    const filter = nameOfAddress(address ?? `${resource.name}/#`);
+    const parts = readableParts(
+      actor,
+      right === 'watch' ? right : 'browse',
+      resource,
+      filter,
+    ).slice(0, 5);
     if (parts.length > 0) {
       sentences.push(`A single reader gets ${parts.map((part) => part.filter).join(', ')}.`);
     }
@@ -163,10 +170,10 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
   return no('none', sentences.join(' '));
 }
 
-function creation(catalog: CatalogState, actor: Actor, name: string): Verdict {
+function creation(catalog: CatalogState, actor: Actor, name: string): AccessVerdict {
   const refusal =
-    refusalOfCall(() => mayCreate(actor, name)) ??
-    refusalOfCall(() => mustTakeName(catalog, actor, name));
+    refusalOfCall(() => requireMayCreate(actor, name)) ??
+    refusalOfCall(() => requireMayUseName(catalog, actor, name));
   if (refusal) {
     return no('none', refusal);
   }
@@ -191,5 +198,5 @@ function refusalOfCall(check: () => unknown): string | undefined {
 
 const describe = ({ rights, pattern }: NonNullable<Actor['scope']>) =>
   `${permissionsText(rights)} for ${pattern}`;
-const yes = (rule: string, sentence: string): Verdict => ({ allowed: true, rule, sentence });
-const no = (rule: string, sentence: string): Verdict => ({ allowed: false, rule, sentence });
+const yes = (rule: string, sentence: string): AccessVerdict => ({ allowed: true, rule, sentence });
+const no = (rule: string, sentence: string): AccessVerdict => ({ allowed: false, rule, sentence });

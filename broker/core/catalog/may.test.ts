@@ -65,8 +65,8 @@ const expected: Readonly<Record<Action, readonly string[]>> = {
 
 for (const [action, [toOpen, toPrivate]] of Object.entries(expected) as [Action, string[]][]) {
   test(`${action} is permitted to those who are in the table of permissions, and to nobody else`, () => {
-    const permitted = (thing?: typeof open) =>
-      Object.keys(callers).filter((letter) => may(callers[letter]!, action, thing));
+    const permitted = (resource?: typeof open) =>
+      Object.keys(callers).filter((letter) => may(callers[letter]!, action, resource));
     if (/^(manage|changePassword|seeOwn)/.test(action)) {
       assert.is(permitted().join(''), toOpen);
     } else {

@@ -9,7 +9,7 @@ import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/tex
 import { noTokenText, refusalText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/filter.ts';
-import { covers, overlap, patternLevels } from './address-grants.ts';
+import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';
 
 export type { Action, Permission } from '../../../proto/access-table.ts';
 
@@ -50,7 +50,7 @@ export interface Actor {
  * The queue or topic on which a permission is checked. The privacy of a subscription depends on its
  * topic: see `resource-access.ts`.
  */
-export interface Thing {
+export interface Resource {
   readonly kind?: 'queue' | 'topic';
   readonly name: string;
   readonly owner: string;
@@ -58,7 +58,7 @@ export interface Thing {
 }
 
 /** Stands for every public topic, which a filter with a leading wildcard reads. */
-export const publicTopics: Thing = {
+export const publicTopics: Resource = {
   kind: 'topic',
   name: '*',
   owner: '',
@@ -66,57 +66,62 @@ export const publicTopics: Thing = {
 };
 
 /** Stands for the cluster in actions on users, tokens, grants and nodes. */
-const cluster: Thing = { name: '', owner: '', options: { private: false } };
+const cluster: Resource = { name: '', owner: '', options: { private: false } };
 
 /**
  * Decides by the access table whether the actor may do the action. Every check of permissions ends
  * here. `part` is an address or filter, if the action concerns only that part of a topic.
  */
-export function may(actor: Actor, action: Action, thing: Thing = cluster, part?: string): boolean {
-  if (actor.scope !== undefined && !gives(actor.scope, actor, action, thing, part)) {
+export function may(
+  actor: Actor,
+  action: Action,
+  resource: Resource = cluster,
+  part?: string,
+): boolean {
+  if (actor.scope !== undefined && !grantAllows(actor.scope, actor, action, resource, part)) {
     return false;
   }
-  return ruleFor(actor, action, thing, part) !== undefined;
+  return ruleFor(actor, action, resource, part) !== undefined;
 }
 
 /** The rule or grant that allows the actor's user an action. It ignores the limits of a token. */
-export function ruleFor(actor: Actor, action: Action, thing: Thing, part?: string) {
+export function ruleFor(actor: Actor, action: Action, resource: Resource, part?: string) {
   const { who }: AccessRule = accessTable[action];
-  if (who === 'everyone' && !thing.options.private) {
+  if (who === 'everyone' && !resource.options.private) {
     return 'public';
   }
-  if (who !== 'admin' && actor.user === thing.owner) {
+  if (who !== 'admin' && actor.user === resource.owner) {
     return 'owner';
   }
   return actor.admin
     ? 'admin'
-    : actor.grants?.find((grant) => gives(grant, actor, action, thing, part));
+    : actor.grants?.find((grant) => grantAllows(grant, actor, action, resource, part));
 }
 
 /** Throws BrokerError `forbidden` unless the actor may do the action. */
-export function mustBeAllowed(actor: Actor, action: Action, thing?: Thing): void {
-  if (!may(actor, action, thing)) {
-    throw refusalOf(actor, action, thing);
+export function requireAllowed(actor: Actor, action: Action, resource?: Resource): void {
+  if (!may(actor, action, resource)) {
+    throw forbiddenError(actor, action, resource);
   }
 }
 
 /** The error for an action that `may` has refused. */
-export const refusalOf = (...refused: Parameters<typeof may>): BrokerError =>
-  new BrokerError('forbidden', { detail: whyRefused(...refused) });
+export const forbiddenError = (...refused: Parameters<typeof may>): BrokerError =>
+  new BrokerError('forbidden', { detail: explainRefusal(...refused) });
 
 /** Explains why `may` has refused an action. It names the owner only if the actor may see it. */
-export function whyRefused(
+export function explainRefusal(
   actor: Actor,
   action: Action,
-  thing: Thing = cluster,
+  resource: Resource = cluster,
   part?: string,
 ): string {
   const { scope } = actor;
-  if (scope !== undefined && !gives(scope, actor, action, thing, part)) {
+  if (scope !== undefined && !grantAllows(scope, actor, action, resource, part)) {
     return whyTokenFails(scope, action);
   }
-  const owner = may(actor, 'see', thing) ? thing.owner : undefined;
-  return refusalText(action, { name: part ?? thing.name, owner });
+  const owner = may(actor, 'see', resource) ? resource.owner : undefined;
+  return refusalText(action, { name: part ?? resource.name, owner });
 }
 
 function whyTokenFails(scope: AccessGrant, action: Action): string {
@@ -130,36 +135,41 @@ function whyTokenFails(scope: AccessGrant, action: Action): string {
 }
 
 /**
- * Whether a grant, or the scope of a token, covers an action on a thing or on a part of a topic.
+ * Whether a grant, or the scope of a token, covers an action on a resource or on a part of a topic.
  */
-export function gives(
+export function grantAllows(
   grant: AccessGrant,
   actor: Actor,
   action: Action,
-  thing: Thing,
+  resource: Resource,
   part?: string,
 ): boolean {
-  if ((grant.owner && grant.owner !== thing.owner) || !hasPermission(grant, action)) {
+  if ((grant.owner && grant.owner !== resource.owner) || !hasPermission(grant, action)) {
     return false;
   }
   const pattern = patternLevels(grant);
   if (pattern === null) {
-    return isNamedBy(grant.pattern, thing.name);
+    return patternMatchesName(grant.pattern, resource.name);
   }
-  if (thing.kind !== 'topic') {
+  if (resource.kind !== 'topic') {
     return false;
   }
   if (action === 'see') {
-    return reaches(pattern, actor, thing.name);
+    return reaches(pattern, actor, resource.name);
   }
   // A filter with a leading wildcard counts as the whole topic.
-  const wanted = part !== undefined && firstLevel(part) === thing.name ? part : `${thing.name}/#`;
-  return covers(pattern, actor, thing === publicTopics ? ['#'] : nameOfAddress(wanted).split('/'));
+  const wanted =
+    part !== undefined && firstLevel(part) === resource.name ? part : `${resource.name}/#`;
+  return patternCovers(
+    pattern,
+    actor,
+    resource === publicTopics ? ['#'] : nameOfAddress(wanted).split('/'),
+  );
 }
 
 /** Whether an address pattern matches any address of a topic. */
 function reaches([first]: Levels, actor: Actor, topic: string): boolean {
-  const [level] = overlap([first!], actor, ['#']) ?? [];
+  const [level] = intersectFilter([first!], actor, ['#']) ?? [];
   return level !== undefined && (topicOfMqttFilter(level) ?? topic) === topic;
 }
 
@@ -175,6 +185,6 @@ export function hasPermission({ rights }: AccessGrant, action: Action): boolean 
 }
 
 /** Whether a grant's pattern matches this name. */
-export function isNamedBy(pattern: string, name: string): boolean {
+export function patternMatchesName(pattern: string, name: string): boolean {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 }

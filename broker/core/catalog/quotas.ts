@@ -11,16 +11,16 @@ import {
   storedKinds,
 } from '../../../proto/quotas.ts';
 import { concurrencyOf } from '../groups/group-options.ts';
-import { Tally } from '../memory/budget.ts';
+import { ByteTally } from '../memory/budget.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
-  groupOf,
+  groupRecordOf,
   payerOf,
-  topicOf,
+  topicRecordOf,
   type UserRecord,
-  userOf,
+  userRecordOf,
 } from './catalog-record.ts';
 
 const waysOut: Record<QuotaName, string> = {
@@ -49,13 +49,13 @@ export function changedUser(
   change: NonNullable<IEntry['userDefined']>,
 ): UserRecord {
   if (!change.quotas) {
-    return { ...user, ...userOf(change, user.id), createdAt: user.createdAt };
+    return { ...user, ...userRecordOf(change, user.id), createdAt: user.createdAt };
   }
   const names = Object.keys(quotaSettings) as (keyof QuotaSettings)[];
   const quotas = Object.fromEntries(
     names.map((name) => [name, change.quotas![name] ?? user.quotas?.[name]]),
   );
-  return userOf({ ...user, quotas }, user.id);
+  return userRecordOf({ ...user, quotas }, user.id);
 }
 
 /**
@@ -105,7 +105,7 @@ export class QuotaIndex {
    * The number of each user's topics and subscriptions, for their share of the limits on what MQTT
    * creates.
    */
-  numbers = { topic: new Tally(), subscription: new Tally() };
+  numbers = { topic: new ByteTally(), subscription: new ByteTally() };
   readonly #owned = new Map<string, Counts>();
 
   /** Returns a copy of the user's use of the quotas that count definitions. */
@@ -134,7 +134,7 @@ export class QuotaIndex {
   clear(): void {
     this.byteLimits.clear();
     this.#owned.clear();
-    this.numbers = { topic: new Tally(), subscription: new Tally() };
+    this.numbers = { topic: new ByteTally(), subscription: new ByteTally() };
   }
 
   #count(record: DefinitionRecord, sign: number): void {
@@ -159,9 +159,9 @@ function changeOf(
   { groupDefined: group, topicDefined: topic, scheduleDefined: plan }: IEntry,
 ) {
   const after = group
-    ? groupOf(group, 0, 0)
+    ? groupRecordOf(group, 0, 0)
     : topic
-      ? topicOf(topic, 0, 0)
+      ? topicRecordOf(topic, 0, 0)
       : plan && scheduleOf(plan);
   if (!after) {
     return undefined;

@@ -12,24 +12,24 @@ import {
 import { BrokerError } from '../broker-error.ts';
 import {
   anyLevels,
-  coreFilters,
+  canonicalFiltersOf,
   evenPrivate,
   formatLevels,
   type Levels,
   oneLevel,
 } from '../routing/filter.ts';
-import { overlap, patternLevels } from './address-grants.ts';
+import { intersectFilter, patternLevels } from './address-grants.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
 import {
   type Actor,
-  gives,
+  forbiddenError,
+  grantAllows,
   hasPermission,
-  isNamedBy,
   may,
+  patternMatchesName,
   publicTopics,
-  refusalOf,
-  type Thing,
+  type Resource,
 } from './may.ts';
 
 export type ReadAction = 'browse' | 'watch';
@@ -52,7 +52,7 @@ export interface ReadablePart {
 export function readableParts(
   actor: Actor,
   action: ReadAction,
-  topic: Thing | undefined,
+  topic: Resource | undefined,
   filter: string,
 ) {
   const inScope = withinScope(actor, action, topic ?? publicTopics, filter.split('/'));
@@ -67,7 +67,7 @@ export function readableParts(
   for (const grant of actor.grants ?? []) {
     const isForeign = topic && grant.owner && grant.owner !== topic.owner;
     const pattern = !isForeign && hasPermission(grant, action) && patternLevels(grant);
-    const part = pattern && overlap(pattern, actor, inScope);
+    const part = pattern && intersectFilter(pattern, actor, inScope);
     if (part) {
       granted.add(formatLevels(part));
     }
@@ -87,7 +87,7 @@ const hasAddressScope = ({ scope }: Actor) => scope !== undefined && patternLeve
 function withinScope(
   actor: Actor,
   action: ReadAction,
-  topic: Thing,
+  topic: Resource,
   filter: Levels,
 ): Levels | undefined {
   const { scope } = actor;
@@ -96,16 +96,16 @@ function withinScope(
   }
   const pattern = patternLevels(scope);
   if (pattern === null) {
-    return gives(scope, actor, action, topic) ? filter : undefined;
+    return grantAllows(scope, actor, action, topic) ? filter : undefined;
   }
-  return hasPermission(scope, action) ? overlap(pattern, actor, filter) : undefined;
+  return hasPermission(scope, action) ? intersectFilter(pattern, actor, filter) : undefined;
 }
 
 /** As `readableParts`, but throws `forbidden` if the reader may get nothing. */
-export function mustReadPart(
+export function requireReadableParts(
   actor: Actor,
   action: ReadAction,
-  topic: Thing | undefined,
+  topic: Resource | undefined,
   filter: string,
 ) {
   const parts = readableParts(actor, action, topic, filter);
@@ -113,7 +113,7 @@ export function mustReadPart(
     return parts;
   }
   if (actor.scope && !hasPermission(actor.scope, action)) {
-    throw refusalOf(actor, action);
+    throw forbiddenError(actor, action);
   }
   const permission = action === 'browse' ? 'consume' : action;
   const detail = topic
@@ -164,7 +164,7 @@ export function privateNamesOf(catalog: CatalogState, actor: Actor, action: Read
   return [
     ...new Set([
       ...prefixes,
-      ...names.filter((name) => !prefixes.some((one) => isNamedBy(one, name))),
+      ...names.filter((name) => !prefixes.some((one) => patternMatchesName(one, name))),
     ]),
   ];
 }
@@ -174,10 +174,10 @@ export function privateNamesOf(catalog: CatalogState, actor: Actor, action: Read
  * filter. Each route costs memory in every replica. So beyond `max`, the routes match too much, and
  * delivery skips those messages.
  */
-export function routesOf(
+export function readerRoutesOf(
   catalog: CatalogState,
   actor: Actor,
-  topic: Thing | undefined,
+  topic: Resource | undefined,
   filter: string,
   max: number,
 ) {
@@ -200,7 +200,7 @@ export function routesOf(
 
 function routesOfPart({ filter, isGranted }: ReadablePart): string[] {
   const prefix = isGranted && topicOfMqttFilter(filter) === undefined ? `${evenPrivate}/` : '';
-  return (coreFilters(filter) ?? []).map((route) => prefix + route);
+  return (canonicalFiltersOf(filter) ?? []).map((route) => prefix + route);
 }
 
 /**
@@ -208,7 +208,7 @@ function routesOfPart({ filter, isGranted }: ReadablePart): string[] {
  * topics with this prefix.
  */
 function routesIn(name: string, filter: string): string[] {
-  const [route] = coreFilters(filter) ?? [];
+  const [route] = canonicalFiltersOf(filter) ?? [];
   if (route === undefined) {
     return [];
   }
@@ -231,16 +231,16 @@ export function toMqttFilter(filter: Levels): string {
  * slow and would reveal something about them. `isAllowed` says whether the reader may get
  * everything that it matches.
  */
-export function narrowedFilter(actor: Actor, topic: Thing, filter: Levels) {
+export function narrowedFilter(actor: Actor, topic: Resource, filter: Levels) {
   const given = formatLevels(filter);
   if (may(actor, 'browse', topic, given)) {
     return { filter: given, isAllowed: true };
   }
   const isInTopic = firstLevel(given) === topic.name;
   const wanted = toMqttFilter(isInTopic ? filter : [topic.name, anyLevels]);
-  const [part, second] = mustReadPart(actor, 'browse', topic, wanted);
+  const [part, second] = requireReadableParts(actor, 'browse', topic, wanted);
   const isExact = isInTopic && second === undefined && !filter.slice(0, -1).includes(anyLevels);
-  const narrowed = isExact ? coreFilters(part!.filter)?.at(-1) : undefined;
+  const narrowed = isExact ? canonicalFiltersOf(part!.filter)?.at(-1) : undefined;
   if (narrowed === undefined) {
     return { filter: given, isAllowed: false };
   }

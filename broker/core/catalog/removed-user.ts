@@ -13,7 +13,7 @@ interface Catalog {
 }
 
 /** The record that keeps a deleted user's name reserved. It has no password and no quotas. */
-export function reservedName({ id, name, createdAt }: UserRecord): UserRecord {
+export function userTombstone({ id, name, createdAt }: UserRecord): UserRecord {
   return {
     kind: 'user',
     id,

@@ -8,12 +8,12 @@ import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import {
   type Action,
   type Actor,
+  forbiddenError,
   hasPermission,
   may,
-  mustBeAllowed,
   publicTopics,
-  refusalOf,
-  type Thing,
+  type Resource,
+  requireAllowed,
 } from './may.ts';
 
 type Catalog = Pick<CatalogState, 'topics' | 'user' | 'grants'>;
@@ -23,7 +23,7 @@ type AnyRecord = GroupRecord | TopicRecord;
  * Returns the queue, topic or subscription if the actor may do this action to it. @throws
  * BrokerError `forbidden`
  */
-export function allowed<R extends AnyRecord>(
+export function authorized<R extends AnyRecord>(
   catalog: Catalog,
   actor: Actor,
   action: Action,
@@ -31,7 +31,7 @@ export function allowed<R extends AnyRecord>(
 ): R {
   const known = withTopicPrivacy(catalog, record);
   if (!passesTable(catalog, actor, action, known)) {
-    throw refusalOf(actor, action, known as Thing);
+    throw forbiddenError(actor, action, known as Resource);
   }
   const isRead = action === 'receive' || action === 'browse' || action === 'watch';
   if (isRead && known.kind === 'subscription' && known.options.private) {
@@ -40,7 +40,7 @@ export function allowed<R extends AnyRecord>(
   return known;
 }
 
-/** Whether `allowed` would pass. */
+/** Whether `authorized` would pass. */
 export function isAllowed(
   catalog: Catalog,
   actor: Actor,
@@ -48,7 +48,7 @@ export function isAllowed(
   record: AnyRecord,
 ): boolean {
   try {
-    return Boolean(allowed(catalog, actor, action, record));
+    return Boolean(authorized(catalog, actor, action, record));
   } catch (error) {
     if (error instanceof BrokerError) {
       return false;
@@ -58,15 +58,15 @@ export function isAllowed(
 }
 
 /** Returns a filter for the queues, topics and subscriptions that the actor may see. */
-export function isShownTo(catalog: Catalog, actor: Actor): (record: AnyRecord) => boolean {
+export function isVisibleTo(catalog: Catalog, actor: Actor): (record: AnyRecord) => boolean {
   return (record) => passesTable(catalog, actor, 'see', record);
 }
 
 function passesTable(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
-  const thing = withTopicPrivacy(catalog, record) as Thing;
+  const resource = withTopicPrivacy(catalog, record) as Resource;
   // The maker of a `$share` group may see and delete it, but read it only as a member.
   const maker = (action === 'see' || action === 'delete') && 'maker' in record && record.maker;
-  return may(actor, action, maker ? { ...thing, owner: maker } : thing);
+  return may(actor, action, maker ? { ...resource, owner: maker } : resource);
 }
 
 /**
@@ -160,20 +160,22 @@ export function mayShareAll(
   const topics = records.map((record) =>
     record.kind === 'subscription' ? privateTopicOf(catalog, record.filter) : undefined,
   );
-  const things = [...records, ...topics].filter((thing) => thing !== undefined);
-  return things.length > 0 && things.every((thing) => passesTable(catalog, actor, 'share', thing));
+  const things = [...records, ...topics].filter((resource) => resource !== undefined);
+  return (
+    things.length > 0 && things.every((resource) => passesTable(catalog, actor, 'share', resource))
+  );
 }
 
 /**
  * Throws `forbidden` unless the actor may read everything that a canonical filter matches, as a
  * subscription does.
  */
-export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: string): void {
+export function requireReadAll(actor: Actor, topic: Resource | undefined, filter: string): void {
   if (may(actor, 'browse', topic ?? publicTopics, filter)) {
     return;
   }
   if (actor.scope && !hasPermission(actor.scope, 'browse')) {
-    throw refusalOf(actor, 'browse');
+    throw forbiddenError(actor, 'browse');
   }
   const detail = topic
     ? `A subscription needs permission to consume its whole filter, ${filter}. Ask the topic's owner or an admin.`
@@ -182,8 +184,8 @@ export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: stri
 }
 
 /** Throws `forbidden` unless the actor may create a queue, topic or subscription of this name. */
-export function mayCreate(actor: Actor, name: string): void {
-  mustBeAllowed(actor, 'create', { name, owner: actor.user, options: { private: false } });
+export function requireMayCreate(actor: Actor, name: string): void {
+  requireAllowed(actor, 'create', { name, owner: actor.user, options: { private: false } });
 }
 
 /** Whether the holder of a lease still has permission to ack or nack its message. */

@@ -6,22 +6,22 @@ import { mixedSharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import {
   anyLevels,
-  coreFilters,
+  canonicalFiltersOf,
   evenPrivate,
   formatLevels,
   oneLevel,
   parseFilter,
 } from '../routing/filter.ts';
 import type { CatalogState } from './catalog-fold.ts';
-import { type Actor, may, type Thing } from './may.ts';
-import { privateTopicsByOwner, routesOf } from './readers.ts';
+import { type Actor, may, type Resource } from './may.ts';
+import { privateTopicsByOwner, readerRoutesOf } from './readers.ts';
 
 /**
  * The one canonical filter of a group. For a leading `+`, a `#` also covers the names below the
  * reserved topic.
  */
 export function storedFilterOf(filter: string): string {
-  const [stored, second] = coreFilters(filter)!;
+  const [stored, second] = canonicalFiltersOf(filter)!;
   return second === undefined ? stored! : formatLevels(parseFilter(`${anyLevels}/${stored}`)!);
 }
 
@@ -42,7 +42,7 @@ export function coversRoute(catalog: CatalogState, actor: Actor, route: string):
   const name = firstLevel(filter).replace(anyLevels, oneLevel);
   // A name that ends with `*` stands for all topics with that prefix. Only a grant that covers the
   // prefix matches it.
-  const topic: Thing = catalog.topics.get(name) ?? {
+  const topic: Resource = catalog.topics.get(name) ?? {
     kind: 'topic',
     name,
     owner: '',
@@ -58,7 +58,7 @@ export function privateRoutesOf(catalog: CatalogState, actor: Actor, filter: str
   if (!catalog.settings.closed && privateTopicsByOwner(catalog).size === 0) {
     return [];
   }
-  return routesOf(catalog, actor, undefined, filter, Infinity).filter((route) =>
+  return readerRoutesOf(catalog, actor, undefined, filter, Infinity).filter((route) =>
     isPrivateRoute(catalog, route),
   );
 }

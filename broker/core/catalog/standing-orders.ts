@@ -5,10 +5,10 @@ import type { DefinitionRecord } from './catalog-record.ts';
 import type { Actor } from './may.ts';
 import { storedActor } from './resource-access.ts';
 
-export type OrderUse = 'webhook' | 'schedule' | 'dead_to';
+export type DelegationKind = 'webhook' | 'schedule' | 'dead_to';
 
-export interface StandingOrder {
-  readonly use: OrderUse;
+export interface Delegation {
+  readonly use: DelegationKind;
   /**
    * The user who set the order up. Undefined if the store has no record of that. Then the owner's
    * permissions are enough.
@@ -23,8 +23,8 @@ export interface StandingOrder {
   readonly survivesExpiry?: boolean;
 }
 
-/** The standing orders of a definition, read from its stored fields. */
-export function ordersOf({ sessions }: CatalogState, record: DefinitionRecord): StandingOrder[] {
+/** The delegations of a definition, read from its stored fields. */
+export function delegationsOf({ sessions }: CatalogState, record: DefinitionRecord): Delegation[] {
   if (record.kind === 'topic') {
     return [];
   }
@@ -34,7 +34,7 @@ export function ordersOf({ sessions }: CatalogState, record: DefinitionRecord): 
     return [{ use: 'schedule', setBy: token && sessions.get(token)?.user, token }];
   }
   const { webhook, deadTo, deadRoute } = record.options;
-  const orders: StandingOrder[] = webhook
+  const orders: Delegation[] = webhook
     ? [{ use: 'webhook', setBy: webhook.setBy, token: webhook.token }]
     : [];
   if (!deadTo) {
@@ -45,11 +45,12 @@ export function ordersOf({ sessions }: CatalogState, record: DefinitionRecord): 
   return [...orders, { use: 'dead_to', setBy: deadRoute?.setBy ?? '', token, survivesExpiry }];
 }
 
-export const orderOf = (
+export const delegationOf = (
   catalog: CatalogState,
   record: DefinitionRecord,
-  use: OrderUse,
-): StandingOrder | undefined => ordersOf(catalog, record).find((order) => order.use === use);
+  use: DelegationKind,
+): Delegation | undefined =>
+  delegationsOf(catalog, record).find((delegation) => delegation.use === use);
 
 /**
  * Whether a token was deleted or has expired. An expired token stays in the catalog until the next
@@ -67,7 +68,7 @@ export const hasTokenEnded = (
  */
 export function setterProblem(
   catalog: CatalogState,
-  { setBy, token, survivesExpiry }: StandingOrder,
+  { setBy, token, survivesExpiry }: Delegation,
   now: number,
   hasPermissions: (actor: Actor) => boolean,
 ): 'token_ended' | 'forbidden' | undefined {
@@ -82,15 +83,15 @@ export function setterProblem(
 }
 
 /**
- * Whether the actor's token replaces that of an order: the same user's newer one, with the same
+ * Whether the actor's token replaces that of a delegation: the same user's newer one, with the same
  * name or no shorter life.
  */
 export function replacesToken(
   { sessions }: CatalogState,
   actor: Actor,
-  order: StandingOrder | undefined,
+  delegation: Delegation | undefined,
 ): boolean {
-  const old = order?.token && sessions.get(order.token);
+  const old = delegation?.token && sessions.get(delegation.token);
   const own = actor.token && sessions.get(actor.token.id);
   if (!old || !own || own.user !== old.user || own.offset <= old.offset) {
     return false;

@@ -4,10 +4,10 @@ import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { CatalogState } from './catalog-fold.ts';
-import { definedAnew, type GroupRecord } from './catalog-record.ts';
+import { type GroupRecord, versionBumpEntry } from './catalog-record.ts';
 import type { Action, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { orderOf, setterProblem } from './standing-orders.ts';
+import { delegationOf, setterProblem } from './standing-orders.ts';
 
 function mayAll(
   catalog: CatalogState,
@@ -31,13 +31,13 @@ export const maySetWebhook = (
 ): boolean => mayAll(catalog, actor, ['alter', 'receive'], record);
 
 /** The reason why a webhook may not push. Undefined if it may, or if the record has no webhook. */
-export function webhookStop(
+export function webhookStopReason(
   catalog: CatalogState,
   record: GroupRecord,
   now: number,
 ): WebhookStop | undefined {
   const { owner } = record;
-  const order = orderOf(catalog, record, 'webhook');
+  const order = delegationOf(catalog, record, 'webhook');
   if (order === undefined) {
     return undefined;
   }
@@ -66,7 +66,7 @@ export function ownerAsSetter(catalog: CatalogState, id: number): IEntry | undef
   if (!webhook || webhook.setBy || catalog.featureLevel < teamsFeatureLevel) {
     return undefined;
   }
-  return definedAnew({
+  return versionBumpEntry({
     ...record,
     options: { ...record.options, webhook: { ...webhook, setBy: record.owner } },
   });

@@ -168,7 +168,7 @@ export type DecisionReason =
   | MoveReason;
 export type MoveReason = 'repair' | 'balance' | 'moved' | 'redirect';
 
-export interface Decision {
+export interface ControllerDecision {
   readonly partition: number;
   readonly reason: DecisionReason;
   readonly proposal: Proposal;

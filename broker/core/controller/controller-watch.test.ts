@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ControllerWatch } from './controller-watch.ts';
+import { ControllerFailover } from './controller-watch.ts';
 
 const others = [['b'], ['c']];
 
 test('a controller that is lost for half a second is replaced, one that is back before is not', () => {
-  const watch = new ControllerWatch();
+  const watch = new ControllerFailover();
   assert.not(watch.shouldReplace('b', others, 0));
   watch.disconnected('b', 1_000);
   assert.not(watch.shouldReplace('b', others, 1_499));
@@ -16,7 +16,7 @@ test('a controller that is lost for half a second is replaced, one that is back 
 });
 
 test('a node that has lost most peers does not replace the controller, except in a cluster of two', () => {
-  const watch = new ControllerWatch();
+  const watch = new ControllerFailover();
   watch.disconnected('b', 0);
   watch.disconnected('c', 0);
   assert.not(watch.shouldReplace('b', others, 9_000));
@@ -24,7 +24,7 @@ test('a node that has lost most peers does not replace the controller, except in
 });
 
 test('attempts in a row back off, until there has been a long quiet period', () => {
-  const watch = new ControllerWatch();
+  const watch = new ControllerFailover();
   watch.disconnected('b', 0);
   const tries: number[] = [];
   for (let now = 0; now <= 20_000; now += 100) {
@@ -39,7 +39,7 @@ test('attempts in a row back off, until there has been a long quiet period', () 
 });
 
 test('a slow controller is relieved only by a node that can reach it', () => {
-  const watch = new ControllerWatch();
+  const watch = new ControllerFailover();
   watch.disconnected('b', 0);
   assert.not(watch.shouldRelieve('b', 9_000));
   watch.connected('b');

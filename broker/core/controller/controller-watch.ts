@@ -13,7 +13,7 @@ const patienceMsMax = 60_000;
  * coordinator session to expire. No leader is elected during that wait. A needless replacement is
  * safe (docs/internals/replication.md, rule 3).
  */
-export class ControllerWatch {
+export class ControllerFailover {
   /** Node → when its connection was lost. */
   readonly #lost = new Map<string, number>();
   #triedAt = Number.NEGATIVE_INFINITY;

@@ -5,14 +5,14 @@ import {
 } from '../../../proto/log/feature-level.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import {
+  type ControllerDecision,
   type ControllerSettings,
   type ControllerView,
   controllerSettings,
-  type Decision,
   type LeaderChanges,
   type NodeReport,
 } from './controller-view.ts';
-import { decide } from './decide.ts';
+import { reconcile } from './decide.ts';
 import { PausedReplicaTimers } from './pause-timers.ts';
 import type { Zones } from './zones.ts';
 
@@ -148,7 +148,7 @@ export class Controller {
    * Returns the leader and replica changes to propose. Call it only once all partitions and nodes
    * have been read.
    */
-  decide(now: number, featureLevel = firstFeatureLevel): Decision[] {
+  decide(now: number, featureLevel = firstFeatureLevel): ControllerDecision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
     const observed = {
@@ -161,7 +161,7 @@ export class Controller {
       mayReplacePaused: featureLevel >= pausedReplicasFeatureLevel,
       nonce: `${this.#name}:${this.#rounds}`,
     };
-    return decide({ ...observed, pausedSince: this.#pauses.update(observed, now) }, now);
+    return reconcile({ ...observed, pausedSince: this.#pauses.update(observed, now) }, now);
   }
 
   /** Starts counting the downtime for nodes that were already down when this controller began. */

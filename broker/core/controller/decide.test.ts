@@ -4,11 +4,18 @@ import * as assert from 'uvu/assert';
 import type { PartitionRecord } from '../replica/partition-record.ts';
 import { controllerSettings } from './controller-view.ts';
 import { placeReplicas } from './place-replicas.ts';
-import { bornWorld, cluster, minute, names, recordOf, World } from './test/world.ts';
+import {
+  ClusterModel,
+  cluster,
+  createClusterModel,
+  minute,
+  names,
+  recordOf,
+} from './test/world.ts';
 
 const spread = (numbers: readonly number[]) => Math.max(...numbers) - Math.min(...numbers);
 
-function assertSettled({ nodes, records }: World, { copies, minInSync } = cluster): void {
+function assertSettled({ nodes, records }: ClusterModel, { copies, minInSync } = cluster): void {
   const usable = [...nodes].filter(([, { isDraining }]) => !isDraining).map(([name]) => name);
   for (const [partition, { record }] of records) {
     const name = `${partition}: ${JSON.stringify(record)}`;
@@ -65,7 +72,7 @@ const states = fc
     ),
   })
   .map(({ live, draining, wiped, restarted, lists }) => {
-    const world = new World();
+    const world = new ClusterModel();
     for (const name of names.slice(0, live)) {
       world.live(name, {
         isDraining: draining.includes(name),
@@ -124,7 +131,7 @@ test('an even load costs no more moves than it must', () => {
   });
   fc.assert(
     fc.property(lists, (replicas) => {
-      const world = new World();
+      const world = new ClusterModel();
       for (const name of names) {
         world.live(name);
       }
@@ -159,7 +166,7 @@ for (const [what, report] of [
   ['whose disk is full', { isFull: true }],
 ] as const) {
   test(`a node ${what} gives up what it leads and keeps its replicas, until that is over`, () => {
-    const world = bornWorld(names.slice(0, 3));
+    const world = createClusterModel(names.slice(0, 3));
     const leads = () =>
       [...world.records.values()].filter(({ record }) => record.leader === 'n2').length;
     assert.ok(leads() > 0);
@@ -179,7 +186,7 @@ for (const [what, report] of [
 }
 
 test('a new cluster gets replicas and leaders for all partitions, once enough nodes are live', () => {
-  const world = new World();
+  const world = new ClusterModel();
   world.live('n1');
   assert.equal(world.round(), []);
   world.live('n2');
@@ -191,7 +198,7 @@ test('a new cluster gets replicas and leaders for all partitions, once enough no
 });
 
 test('when every node has a new session, as after an outage of the coordinator, each leads again what it led', () => {
-  const world = new World({ ...cluster, partitions: 11 });
+  const world = new ClusterModel({ ...cluster, partitions: 11 });
   for (const name of names.slice(0, 3)) {
     world.live(name);
   }
@@ -206,7 +213,7 @@ test('when every node has a new session, as after an outage of the coordinator, 
 });
 
 test('the partitions of a failed leader are spread over several nodes', () => {
-  const world = new World({ ...cluster, partitions: 29 });
+  const world = new ClusterModel({ ...cluster, partitions: 29 });
   for (const name of names.slice(0, 3)) {
     world.live(name);
   }
@@ -220,7 +227,7 @@ test('the partitions of a failed leader are spread over several nodes', () => {
 });
 
 test('leaders are even again within seconds when a node is back, and later where that happens again and again', () => {
-  const world = new World({ ...cluster, partitions: 29 });
+  const world = new ClusterModel({ ...cluster, partitions: 29 });
   for (const name of names.slice(0, 3)) {
     world.live(name);
   }
@@ -245,7 +252,7 @@ test('leaders are even again within seconds when a node is back, and later where
 });
 
 test('a restart moves no replica, and gives leadership back when all has been quiet for some time', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4']);
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4']);
   const leaders = () => [...world.records.values()].map(({ record }) => record.leader);
   const before = leaders();
   world.nodes.delete('n1');
@@ -264,7 +271,7 @@ test('a restart moves no replica, and gives leadership back when all has been qu
 test('a leader that an operator has chosen stays, and where leaders were even another partition goes the other way', () => {
   for (let partition = 0; partition <= cluster.partitions; partition++) {
     for (const node of names.slice(0, 3)) {
-      const world = bornWorld(names.slice(0, 3));
+      const world = createClusterModel(names.slice(0, 3));
       world.now += minute;
       world.choose(partition, node);
       world.settle();
@@ -284,7 +291,7 @@ test('a leader that an operator has chosen stays, and where leaders were even an
 });
 
 test('a node that is gone for long is replaced; a few partitions at a time', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4'], { ...cluster, partitions: 9 });
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4'], { ...cluster, partitions: 9 });
   world.nodes.delete('n1');
   world.round(minute);
   world.catchUp();
@@ -298,7 +305,7 @@ test('a node that is gone for long is replaced; a few partitions at a time', () 
 });
 
 test('where fewer than minInSync replicas live, new ones are made soon, but not while a cluster may be starting', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4', 'n5']);
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4', 'n5']);
   const partition = 0;
   const [first, second, third] = world.records.get(partition)!.record.replicas;
   for (const node of [second!, third!]) {
@@ -313,7 +320,7 @@ test('where fewer than minInSync replicas live, new ones are made soon, but not 
 });
 
 test('an urgent repair replaces the replicas of all nodes that are down', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4', 'n5']);
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4', 'n5']);
   const partition = 0;
   const [first, second, third] = world.records.get(partition)!.record.replicas;
   world.nodes.delete(second!);
@@ -331,7 +338,7 @@ test('an urgent repair replaces the replicas of all nodes that are down', () => 
 });
 
 test('a new controller counts the downtime of missing nodes from its own start', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4']);
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4']);
   world.now += 600 * minute;
   world.nodes.delete('n1');
   const seen = world.round(minute);
@@ -345,7 +352,7 @@ test('a new controller counts the downtime of missing nodes from its own start',
 });
 
 test('a draining node hands over its leases and leadership first, and its replicas later', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4']);
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4']);
   world.live('n1', { isDraining: true });
   const decisions = world.round(1_000);
   assert.ok(decisions.length > 0);
@@ -360,7 +367,7 @@ test('a draining node hands over its leases and leadership first, and its replic
 });
 
 test('a draining node keeps its replicas where they have nowhere to go', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.live('n1', { isDraining: true });
   world.settle();
   for (const { record } of world.records.values()) {
@@ -370,7 +377,7 @@ test('a draining node keeps its replicas where they have nowhere to go', () => {
 });
 
 test('a move goes elsewhere when its new node is gone for long, and is not begun twice', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.live('n4');
   const [moving] = world
     .round(minute)
@@ -388,7 +395,7 @@ test('a move goes elsewhere when its new node is gone for long, and is not begun
 });
 
 test('a move to a node that is gone for good ends without it where there is no other', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.live('n4');
   const { partition } = world
     .round(minute)
@@ -402,7 +409,7 @@ test('a move to a node that is gone for good ends without it where there is no o
 });
 
 test("the wanted minInSync of a record rises to the cluster's setting and never falls", () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   const change = (id: number, changes: Partial<PartitionRecord>) => {
     const { version, record } = world.records.get(id)!;
     world.records.set(id, { version: version + 1, record: { ...record, ...changes } });
@@ -414,7 +421,7 @@ test("the wanted minInSync of a record rises to the cluster's setting and never 
 });
 
 test('the candidate with the longest log is elected', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   const [partition, { record }] = [...world.records][0]!;
   const [, second, third] = record.replicas;
   world.report(second!, { logs: new Map([[partition, { lastEpoch: 1, end: 5 }]]) });
@@ -426,7 +433,7 @@ test('the candidate with the longest log is elected', () => {
 
 test('a new controller elects after enough members have reported their logs, or after a timeout', () => {
   const reportLogs = (reported: number) => {
-    const world = bornWorld(['n1', 'n2', 'n3']);
+    const world = createClusterModel(['n1', 'n2', 'n3']);
     const [partition, { record }] = [...world.records][0]!;
     // The leader has returned with an older disk, unnoticed.
     world.live(record.leader!, { incarnation: 'back' });
@@ -452,7 +459,7 @@ test('a new controller elects after enough members have reported their logs, or 
 
 test('after a full outage the first node waits for a second member, unless it is the only one', () => {
   const back = (inSync: number) => {
-    const world = bornWorld(['n1', 'n2', 'n3']);
+    const world = createClusterModel(['n1', 'n2', 'n3']);
     const [partition, { version, record }] = [...world.records][0]!;
     const alone = {
       ...record,
@@ -476,7 +483,7 @@ test('after a full outage the first node waits for a second member, unless it is
 });
 
 test("the log report of a node's earlier process does not count", () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   const [partition, { record }] = [...world.records][0]!;
   const [first, second] = record.replicas;
   assert.is(record.leader, first);

@@ -6,22 +6,22 @@ import {
 } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import { undecidedMs } from '../replica/replica-settings.ts';
-import type { ControllerView, Decision, DecisionReason } from './controller-view.ts';
+import type { ControllerDecision, ControllerView, DecisionReason } from './controller-view.ts';
 import {
   candidatesOf,
   electLeader,
   isHealthy,
   type LiveNodes,
   type LogReport,
-  leadBy,
   needsLeader,
+  proposeLeader,
 } from './elect-leader.ts';
 import { lostNodesOf } from './lost-nodes.ts';
 import { beginMove, endMove, leadFromTarget } from './move-replicas.ts';
-import { isPaused, MoveSlots, weakestFirst } from './move-slots.ts';
+import { isPaused, MoveLimiter, weakestFirst } from './move-slots.ts';
 import { placeReplicas } from './place-replicas.ts';
-import { firstLeaders } from './prefer-leaders.ts';
-import { awaitsFirstReports, nodesAsSeen } from './suspicion.ts';
+import { assignInitialLeaders } from './prefer-leaders.ts';
+import { awaitsFirstReports, nodesWithSuspicion } from './suspicion.ts';
 import {
   hasSameNodes,
   placementOf,
@@ -31,7 +31,7 @@ import {
 } from './wanted-replicas.ts';
 
 /** The controller's input for choosing one partition's leader and replicas. */
-interface PartitionState {
+interface PartitionView {
   readonly partition: number;
   readonly versioned: VersionedRecord;
   /** Live nodes, each marked if this partition's in-sync replicas suspect that it has failed. */
@@ -44,12 +44,12 @@ interface PartitionState {
  * converge on a leader for every partition, replicas on live nodes, and an even load
  * (docs/internals/replication.md, rules 5 to 7, 27, 43, 53, 67 and 68).
  */
-export function decide(view: ControllerView, now: number): Decision[] {
+export function reconcile(view: ControllerView, now: number): ControllerDecision[] {
   const decisions = newPartitions(view);
   const wanted = wantedReplicas(view, now);
-  const slots = new MoveSlots(view);
+  const slots = new MoveLimiter(view);
   for (const [partition, versioned] of weakestFirst(view)) {
-    const nodes = nodesAsSeen(view, partition, versioned.record, now);
+    const nodes = nodesWithSuspicion(view, partition, versioned.record, now);
     const state = { partition, versioned, nodes, nonce: `${view.nonce}:${partition}` };
     if (mustWaitForReports(view, state, now)) {
       continue;
@@ -73,7 +73,7 @@ export function decide(view: ControllerView, now: number): Decision[] {
  * Assigns a leader and replicas to new partitions. All replicas start in sync, because they are all
  * empty.
  */
-function newPartitions(view: ControllerView): Decision[] {
+function newPartitions(view: ControllerView): ControllerDecision[] {
   const { partitions, copies, minInSync } = view.cluster;
   const nodes = usableNodes(view);
   const missing = Array.from({ length: partitions + 1 }, (_, id) => id).filter(
@@ -92,7 +92,7 @@ function newPartitions(view: ControllerView): Decision[] {
     partitions: current,
     zones: view.zones,
   });
-  const ordered = firstLeaders(placed, nodes);
+  const ordered = assignInitialLeaders(placed, nodes);
   return missing.map((id) => decisionOf(id, 'creation', firstRecord(view, id, ordered.get(id)!)));
 }
 
@@ -118,8 +118,8 @@ function firstRecord(
 
 function election(
   view: ControllerView,
-  { partition, versioned, nodes, nonce }: PartitionState,
-): Decision | undefined {
+  { partition, versioned, nodes, nonce }: PartitionView,
+): ControllerDecision | undefined {
   // The partition number itself would spread badly: one node often leads every second partition.
   const rotation = Math.floor(partition / 2);
   const proposal = electLeader(versioned, nodes, nonce, logsOf(view, partition), rotation);
@@ -143,7 +143,7 @@ function election(
  */
 function mustWaitForReports(
   view: ControllerView,
-  { partition, versioned, nodes }: PartitionState,
+  { partition, versioned, nodes }: PartitionView,
   now: number,
 ) {
   const { record } = versioned;
@@ -175,10 +175,10 @@ function logsOf({ reports }: ControllerView, partition: number): ReadonlyMap<str
  */
 function moveEnd(
   view: ControllerView,
-  state: PartitionState,
+  state: PartitionView,
   wanted: WantedReplicas | undefined,
   now: number,
-): Decision | undefined {
+): ControllerDecision | undefined {
   const { partition, versioned, nodes, nonce } = state;
   if (versioned.record.target === undefined) {
     return undefined;
@@ -207,10 +207,10 @@ function moveEnd(
 }
 
 function move(
-  state: PartitionState,
+  state: PartitionView,
   wanted: WantedReplicas | undefined,
-  slots: MoveSlots,
-): Decision | undefined {
+  slots: MoveLimiter,
+): ControllerDecision | undefined {
   if (wanted === undefined) {
     return undefined;
   }
@@ -240,7 +240,10 @@ function move(
  * Raises a partition's minimum of in-sync replicas to the cluster's setting, once the partition can
  * lose a member and still have that many (docs/internals/replication.md, rule 47). Never lowers it.
  */
-function raiseMinInSync(view: ControllerView, state: PartitionState): Decision | undefined {
+function raiseMinInSync(
+  view: ControllerView,
+  state: PartitionView,
+): ControllerDecision | undefined {
   const { partition, versioned, nodes, nonce } = state;
   const { record } = versioned;
   const { minInSync } = view.cluster;
@@ -256,8 +259,8 @@ function raiseMinInSync(view: ControllerView, state: PartitionState): Decision |
 }
 
 /** Proposes moving the leadership of a few partitions back to their preferred replica. */
-function preferredElections(view: ControllerView, now: number): Decision[] {
-  const decisions: Decision[] = [];
+function preferredElections(view: ControllerView, now: number): ControllerDecision[] {
+  const decisions: ControllerDecision[] = [];
   for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
     const { record } = versioned;
     const node = record.replicas[0]!;
@@ -269,11 +272,11 @@ function preferredElections(view: ControllerView, now: number): Decision[] {
     if (!isMember(record.inSync, { node, storageId }) || !isSettled(view, partition, now)) {
       continue;
     }
-    const { isSuspected, isDraining } = nodesAsSeen(view, partition, record, now).get(node)!;
+    const { isSuspected, isDraining } = nodesWithSuspicion(view, partition, record, now).get(node)!;
     if (isSuspected || isDraining) {
       continue;
     }
-    const proposal = leadBy(versioned, { node, incarnation }, `${view.nonce}:${partition}`);
+    const proposal = proposeLeader(versioned, { node, incarnation }, `${view.nonce}:${partition}`);
     decisions.push(decisionOf(partition, 'preferred', proposal, record.leader));
     if (decisions.length === view.settings.preferredMax) {
       break;
@@ -303,6 +306,6 @@ function decisionOf(
   reason: DecisionReason,
   proposal: Proposal,
   handsOver?: string,
-): Decision {
+): ControllerDecision {
   return { partition, reason, proposal, handsOver };
 }

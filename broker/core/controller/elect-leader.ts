@@ -1,7 +1,7 @@
 import {
+  type InSyncMember,
   isMember,
-  type Liveness,
-  type Member,
+  type LivenessCondition,
   type PartitionRecord,
   type VersionedRecord,
 } from '../replica/partition-record.ts';
@@ -46,7 +46,7 @@ export function electLeader(
   // Among equal logs the preferred replica wins, then the member chosen by `rotation`. Varying
   // `rotation` spreads the partitions of a failed node.
   candidates.unshift(...candidates.splice(rotation % (candidates.length || 1)));
-  const isPreferred = ({ node }: Member) => Number(node === record.replicas[0]);
+  const isPreferred = ({ node }: InSyncMember) => Number(node === record.replicas[0]);
   candidates.sort((a, b) => isPreferred(b) - isPreferred(a));
   if (candidates.length === 0) {
     return isGone(record, nodes) ? withoutLeader(version, record, nonce) : undefined;
@@ -57,7 +57,7 @@ export function electLeader(
   const { node } = leader;
   const { incarnation } = nodes.get(node)!;
   const sound = { version, record: { ...record, inSync: soundMembers(record, nodes, leader) } };
-  return leadBy(sound, { node, incarnation }, nonce);
+  return proposeLeader(sound, { node, incarnation }, nonce);
 }
 
 export function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean {
@@ -80,17 +80,17 @@ function isGone({ leader, leaderIncarnation }: PartitionRecord, nodes: LiveNodes
 /**
  * Returns the in-sync replicas that may lead. A draining node is included only when no other can.
  */
-export function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): Member[] {
+export function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): InSyncMember[] {
   const electable = inSync.filter((member) => isElectable(member, nodes));
   return electable.length > 0 ? electable : inSync.filter((member) => isHealthy(member, nodes));
 }
 
 /** Whether a replica's node is registered with the same store, and is not suspected of failure. */
-export function isHealthy({ node, storageId }: Member, nodes: LiveNodes): boolean {
+export function isHealthy({ node, storageId }: InSyncMember, nodes: LiveNodes): boolean {
   return nodes.get(node)?.storageId === storageId && !nodes.get(node)!.isSuspected;
 }
 
-function isElectable({ node, storageId }: Member, nodes: LiveNodes): boolean {
+function isElectable({ node, storageId }: InSyncMember, nodes: LiveNodes): boolean {
   const live = nodes.get(node);
   return (
     live !== undefined && live.storageId === storageId && !live.isDraining && !live.isSuspected
@@ -101,16 +101,16 @@ function isElectable({ node, storageId }: Member, nodes: LiveNodes): boolean {
 function soundMembers(
   { inSync, minInSync }: PartitionRecord,
   nodes: LiveNodes,
-  leader: Member,
-): Member[] {
+  leader: InSyncMember,
+): InSyncMember[] {
   const live = inSync.filter((member) => member === leader || isHealthy(member, nodes));
   const gone = inSync.filter((member) => !live.includes(member));
   return [...live, ...gone.slice(0, Math.max(0, minInSync - live.length))];
 }
 
 function isAhead(
-  candidate: Member,
-  best: Member,
+  candidate: InSyncMember,
+  best: InSyncMember,
   reports: ReadonlyMap<string, LogReport>,
 ): boolean {
   const mine = reports.get(candidate.node);
@@ -141,9 +141,9 @@ function withoutLeader(version: number, record: PartitionRecord, nonce: string):
  * Proposes `node` as a partition's leader for the next epoch. It must be in sync, or committed
  * entries could be lost. `nonce` is the proposal's unique id.
  */
-export function leadBy(
+export function proposeLeader(
   { version, record }: VersionedRecord,
-  { node, incarnation }: Liveness,
+  { node, incarnation }: LivenessCondition,
   nonce: string,
 ): Proposal {
   const leaderEpoch = record.leaderEpoch + 1;
@@ -161,7 +161,7 @@ export function leadBy(
  * Proposes the leader that an operator chose. It also becomes the preferred replica, so the
  * controller does not undo the choice. Returns undefined if the node is draining or not in sync.
  */
-export function chooseLeader(
+export function proposeChosenLeader(
   { version, record }: VersionedRecord,
   node: string,
   { storageId, incarnation, isDraining }: Omit<LiveNode, 'isSuspected'>,
@@ -174,5 +174,5 @@ export function chooseLeader(
     nodes.includes(node) ? [node, ...nodes.filter((other) => other !== node)] : nodes;
   const { replicas, target } = record;
   const wished = { ...record, replicas: preferred(replicas), target: target && preferred(target) };
-  return leadBy({ version, record: wished }, { node, incarnation }, nonce);
+  return proposeLeader({ version, record: wished }, { node, incarnation }, nonce);
 }

@@ -1,6 +1,6 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
-import { isHealthy, type LiveNodes, leadBy } from './elect-leader.ts';
+import { isHealthy, type LiveNodes, proposeLeader } from './elect-leader.ts';
 
 /**
  * Proposes reassigning a partition to the `target` nodes. The old replicas stay until the new ones
@@ -34,7 +34,7 @@ export function leadFromTarget(
   nonce: string,
 ): Proposal {
   const replicas = [...new Set([...record.target!, ...record.replicas])];
-  return leadBy({ version, record: { ...record, replicas } }, leader, nonce);
+  return proposeLeader({ version, record: { ...record, replicas } }, leader, nonce);
 }
 
 /**
@@ -71,7 +71,7 @@ export function endMove(
   const members = target.filter((name) => !paused.includes(name));
   const node = members.find((name) => !nodes.get(name)!.isDraining) ?? members[0]!;
   return {
-    ...leadBy(
+    ...proposeLeader(
       { version, record: moved },
       { node, incarnation: nodes.get(node)!.incarnation },
       nonce,

@@ -1,18 +1,26 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { controllerSettings } from './controller-view.ts';
-import { grownWorld } from './test/growth.ts';
-import { bornWorld, cluster, minute, recordOf, replicasMadeBy, type World } from './test/world.ts';
+import { grownCluster } from './test/growth.ts';
+import {
+  type ClusterModel,
+  cluster,
+  createClusterModel,
+  minute,
+  recordOf,
+  replicasMadeBy,
+} from './test/world.ts';
 
-const recordsOf = ({ records }: World) => [...records.values()].map(({ record }) => record);
-const movesOf = (world: World) => recordsOf(world).filter(({ target }) => target !== undefined);
-const heldBy = (world: World, node: string) =>
+const recordsOf = ({ records }: ClusterModel) => [...records.values()].map(({ record }) => record);
+const movesOf = (world: ClusterModel) =>
+  recordsOf(world).filter(({ target }) => target !== undefined);
+const heldBy = (world: ClusterModel, node: string) =>
   recordsOf(world).filter(({ replicas }) => replicas.includes(node));
-const lacking = (world: World) => recordsOf(world).filter(({ inSync }) => inSync.length < 3);
+const lacking = (world: ClusterModel) => recordsOf(world).filter(({ inSync }) => inSync.length < 3);
 
 /** A cluster of four nodes whose slots are all taken by moves to the new node n5. */
-function growingWorld(): World {
-  const world = grownWorld({ sizes: [4], partitions: 11 });
+function growingWorld(): ClusterModel {
+  const world = grownCluster({ sizes: [4], partitions: 11 });
   world.live('n5');
   world.round();
   assert.is(movesOf(world).length, controllerSettings.movesMax);
@@ -20,27 +28,27 @@ function growingWorld(): World {
 }
 
 /** A cluster whose only partition moves away from its leader n1. The new replica is in sync. */
-function leavingLeader(): World {
+function leavingLeader(): ClusterModel {
   const nodes = ['n1', 'n2', 'n3', 'n4'];
-  const world = bornWorld(nodes, { ...cluster, partitions: 0 });
+  const world = createClusterModel(nodes, { ...cluster, partitions: 0 });
   world.records.set(0, { version: 9, record: recordOf(nodes, { target: nodes.slice(1) }) });
   return world;
 }
 
 /** Runs 20 rounds within `ms`. The `stuck` nodes never catch up. */
-function pass(world: World, ms: number, ...stuck: string[]): void {
+function pass(world: ClusterModel, ms: number, ...stuck: string[]): void {
   for (let round = 0; round < 20; round++) {
     world.round(ms / 20);
     world.catchUp(...stuck);
   }
 }
 
-function killAndDrain(world: World, node: string): void {
+function killAndDrain(world: ClusterModel, node: string): void {
   world.nodes.delete(node);
   world.drained.add(node);
 }
 
-const beforeDeath: Record<string, (world: World) => void> = {
+const beforeDeath: Record<string, (world: ClusterModel) => void> = {
   'it was catching up': () => {},
   'it was in sync': (world) => world.catchUp(),
   'the controller is new': (world) => world.newController(),
@@ -65,7 +73,7 @@ for (const [situation, prepare] of Object.entries(beforeDeath)) {
 }
 
 test('a drain continues when its node dies, and still begins only after a minute', () => {
-  const world = grownWorld({ sizes: [4], partitions: 11 });
+  const world = grownCluster({ sizes: [4], partitions: 11 });
   world.live('n1', { isDraining: true });
   pass(world, 20_000);
   killAndDrain(world, 'n1');
@@ -79,7 +87,7 @@ test('a drain continues when its node dies, and still begins only after a minute
 });
 
 test('a draining node keeps its replicas if their only other destination dies', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.live('n1', { isDraining: true });
   world.live('n4');
   pass(world, 2 * minute, 'n4');
@@ -113,7 +121,7 @@ for (const lost of ['n1', 'n2', 'n3', 'n4']) {
 }
 
 test('a repair that takes long gets no second replica', () => {
-  const world = grownWorld({ sizes: [5] });
+  const world = grownCluster({ sizes: [5] });
   world.nodes.delete('n1');
 
   const made = replicasMadeBy(world, () => pass(world, 60 * minute, ...world.nodes.keys()));
@@ -121,7 +129,7 @@ test('a repair that takes long gets no second replica', () => {
 });
 
 test('a drain does not wait for balancing moves, and runs four moves of its own', () => {
-  const world = grownWorld({ sizes: [4] });
+  const world = grownCluster({ sizes: [4] });
   world.live('n5');
   world.round();
   world.live('n1', { isDraining: true });
@@ -132,7 +140,7 @@ test('a drain does not wait for balancing moves, and runs four moves of its own'
 });
 
 test('a partition that cannot commit is repaired before those that lack one replica', () => {
-  const world = grownWorld({ sizes: [5] });
+  const world = grownCluster({ sizes: [5] });
   world.nodes.delete('n1');
   world.nodes.delete('n2');
   world.round();
@@ -144,7 +152,10 @@ test('a partition that cannot commit is repaired before those that lack one repl
 });
 
 test('partitions without a leader do not hold up the repair of the others', () => {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], { ...cluster, partitions: 11 });
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], {
+    ...cluster,
+    partitions: 11,
+  });
   world.live('n7');
   for (const node of ['n1', 'n2', 'n3', 'n4']) {
     world.nodes.delete(node);

@@ -8,7 +8,7 @@ const priorities = { balance: 0, drain: 1, repair: 2 };
  * Limits the moves that copy data at the same time. A move never waits for one of a lower priority,
  * or for one that cannot copy because a node is down or a replica is paused.
  */
-export class MoveSlots {
+export class MoveLimiter {
   readonly #view: ControllerView;
   /** Partition → the priority of its move, while that move copies data. */
   readonly #taken = new Map<number, number>();

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { assertSpreadAsFounded, grownWorld, startNodes, topicExcess } from './test/growth.ts';
-import { replicasMadeBy, type World } from './test/world.ts';
+import { assertSpreadAsFounded, grownCluster, startNodes, topicExcess } from './test/growth.ts';
+import { type ClusterModel, replicasMadeBy } from './test/world.ts';
 
-const replicasOn = ({ records }: World, node: string) =>
+const replicasOn = ({ records }: ClusterModel, node: string) =>
   [...records.values()].filter(({ record }) => record.replicas.includes(node)).length;
 
 /** Two to four rising sizes of a cluster, which ends with at least three nodes. */
@@ -13,7 +13,7 @@ const partitionCounts = fc.constantFrom(16, 32, 45);
 
 test('in a new cluster, no node has two replicas or leaders of a topic more than its share', () => {
   for (const size of [3, 4, 5, 6, 9]) {
-    const world = grownWorld({ sizes: [size] });
+    const world = grownCluster({ sizes: [size] });
     assert.ok(topicExcess(world, 'replicas').worst <= 1, `replicas on ${size} nodes`);
     assert.ok(topicExcess(world, 'leaders').worst <= 1, `leaders on ${size} nodes`);
   }
@@ -21,8 +21,8 @@ test('in a new cluster, no node has two replicas or leaders of a topic more than
 
 test('growth spreads each topic nearly as well as founding, at once or in steps, with or without zones', () => {
   const isSpread = (sizes: number[], zones: number, partitions: number) => {
-    const founded = grownWorld({ sizes: sizes.slice(-1), zones, partitions });
-    assertSpreadAsFounded(grownWorld({ sizes, zones, partitions }), founded);
+    const founded = grownCluster({ sizes: sizes.slice(-1), zones, partitions });
+    assertSpreadAsFounded(grownCluster({ sizes, zones, partitions }), founded);
   };
 
   for (const size of [4, 5, 6, 9]) {
@@ -37,17 +37,17 @@ test('growth spreads each topic nearly as well as founding, at once or in steps,
 
 test('each topic is still spread after a drain', () => {
   const isSpread = (size: number, pick: number) => {
-    const world = grownWorld({ sizes: [3, size] });
+    const world = grownCluster({ sizes: [3, size] });
     world.live(`n${1 + (pick % size)}`, { isDraining: true });
     world.settle();
-    assertSpreadAsFounded(world, grownWorld({ sizes: [size - 1] }));
+    assertSpreadAsFounded(world, grownCluster({ sizes: [size - 1] }));
   };
   fc.assert(fc.property(fc.integer({ min: 4, max: 9 }), fc.nat(), isSpread), { numRuns: 6 });
 });
 
 test('growth leaves each node its share of the replicas, and copies only what the new nodes keep', () => {
   for (const size of [4, 5, 6, 9]) {
-    const world = grownWorld({ sizes: [3] });
+    const world = grownCluster({ sizes: [3] });
     startNodes(world, size);
     const made = replicasMadeBy(world, () => world.settle());
 
@@ -61,7 +61,7 @@ test('growth leaves each node its share of the replicas, and copies only what th
 });
 
 test('the leaders that an operator has chosen stay when the others are spread', () => {
-  const world = grownWorld({ sizes: [3] });
+  const world = grownCluster({ sizes: [3] });
   const chosen = [1, 2, 3, 4, 5, 6];
   for (const partition of chosen) {
     world.choose(partition, 'n1');

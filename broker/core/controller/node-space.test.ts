@@ -2,21 +2,21 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { DiskWorld, mebibyte } from './test/disk-world.ts';
+import { DiskClusterModel, mebibyte } from './test/disk-world.ts';
 import { cluster, minute, names, replicasMadeBy } from './test/world.ts';
 
 const worldOf = (nodes: number, partitions = 7) =>
-  new DiskWorld(names.slice(0, nodes), { ...cluster, partitions });
-const dataOf = (world: DiskWorld) => world.all.slice(1);
-const heldBy = (world: DiskWorld, node: string) =>
+  new DiskClusterModel(names.slice(0, nodes), { ...cluster, partitions });
+const dataOf = (world: DiskClusterModel) => world.all.slice(1);
+const heldBy = (world: DiskClusterModel, node: string) =>
   dataOf(world).filter(({ replicas }) => replicas.includes(node)).length;
-const lacking = ({ all }: DiskWorld) => all.filter(({ inSync }) => inSync.length < 3);
-const moving = ({ all }: DiskWorld) => all.filter(({ target }) => target !== undefined);
-const replicasMadeIn = (world: DiskWorld, ms: number) =>
+const lacking = ({ all }: DiskClusterModel) => all.filter(({ inSync }) => inSync.length < 3);
+const moving = ({ all }: DiskClusterModel) => all.filter(({ target }) => target !== undefined);
+const replicasMadeIn = (world: DiskClusterModel, ms: number) =>
   replicasMadeBy(world, () => world.pass(ms)).filter((replica) => !replica.startsWith('0 '));
 
 /** A cluster in which the disk of n3 has been full for half a minute. */
-function withFullNode(nodes: number): DiskWorld {
+function withFullNode(nodes: number): DiskClusterModel {
   const world = worldOf(nodes);
   world.fill('n3');
   world.pass(30_000);
@@ -24,7 +24,7 @@ function withFullNode(nodes: number): DiskWorld {
   return world;
 }
 
-function addNode(world: DiskWorld, node: string, mebibytes?: number): void {
+function addNode(world: DiskClusterModel, node: string, mebibytes?: number): void {
   world.live(node);
   if (mebibytes !== undefined) {
     world.capacity.set(node, mebibytes * mebibyte);
@@ -240,7 +240,7 @@ const histories = fc.record({
 type History = typeof histories extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** Plays a history in which at most one node dies. */
-function play({ nodes, zones, troubles }: History): DiskWorld {
+function play({ nodes, zones, troubles }: History): DiskClusterModel {
   const world = worldOf(nodes, 5);
   for (const [index, name] of names.slice(0, zones && names.length).entries()) {
     world.zones.set(name, `zone-${index % zones}`);

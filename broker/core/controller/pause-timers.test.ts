@@ -1,23 +1,23 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bornWorld, cluster, minute, recordOf, type World } from './test/world.ts';
+import { type ClusterModel, cluster, createClusterModel, minute, recordOf } from './test/world.ts';
 
 /** A cluster with the spare node n4. The replica of partition 1 on n3 is not in sync. */
-function laggingWorld(): World {
-  const world = bornWorld(['n1', 'n2', 'n3', 'n4'], { ...cluster, partitions: 1 });
+function laggingWorld(): ClusterModel {
+  const world = createClusterModel(['n1', 'n2', 'n3', 'n4'], { ...cluster, partitions: 1 });
   world.records.set(0, { version: 99, record: recordOf(['n4', 'n2', 'n1']) });
   setMembers(world, ['n1', 'n2']);
   return world;
 }
 
-function setMembers(world: World, members: readonly string[]): void {
+function setMembers(world: ClusterModel, members: readonly string[]): void {
   const { version } = world.records.get(1)!;
   const record = recordOf(members, { replicas: ['n1', 'n2', 'n3'] });
   world.records.set(1, { version: version + 1, record });
 }
 
 /** Lets the leader report `paused` every 10 s. Without that list it sends no report. */
-function pass(world: World, ms: number, paused?: readonly string[]): void {
+function pass(world: ClusterModel, ms: number, paused?: readonly string[]): void {
   for (let passed = 0; passed < ms; passed += 10_000) {
     world.now += 10_000;
     if (paused !== undefined) {
@@ -27,9 +27,9 @@ function pass(world: World, ms: number, paused?: readonly string[]): void {
   }
 }
 
-const isReplaced = (world: World) => world.records.get(1)!.record.replicas.includes('n4');
+const isReplaced = (world: ClusterModel) => world.records.get(1)!.record.replicas.includes('n4');
 
-const interruptions: Record<string, (world: World) => void> = {
+const interruptions: Record<string, (world: ClusterModel) => void> = {
   'a leader change': (world) => {
     world.choose(1, 'n2');
     pass(world, 20_000, []);
@@ -67,7 +67,7 @@ test('a replica on a full node counts as paused, even if it says no hello to its
   assert.ok(isReplaced(world));
 });
 
-const ends: Record<string, (world: World) => void> = {
+const ends: Record<string, (world: ClusterModel) => void> = {
   'has been copying for a minute': (world) => pass(world, 70_000, []),
   'was in sync': (world) => {
     setMembers(world, ['n1', 'n2', 'n3']);

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Placement, placeReplicas } from './place-replicas.ts';
+import { type PlacementInput, placeReplicas } from './place-replicas.ts';
 
 const nodeNames = (count: number) => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
@@ -110,7 +110,7 @@ const ids = (count: number) => Array.from({ length: count }, (_, id) => id);
 const byNumber = (a: number, b: number) => a - b;
 
 function movedOf(
-  { partitions }: Placement,
+  { partitions }: PlacementInput,
   placed: ReadonlyMap<number, readonly string[]>,
 ): number {
   let moved = 0;
@@ -124,7 +124,7 @@ function movedOf(
  * Counts the replicas above each node's share. Shares differ by one, and the fullest nodes keep the
  * larger shares.
  */
-function fewestMoves({ nodes, replicationFactor, partitions }: Placement): number {
+function fewestMoves({ nodes, replicationFactor, partitions }: PlacementInput): number {
   const total = partitions.size * Math.min(replicationFactor, nodes.length);
   const loads = loadsOf(nodes, partitions).sort((a, b) => b - a);
   const share = Math.floor(total / nodes.length);

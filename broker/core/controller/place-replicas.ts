@@ -4,7 +4,7 @@ import { countInZoneOf, type Zones } from './zones.ts';
 /**
  * The input of `placeReplicas`: usable nodes, the replication factor, and the current placement.
  */
-export interface Placement {
+export interface PlacementInput {
   readonly nodes: readonly string[];
   readonly replicationFactor: number;
   /** Partition → its current replicas, the preferred leader first. A new partition has none. */
@@ -29,14 +29,14 @@ export interface NodeCapacity {
 const unlimitedCapacity: NodeCapacity = { has: () => true, reserve: () => {} };
 
 /** The state of a placement while it is computed. */
-export interface Plan {
+export interface PlacementPlan {
   readonly loads: NodeLoads;
   readonly zones: Zones;
   readonly capacity: NodeCapacity;
 }
 
-interface BalancingPlan extends Plan {
-  readonly paused: NonNullable<Placement['paused']>;
+interface BalancingPlan extends PlacementPlan {
+  readonly paused: NonNullable<PlacementInput['paused']>;
 }
 
 /**
@@ -46,7 +46,7 @@ interface BalancingPlan extends Plan {
  * the nodes, by the moves that spread the topics best (rule 54). Only a node with capacity gets a
  * replica, and paused replicas move first (rule 68). The result is deterministic.
  */
-export function placeReplicas(placement: Placement): Map<number, string[]> {
+export function placeReplicas(placement: PlacementInput): Map<number, string[]> {
   const {
     nodes,
     replicationFactor,
@@ -66,7 +66,7 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
 
   for (const [partition, replicas] of placed) {
     while (replicas.length < wanted) {
-      const node = bestSpare(partition, replicas, plan);
+      const node = bestSpareNode(partition, replicas, plan);
       if (node === undefined) {
         break;
       }
@@ -87,10 +87,10 @@ export function placeReplicas(placement: Placement): Map<number, string[]> {
  * The least loaded node with capacity and without one of the `replicas`, in the zones that have the
  * fewest of them. The `avoided` nodes are the last choice in those zones.
  */
-export function bestSpare(
+export function bestSpareNode(
   partition: number,
   replicas: readonly string[],
-  { loads, zones, capacity }: Plan,
+  { loads, zones, capacity }: PlacementPlan,
   avoided: readonly string[] = [],
 ): string | undefined {
   return lowestBy(
@@ -114,7 +114,7 @@ function spreadOverZones(partition: number, replicas: string[], plan: BalancingP
     const from = movableOf(partition, replicas, plan)
       .toSorted((a, b) => crowd(a) - crowd(b) || loads.count(a) - loads.count(b))
       .at(-1);
-    const to = bestSpare(partition, replicas, plan);
+    const to = bestSpareNode(partition, replicas, plan);
     if (from === undefined || to === undefined || crowdingChange(replicas, from, to, zones) >= 0) {
       return;
     }
@@ -228,7 +228,7 @@ function moveReplica(
   replicas: string[],
   from: string,
   to: string,
-  { loads, capacity }: Plan,
+  { loads, capacity }: PlacementPlan,
 ): void {
   replicas[replicas.indexOf(from)] = to;
   loads.move(partition, from, to);

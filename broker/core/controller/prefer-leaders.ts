@@ -3,7 +3,7 @@ import { lowestBy, NodeLoads } from './node-loads.ts';
 /** The most steps of one plan. It limits the time of a round, and the next round continues. */
 const stepsMax = 50;
 
-/** The input of `preferLeaders`. */
+/** The input of `balancePreferredLeaders`. */
 export interface LeaderPlacement {
   readonly nodes: readonly string[];
   /** Partition → its replicas, the preferred leader first. All are on the `nodes`. */
@@ -25,7 +25,7 @@ interface LeaderChange {
 }
 
 /** Orders the replica lists of new partitions, so that the nodes lead them round robin. */
-export function firstLeaders(
+export function assignInitialLeaders(
   partitions: ReadonlyMap<number, readonly string[]>,
   nodes: readonly string[],
 ): Map<number, readonly string[]> {
@@ -42,14 +42,21 @@ export function firstLeaders(
     placed.set(partition, ledBy(leader, replicas));
     leads.add(partition, leader);
   }
-  return preferLeaders({ nodes, partitions: placed, chosenAt: new Map(), maySpread: true });
+  return balancePreferredLeaders({
+    nodes,
+    partitions: placed,
+    chosenAt: new Map(),
+    maySpread: true,
+  });
 }
 
 /**
  * Reorders the replica lists to spread the preferred leaders over the nodes, in total and for each
  * topic (docs/internals/replication.md, rule 54).
  */
-export function preferLeaders(placement: LeaderPlacement): Map<number, readonly string[]> {
+export function balancePreferredLeaders(
+  placement: LeaderPlacement,
+): Map<number, readonly string[]> {
   const placed = new Map(placement.partitions);
   const leaders = new Map([...placed].map(([id, replicas]) => [id, replicas.slice(0, 1)]));
   const leads = new NodeLoads(placement.nodes, leaders);

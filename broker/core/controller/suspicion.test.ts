@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bornWorld, minute, names, recordOf, type World } from './test/world.ts';
+import { type ClusterModel, createClusterModel, minute, names, recordOf } from './test/world.ts';
 
 test('a leader that its members cannot reach is replaced, and is in sync no more', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   const led = [...world.records]
     .filter(([, { record }]) => record.leader === 'n1')
     .map(([id]) => id);
@@ -18,7 +18,7 @@ test('a leader that its members cannot reach is replaced, and is in sync no more
 
 test('a leader that refuses sends hands over to nodes that have free space, but still count as full', () => {
   const leadsAfter = (leaderMiB: number, othersMiB: number) => {
-    const world = bornWorld(['n1', 'n2', 'n3']);
+    const world = createClusterModel(['n1', 'n2', 'n3']);
     for (const [node, freeMiB] of Object.entries({ n1: leaderMiB, n2: othersMiB, n3: othersMiB })) {
       world.report(node, { isFull: true, freeBytes: freeMiB * 2 ** 20 });
     }
@@ -32,7 +32,7 @@ test('a leader that refuses sends hands over to nodes that have free space, but 
 });
 
 test('a new controller waits for enough reports before it elects on suspicion', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.now += minute;
   world.newController();
   assert.equal(world.reasons(), []);
@@ -44,7 +44,7 @@ test('a new controller waits for enough reports before it elects on suspicion', 
 });
 
 test('a leader stays if some members reach it, or if the reports against it are old', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.report('n2', { unreachable: new Set(['n1']) });
   world.report('n3', {});
   assert.equal(world.reasons(), []);
@@ -53,7 +53,7 @@ test('a leader stays if some members reach it, or if the reports against it are 
 });
 
 test('the reports of an isolated node cause no suspicion', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.report('n2', { unreachable: new Set(['n1', 'n3']) });
   assert.equal(world.reasons(), []);
 });
@@ -62,8 +62,8 @@ test('the reports of an isolated node cause no suspicion', () => {
  * Five nodes. The leader n3 of partition 0 has lost both followers, and has removed n2 from the
  * in-sync set.
  */
-function worldWithLonelyLeader(): World {
-  const world = bornWorld(names.slice(0, 5));
+function worldWithLonelyLeader(): ClusterModel {
+  const world = createClusterModel(names.slice(0, 5));
   const record = recordOf(['n3', 'n1', 'n2']);
   world.records.set(0, { version: 99, record: { ...record, inSync: record.inSync.slice(0, 2) } });
   world.decide();
@@ -99,7 +99,7 @@ test('a leader that lost its followers stays if no other node reaches them eithe
 });
 
 test('a leader that reports that it cannot commit is replaced, with backoff', () => {
-  const world = bornWorld(['n1', 'n2', 'n3']);
+  const world = createClusterModel(['n1', 'n2', 'n3']);
   world.now += 2 * minute;
   const leader = () => world.records.get(0)!.record.leader!;
   const electedAt: number[] = [];

@@ -19,7 +19,7 @@ type NamedReport = [node: string, report: NodeReport];
  * (docs/internals/replication.md, rule 7). A node with a wrong clock, a full disk, a slow store or
  * a broken link counts as draining.
  */
-export function nodesAsSeen(
+export function nodesWithSuspicion(
   view: ControllerView,
   partition: number,
   record: PartitionRecord,

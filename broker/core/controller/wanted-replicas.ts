@@ -10,9 +10,9 @@ import {
   weakestFirst,
 } from './move-slots.ts';
 import { NodeLoads } from './node-loads.ts';
-import { NodeSpace } from './node-space.ts';
-import { bestSpare, placeReplicas } from './place-replicas.ts';
-import { preferLeaders } from './prefer-leaders.ts';
+import { NodeDiskSpace } from './node-space.ts';
+import { bestSpareNode, placeReplicas } from './place-replicas.ts';
+import { balancePreferredLeaders } from './prefer-leaders.ts';
 import { awaitsFirstReports, mustNotLead } from './suspicion.ts';
 
 /** The most moves of one plan. It limits the time of a round, and a later round continues. */
@@ -26,12 +26,12 @@ export interface WantedReplicas {
 }
 
 /** The nodes that will hold a partition's replicas once any running reassignment is done. */
-export const placedOf = ({ target, replicas }: PartitionRecord): readonly string[] =>
+export const targetNodesOf = ({ target, replicas }: PartitionRecord): readonly string[] =>
   target ?? replicas;
 
 /** Partition → its nodes once all running moves are done. */
 export function placementOf({ records }: ControllerView): Map<number, readonly string[]> {
-  return new Map([...records].map(([id, { record }]) => [id, placedOf(record)]));
+  return new Map([...records].map(([id, { record }]) => [id, targetNodesOf(record)]));
 }
 
 /**
@@ -67,7 +67,7 @@ function balancing(view: ControllerView, now: number): Map<number, WantedReplica
     zones,
     mayMoveForZones,
     stepsMax,
-    capacity: new NodeSpace(view).capacityFor('balance'),
+    capacity: new NodeDiskSpace(view).capacityFor('balance'),
     paused: view.pausedSince,
   });
   const moves = changesTo(placed);
@@ -76,7 +76,7 @@ function balancing(view: ControllerView, now: number): Map<number, WantedReplica
   }
 
   const maySpread = haveMovesJustEnded(view, now);
-  return changesTo(preferLeaders({ nodes, partitions: placed, chosenAt, maySpread }));
+  return changesTo(balancePreferredLeaders({ nodes, partitions: placed, chosenAt, maySpread }));
 }
 
 function haveMovesJustEnded({ records, movedAt, settings }: ControllerView, now: number): boolean {
@@ -99,7 +99,7 @@ export function usableNodes({ nodes }: ControllerView): string[] {
 
 function repairs(view: ControllerView, now: number): Map<number, WantedReplicas> {
   const loads = new NodeLoads(usableNodes(view), placementOf(view));
-  const space = new NodeSpace(view);
+  const space = new NodeDiskSpace(view);
   const delaying = delayingNodes(view, now);
   const wanted = new Map<number, WantedReplicas>();
 
@@ -115,7 +115,7 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
     const takeSpare: TakeSpare = (staying) => {
       const source = needsOwnReplica ? undefined : sources.find((node) => !staying.includes(node));
       const avoided = [...delaying, ...sources];
-      const node = source ?? bestSpare(partition, staying, plan, avoided);
+      const node = source ?? bestSpareNode(partition, staying, plan, avoided);
       if (node !== undefined) {
         loads.add(partition, node);
         capacity.reserve(partition, node);
@@ -125,7 +125,7 @@ function repairs(view: ControllerView, now: number): Map<number, WantedReplicas>
 
     const replicas = repaired(view, partition, lostNodesOf(view, partition, now), takeSpare);
     const reason = record.target === undefined ? 'repair' : 'redirect';
-    if (!isSameList(replicas, placedOf(record))) {
+    if (!isSameList(replicas, targetNodesOf(record))) {
       wanted.set(partition, { replicas, reason });
     } else if (needsOwnReplica && sources.length === 0 && hasLostSource(view, partition, now)) {
       const standIn = takeSpare(replicas);
@@ -158,7 +158,7 @@ function repaired(
 ): readonly string[] {
   const { copies } = view.cluster;
   const { record } = view.records.get(partition)!;
-  const replicas = [...placedOf(record)];
+  const replicas = [...targetNodesOf(record)];
   const mustGo = (node: string) => lost.includes(node);
   const takeAnother = () => takeSpare(replicas.filter((node) => !mustGo(node)));
 
@@ -197,7 +197,7 @@ function repaired(
 function isWhole(view: ControllerView): boolean {
   const usable = new Set(usableNodes(view));
   return [...view.records].every(([partition, { record }]) =>
-    placedOf(record).every(
+    targetNodesOf(record).every(
       (node) =>
         usable.has(node) &&
         (record.target !== undefined ||

@@ -3,7 +3,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { zonesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { placeReplicas } from './place-replicas.ts';
-import { bornWorld, cluster, minute, names, replicasMadeBy, World } from './test/world.ts';
+import {
+  ClusterModel,
+  cluster,
+  createClusterModel,
+  minute,
+  names,
+  replicasMadeBy,
+} from './test/world.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 /** Gives n1, n2 and so on the zones in `letters`. A dash is a node without a zone. */
@@ -57,18 +64,18 @@ function assertSpread(
   }
 }
 
-const replicasIn = ({ records }: World) =>
+const replicasIn = ({ records }: ClusterModel) =>
   [...records.values()].map(({ record }) => record.replicas);
 
-function giveZones(world: World, letters: string): void {
+function giveZones(world: ClusterModel, letters: string): void {
   world.zones.clear();
   for (const [node, zone] of zonesFrom(letters)) {
     world.zones.set(node, zone);
   }
 }
 
-function zonedWorld(letters: string, of = { ...cluster, partitions: 11 }): World {
-  const world = new World(of);
+function zonedWorld(letters: string, of = { ...cluster, partitions: 11 }): ClusterModel {
+  const world = new ClusterModel(of);
   for (const node of nodesFrom(letters)) {
     world.live(node);
   }
@@ -98,7 +105,7 @@ test('from any placement, each partition is spread over the zones as far as poss
 test('a new cluster begins in different zones, at any feature level, and moves nothing afterwards', () => {
   fc.assert(
     fc.property(layouts, (letters) => {
-      const world = new World({ ...cluster, partitions: 11 });
+      const world = new ClusterModel({ ...cluster, partitions: 11 });
       world.featureLevel = 1;
       for (const node of nodesFrom(letters)) {
         world.live(node);
@@ -116,7 +123,11 @@ test('a new cluster begins in different zones, at any feature level, and moves n
 test('a cluster whose nodes get zones spreads its replicas by itself, and no node copies a partition twice', () => {
   fc.assert(
     fc.property(layouts, fc.integer({ min: 2, max: 4 }), (letters, copies) => {
-      const world = bornWorld(nodesFrom(letters), { partitions: 32, copies, minInSync: 2 });
+      const world = createClusterModel(nodesFrom(letters), {
+        partitions: 32,
+        copies,
+        minInSync: 2,
+      });
       giveZones(world, letters);
       const made = replicasMadeBy(world, () => world.settle());
       assertSpread(replicasIn(world), nodesFrom(letters), copies, world.zones);

@@ -13,7 +13,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { GroupBlocks } from '../groups/group-blocks.ts';
+import { CheckpointBlocks } from '../groups/group-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
 import { senderIn } from './unique-ids.ts';
@@ -75,7 +75,7 @@ export const keptIdsCutOf = ({ at, keptMs, isLowOnSpace }: IEarlyTrim): KeptIdsC
 });
 
 /** The kept ids of a partition's queues, in the order of their acks. Part of the replicated state. */
-export class KeptIds extends GroupBlocks {
+export class KeptIds extends CheckpointBlocks {
   count = 0;
   /** The tables by queue id. Invariant: none is empty. */
   readonly #tables = new Map<number, IdTable>();

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import type { Producer } from './packed-producers.ts';
+import type { ProducerHistory } from './packed-producers.ts';
 
 /** The value of `decidedBelow` for a producer that sends none. */
 export const allDecided = Number.POSITIVE_INFINITY;
@@ -17,9 +17,9 @@ export type SequenceVerdict =
   | { readonly kind: 'duplicate'; readonly offset: number };
 
 /** Maps each producer's recent sequence numbers to offsets, to detect retried publishes. */
-export abstract class KnownProducers {
+export abstract class ProducerSequences {
   /** Finds a producer. The caller must not change it. */
-  abstract get(id: string): Producer | undefined;
+  abstract get(id: string): ProducerHistory | undefined;
 
   /** Remembers the offset of a message that has a producer. */
   abstract record(offset: number, message: IMessage): void;
@@ -54,7 +54,7 @@ export abstract class KnownProducers {
   }
 }
 
-export function newProducer({ fingerprint }: IMessage): Producer {
+export function newProducer({ fingerprint }: IMessage): ProducerHistory {
   return { fingerprint: fingerprint ?? 0, runs: [], decidedBelow: allDecided };
 }
 
@@ -64,7 +64,7 @@ export function newProducer({ fingerprint }: IMessage): Producer {
  * repeat.
  */
 export function addSequence(
-  producer: Producer,
+  producer: ProducerHistory,
   offset: number,
   message: IMessage,
   decidedKept: number,

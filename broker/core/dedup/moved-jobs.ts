@@ -44,7 +44,7 @@ interface StoredJob {
 }
 
 /** The field `job` for a copy of a message. Null unless the message is, or was, a unique job. */
-export function originOf(
+export function jobOriginOf(
   queue: { readonly name: string; readonly options: { readonly dedupUntil?: string | undefined } },
   { message, offset, sentAt }: StoredJob,
 ): IJobOrigin | null {

@@ -4,18 +4,18 @@ import { SortedTable } from '../packed/sorted-table.ts';
 import { hashId } from './packed-dedup-ids.ts';
 
 /** A range of one producer's consecutive sequence numbers, stored at consecutive log offsets. */
-export interface Run {
+export interface SequenceRun {
   firstSequence: number;
   lastSequence: number;
   firstOffset: number;
 }
 
-export interface Producer {
+export interface ProducerHistory {
   readonly fingerprint: number;
   /**
    * The producer's recent ranges of sequence numbers with their offsets, oldest first. Never empty.
    */
-  readonly runs: Run[];
+  readonly runs: SequenceRun[];
   /** The producer may still repeat the sequence numbers from here on, so they are not forgotten. */
   decidedBelow: number;
 }
@@ -62,19 +62,19 @@ export class PackedProducers {
     return this.#view.byteLength + this.#index.memoryBytes;
   }
 
-  get(id: string): Producer | undefined {
+  get(id: string): ProducerHistory | undefined {
     const at = this.#find(id);
     return at === undefined ? undefined : this.#producerAt(at);
   }
 
   /** Removes a producer and returns it. */
-  take(id: string): Producer | undefined {
+  take(id: string): ProducerHistory | undefined {
     const at = this.#find(id);
     return at === undefined ? undefined : this.#remove(at);
   }
 
   /** Removes the producer that was added first, and returns it with its id. */
-  takeOldest(): [string, Producer] | undefined {
+  takeOldest(): [string, ProducerHistory] | undefined {
     while (this.#start < this.#end && this.#hashAt(this.#start) === removed) {
       this.#start += this.#bytesAt(this.#start);
     }
@@ -84,9 +84,11 @@ export class PackedProducers {
   }
 
   /** Packs many producers at once, oldest first. */
-  static of(producers: readonly (readonly [string, Producer])[]): PackedProducers {
+  static of(producers: readonly (readonly [string, ProducerHistory])[]): PackedProducers {
     const packed = new PackedProducers();
-    packed.#view = new DataView(new ArrayBuffer(sumOf(producers, ([id, one]) => bytesOf(id, one))));
+    packed.#view = new DataView(
+      new ArrayBuffer(sumOf(producers, ([id, one]) => producerBytesOf(id, one))),
+    );
     for (const [id, producer] of producers) {
       packed.#append(id, producer);
     }
@@ -95,8 +97,8 @@ export class PackedProducers {
   }
 
   /** Adds a producer that is not here yet. */
-  add(id: string, producer: Producer): void {
-    const bytes = bytesOf(id, producer);
+  add(id: string, producer: ProducerHistory): void {
+    const bytes = producerBytesOf(id, producer);
     if (this.#end + bytes > this.#view.byteLength) {
       this.#rebuild(bytes);
     }
@@ -108,7 +110,7 @@ export class PackedProducers {
    * Writes a record after the last one, and returns its position. The buffer must have enough free
    * space.
    */
-  #append(id: string, { fingerprint, runs, decidedBelow }: Producer): number {
+  #append(id: string, { fingerprint, runs, decidedBelow }: ProducerHistory): number {
     const charBytes = charBytesOf(id);
     const view = this.#view;
     const at = this.#end;
@@ -138,7 +140,7 @@ export class PackedProducers {
   }
 
   /** Yields the producers with their ids, oldest first. */
-  *[Symbol.iterator](): Generator<[string, Producer]> {
+  *[Symbol.iterator](): Generator<[string, ProducerHistory]> {
     for (const at of this.#positions()) {
       yield [this.#idAt(at), this.#producerAt(at)];
     }
@@ -164,7 +166,7 @@ export class PackedProducers {
     return undefined;
   }
 
-  #remove(at: number): Producer {
+  #remove(at: number): ProducerHistory {
     this.#index.remove([this.#hashAt(at), at]);
     this.#view.setFloat64(at + fields.hash, removed);
     this.#liveBytes -= this.#bytesAt(at);
@@ -231,9 +233,9 @@ export class PackedProducers {
     return String.fromCharCode(...codes);
   }
 
-  #producerAt(at: number): Producer {
+  #producerAt(at: number): ProducerHistory {
     const view = this.#view;
-    const runs: Run[] = [];
+    const runs: SequenceRun[] = [];
     for (let next = at + fields.runs; next < this.#idPosition(at); next += runBytes) {
       const firstSequence = view.getFloat64(next);
       runs.push({
@@ -250,7 +252,7 @@ export class PackedProducers {
 const charBytesOf = (id: string): number => (/[\u0100-\uffff]/.test(id) ? 2 : 1);
 
 /** The size of a producer's record. */
-export const bytesOf = (id: string, { runs }: Producer): number =>
+export const producerBytesOf = (id: string, { runs }: ProducerHistory): number =>
   fields.runs + runs.length * runBytes + id.length * charBytesOf(id);
 
 const indexesBelow = (count: number): Uint32Array =>

@@ -1,30 +1,35 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import { addSequence, KnownProducers, newProducer, recentMaxDefault } from './known-producers.ts';
-import type { Producer } from './packed-producers.ts';
+import {
+  addSequence,
+  newProducer,
+  ProducerSequences,
+  recentMaxDefault,
+} from './known-producers.ts';
+import type { ProducerHistory } from './packed-producers.ts';
 
 /**
  * A table of producers as the leader sees it: with its uncommitted messages, so that a retry finds
  * an uncommitted first try. Only the producers that wrote last are copied. The others are looked up
  * in the replicated table.
  */
-export class PendingProducers extends KnownProducers {
+export class PendingProducers extends ProducerSequences {
   /**
    * Invariant: every producer with an uncommitted message is here. They are in the order of their
    * last write.
    */
-  readonly #recent = new Map<string, Producer>();
-  #newest: Producer | undefined;
-  readonly #committed: KnownProducers;
+  readonly #recent = new Map<string, ProducerHistory>();
+  #newest: ProducerHistory | undefined;
+  readonly #committed: ProducerSequences;
   readonly #log: { readonly highWatermark: number };
 
-  constructor(committed: KnownProducers, log: { readonly highWatermark: number }) {
+  constructor(committed: ProducerSequences, log: { readonly highWatermark: number }) {
     super();
     this.#committed = committed;
     this.#log = log;
   }
 
-  get(id: string): Producer | undefined {
+  get(id: string): ProducerHistory | undefined {
     return this.#recent.get(id) ?? this.#committed.get(id);
   }
 
@@ -60,7 +65,7 @@ export class PendingProducers extends KnownProducers {
   }
 }
 
-const copyOf = (producer: Producer): Producer => ({
+const copyOf = (producer: ProducerHistory): ProducerHistory => ({
   ...producer,
   runs: producer.runs.map((run) => ({ ...run })),
 });

@@ -4,12 +4,18 @@ import { sumOf } from '../../../proto/sum.ts';
 import {
   addSequence,
   allDecided,
-  KnownProducers,
   newProducer,
   openRunsMax,
+  ProducerSequences,
   recentMaxDefault,
 } from './known-producers.ts';
-import { bytesOf, PackedProducers, type Producer, type Run, runBytes } from './packed-producers.ts';
+import {
+  PackedProducers,
+  type ProducerHistory,
+  producerBytesOf,
+  runBytes,
+  type SequenceRun,
+} from './packed-producers.ts';
 
 /**
  * Under a limit in bytes, a producer that says which numbers it will not repeat keeps so many of
@@ -23,12 +29,12 @@ const decidedRunsKept = 4;
  * the most recent producers take heap. The others are packed, which changes no response and no
  * checkpoint.
  */
-export class ProducerTable extends KnownProducers {
+export class ProducerTable extends ProducerSequences {
   /** The producers that wrote last, in the order of their last write. */
-  readonly #recent = new Map<string, Producer>();
+  readonly #recent = new Map<string, ProducerHistory>();
   /** The other producers, in the same order. All of them are older than the recent ones. */
   #packed = new PackedProducers();
-  #newest: Producer | undefined;
+  #newest: ProducerHistory | undefined;
   #newestId = '';
   readonly #max: number;
   readonly #recentMax: number;
@@ -65,7 +71,7 @@ export class ProducerTable extends KnownProducers {
     this.#evict();
   }
 
-  get(id: string): Producer | undefined {
+  get(id: string): ProducerHistory | undefined {
     return this.#recent.get(id) ?? this.#packed.get(id);
   }
 
@@ -75,7 +81,7 @@ export class ProducerTable extends KnownProducers {
       id === this.#newestId ? this.#newest : (this.#recent.get(id) ?? this.#packed.take(id));
     if (known === undefined) {
       known = newProducer(message);
-      this.#bytes += bytesOf(id, known);
+      this.#bytes += producerBytesOf(id, known);
     }
     if (known !== this.#newest) {
       this.#makeNewest(id, known);
@@ -96,7 +102,7 @@ export class ProducerTable extends KnownProducers {
    * Puts a producer at the end of the recent ones, and packs the oldest of them if there are too
    * many.
    */
-  #makeNewest(id: string, producer: Producer): void {
+  #makeNewest(id: string, producer: ProducerHistory): void {
     this.#recent.delete(id);
     this.#recent.set(id, producer);
     if (this.#recent.size > this.#recentMax) {
@@ -104,7 +110,7 @@ export class ProducerTable extends KnownProducers {
     }
   }
 
-  #takeOldestRecent(): [string, Producer] {
+  #takeOldestRecent(): [string, ProducerHistory] {
     const oldest = this.#recent.entries().next().value!;
     this.#recent.delete(oldest[0]);
     return oldest;
@@ -120,7 +126,7 @@ export class ProducerTable extends KnownProducers {
     ) {
       const [id, oldest] = this.#packed.takeOldest() ?? this.#takeOldestRecent();
       this.#runs -= oldest.runs.length;
-      this.#bytes -= bytesOf(id, oldest);
+      this.#bytes -= producerBytesOf(id, oldest);
     }
   }
 
@@ -137,12 +143,12 @@ export class ProducerTable extends KnownProducers {
   }
 
   restore(states: readonly IProducerState[]): void {
-    const producers = states.map((state): [string, Producer] => [
+    const producers = states.map((state): [string, ProducerHistory] => [
       state.producer ?? '',
       producerOf(state),
     ]);
     this.#runs = sumOf(producers, ([, { runs }]) => runs.length);
-    this.#bytes = sumOf(producers, ([id, producer]) => bytesOf(id, producer));
+    this.#bytes = sumOf(producers, ([id, producer]) => producerBytesOf(id, producer));
     const recent = producers.splice(Math.max(0, producers.length - this.#recentMax));
     this.#packed = PackedProducers.of(producers);
     this.#recent.clear();
@@ -154,9 +160,9 @@ export class ProducerTable extends KnownProducers {
   }
 }
 
-function producerOf(state: IProducerState): Producer {
+function producerOf(state: IProducerState): ProducerHistory {
   const flat = state.runs ?? [];
-  const runs: Run[] = [];
+  const runs: SequenceRun[] = [];
   for (let i = 0; i < flat.length; i += 3) {
     runs.push({ firstSequence: flat[i]!, lastSequence: flat[i + 1]!, firstOffset: flat[i + 2]! });
   }

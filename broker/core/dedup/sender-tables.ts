@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/log-messages.ts';
 import { isMoveKey } from '../groups/moved-letters.ts';
-import type { KnownProducers } from './known-producers.ts';
+import type { ProducerSequences } from './known-producers.ts';
 import { TermNonceTable } from './mark-table.ts';
 import { hasCopyKey } from './moved-jobs.ts';
 import { PendingProducers } from './pending-producers.ts';
@@ -16,7 +16,7 @@ interface SendersState extends Record<'producers' | 'oneShots' | 'moveKeys', IPr
  * The tables that recognise a retried publish, and respond to it. Each kind of sender has its own,
  * so none evicts another.
  */
-abstract class Senders<Table extends KnownProducers> {
+abstract class Senders<Table extends ProducerSequences> {
   abstract readonly producers: Table;
   /** The Idempotency-Keys of users. Below feature level 6, also the keys of moved dead letters. */
   abstract readonly oneShots: Table;

@@ -1,5 +1,5 @@
 import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
-import { GroupBlocks } from '../groups/group-blocks.ts';
+import { CheckpointBlocks } from '../groups/group-blocks.ts';
 import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
 import { PrefixFilter } from './prefix-filter.ts';
@@ -176,7 +176,7 @@ interface IdsOwner {
 }
 
 /** Manages the unique ids of a partition's queues, and their blocks in checkpoints. */
-export class UniqueIdTables extends GroupBlocks {
+export class UniqueIdTables extends CheckpointBlocks {
   constructor(dirty: Set<number>) {
     super(firstPart, rowWidth, dirty);
   }

@@ -1,21 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Lease } from '../dispatch/lease.ts';
-import { AttemptRecord, attemptBytesMax } from './attempt-record.ts';
+import { AttemptHistory, attemptBytesMax } from './attempt-record.ts';
 import { attemptsKeptMs, groupLimits } from './group-attempts.ts';
 
 const leaseOf = (process: string, more: Partial<Lease> = {}): Lease =>
   ({ group: 1, user: 'ann', consumer: 'ann', process, offset: 0, grantedAt: 0, ...more }) as Lease;
 
 /** Acks one job in each ms. */
-function work(record: AttemptRecord, group: number, from: number, to: number): void {
+function work(record: AttemptHistory, group: number, from: number, to: number): void {
   for (let now = from; now < to; now++) {
     record.addAcks(group, [leaseOf('web:1', { group, offset: now, grantedAt: now - 5 })], now);
   }
 }
 
 test('a busy queue keeps its latest attempts, and a sample of every earlier time', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   work(record, 1, 0, 300_000);
   const attempts = record.of(1);
   assert.ok(attempts.length <= 8 * groupLimits.rounds);
@@ -30,7 +30,7 @@ test('a busy queue keeps its latest attempts, and a sample of every earlier time
 });
 
 test('a batch is one attempt, and a lease of an earlier leader is none', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   const { grantedAt: _at, ...adopted } = leaseOf('web:2');
   record.addAcks(1, [leaseOf('web:1'), leaseOf('web:1', { offset: 1 }), adopted], 9);
   assert.equal(
@@ -40,7 +40,7 @@ test('a batch is one attempt, and a lease of an earlier leader is none', () => {
 });
 
 test('each position in a batch sometimes represents it, so no kind of job stays unseen', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   for (let batch = 0; batch < 100; batch++) {
     const leases = Array.from({ length: 8 }, (_, n) => leaseOf('web:1', { offset: 8 * batch + n }));
     record.addAcks(1, leases, batch);
@@ -51,7 +51,7 @@ test('each position in a batch sometimes represents it, so no kind of job stays 
 });
 
 test('a group forgets the workers that were idle longest, and the oldest causes', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   for (let n = 0; n < 600; n++) {
     record.addFailure(leaseOf(`web:${n}`), `no ${'x'.repeat(n % 90)}`, n);
   }
@@ -62,7 +62,7 @@ test('a group forgets the workers that were idle longest, and the oldest causes'
 });
 
 test('busy groups share the budget of a partition, and very many idle ones are forgotten', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   for (let now = 0; now < 3_000; now++) {
     for (let group = 1; group <= 20; group++) {
       work(record, group, now, now + 1);
@@ -80,14 +80,14 @@ test('busy groups share the budget of a partition, and very many idle ones are f
 });
 
 test('a report has the lists that a node of release 0.4.0 reads', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   work(record, 1, 0, 10);
   const { workers, rounds } = record.report(1, [leaseOf('web:2')], 10, 0);
   assert.equal([workers.map(({ causes }) => causes), rounds], [[[], []], []]);
 });
 
 test('the record of a group expires after a day', () => {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   work(record, 1, 0, 10);
   record.expire(attemptsKeptMs);
   assert.is(record.of(1).length, 10);

@@ -1,25 +1,25 @@
-// The record of recent attempts. It is in the memory of a partition's leader only, and delivery
+// The history of recent attempts. It is in the memory of a partition's leader only, and delivery
 // never uses it.
 import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { recentDeadMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import type { Exception } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/exception-set.ts';
 import type { SettleItem } from '../partition/partition-input.ts';
 import { FailedMessages, isRecent, type LateAcks, type MovedLetters } from './failed-messages.ts';
 import {
-  type Attempt,
   attemptsKeptMs,
   GroupAttempts,
   groupLimits,
   isSameWorker,
+  type RecordedAttempt,
   type RecordedCause,
   type WorkerTotals,
 } from './group-attempts.ts';
 
-export type { Attempt };
+export type { RecordedAttempt };
 
-/** A leader's copy of one group's record. */
+/** A leader's copy of one group's history. */
 export interface WorkerReport {
   /** `causes` and `rounds` are always empty. A node of release 0.4.0 needs these fields. */
   readonly workers: readonly (WorkerTotals & {
@@ -30,7 +30,7 @@ export interface WorkerReport {
   /** Absent unless it was asked for, and from a node of release 0.4.0. */
   readonly recent?: {
     /** The attempts of a round were close together in time. Each has the index of its worker. */
-    readonly rounds: readonly (readonly Attempt<number>[])[];
+    readonly rounds: readonly (readonly RecordedAttempt<number>[])[];
     readonly causes: readonly RecordedCause[];
     /** The attempts up to this date are a sample. */
     readonly droppedUntil: number | undefined;
@@ -44,7 +44,7 @@ const bytesAfterCut = 0.75 * attemptBytesMax;
 /** Up to this many groups share a full record. Further ones are forgotten first. */
 const groupsSharing = 200;
 
-export class AttemptRecord {
+export class AttemptHistory {
   /** The groups by id. The one that was used longest ago comes first. */
   readonly #groups = new Map<number, GroupAttempts>();
   #bytes = 0;
@@ -115,7 +115,7 @@ export class AttemptRecord {
   }
 
   /** Records dead letters that leave by `deadTo`. */
-  addMoved(group: number, letters: readonly Exception[], now: number): void {
+  addMoved(group: number, letters: readonly StateRow[], now: number): void {
     if (this.movedOf(group, now) === undefined) {
       this.forgetMoved(group);
     }
@@ -146,7 +146,7 @@ export class AttemptRecord {
    * The attempts of a group, oldest first. The older ones are a sample, so they give medians but no
    * rates.
    */
-  of(group: number): Attempt[] {
+  of(group: number): RecordedAttempt[] {
     return this.#groups.get(group)?.rounds.flat() ?? [];
   }
 
@@ -167,8 +167,8 @@ export class AttemptRecord {
   }
 
   /**
-   * Copies the record of a group. `connected` are the workers that wait or have leases. They may
-   * have no attempt yet. `share` is the part of a full record's attempts that is wanted.
+   * Copies the history of a group. `connected` are the workers that wait or have leases. They may
+   * have no attempt yet. `share` is the part of a full history's attempts that is wanted.
    */
   report(group: number, connected: Iterable<WorkerIdentity>, now: number, share = 1): WorkerReport {
     const own = this.#groups.get(group) ?? new GroupAttempts();

@@ -6,7 +6,7 @@ import { sumOf } from '../../../proto/sum.ts';
  * A few outcomes that were close together in time. Failures are compared with successes only within
  * a round, so an outage does not incriminate the values or workers that happened to be there.
  */
-export interface Round {
+export interface OutcomeRound {
   readonly outcomes: number;
   readonly failures: number;
   /** The number of outcomes that have the suspected value or worker. */
@@ -29,7 +29,7 @@ export const failuresMin = 5;
 /** A suspect must be this many times as common among failures as among successes. */
 export const contrastMin = 5;
 
-const isMixed = ({ outcomes, failures, suspects }: Round): boolean =>
+const isMixed = ({ outcomes, failures, suspects }: OutcomeRound): boolean =>
   failures > 0 && failures < outcomes && suspects > 0 && suspects < outcomes;
 
 /**
@@ -37,7 +37,7 @@ const isMixed = ({ outcomes, failures, suspects }: Round): boolean =>
  * each round fall at random. This is the exact form of the Cochran-Mantel-Haenszel test. It is 1 if
  * too few rounds allow a comparison.
  */
-export function chanceOf(rounds: readonly Round[]): number {
+export function pValueOf(rounds: readonly OutcomeRound[]): number {
   const mixed = rounds.filter(isMixed);
   return mixed.length < roundsMin ? 1 : exactChance(mixed);
 }
@@ -45,9 +45,10 @@ export function chanceOf(rounds: readonly Round[]): number {
 /**
  * Fisher's exact test: the probability for one large round. It fits sets that do not mix in time.
  */
-export const chanceOfTable = (table: Round): number => (isMixed(table) ? exactChance([table]) : 1);
+export const pValueOfTable = (table: OutcomeRound): number =>
+  isMixed(table) ? exactChance([table]) : 1;
 
-function exactChance(mixed: readonly Round[]): number {
+function exactChance(mixed: readonly OutcomeRound[]): number {
   // The test counts the failures that the suspects could have had, but did not. That number is
   // small for a real pattern.
   const spared = sumOf(mixed, (round) => mostOf(round) - round.failedSuspects);
@@ -58,10 +59,10 @@ function exactChance(mixed: readonly Round[]): number {
   return sumOf(chances);
 }
 
-const mostOf = ({ failures, suspects }: Round): number => Math.min(failures, suspects);
+const mostOf = ({ failures, suspects }: OutcomeRound): number => Math.min(failures, suspects);
 
 /** The hypergeometric distribution of a round, from the most failed suspects to the fewest. */
-function chancesOfSpared(round: Round): number[] {
+function chancesOfSpared(round: OutcomeRound): number[] {
   const { outcomes, failures, suspects } = round;
   const others = outcomes - suspects;
   const logWeights = [0];

@@ -2,13 +2,19 @@
 import type { Steps } from '../../../proto/steps.ts';
 import { termsOf } from '../../../proto/text/search-term.ts';
 import { failuresMin } from './chance.ts';
-import { type Compared, hasTrait, lacksTrait, shareHaving, valueIn } from './compared-message.ts';
 import {
+  hasTrait,
+  lacksTrait,
+  type MessageTerms,
+  shareHaving,
+  valueIn,
+} from './compared-message.ts';
+import {
+  correlatedTermsOf,
   coverageMin,
   findingsMax,
+  findSuspectTraits,
   isBeyondChance,
-  suspectTraits,
-  twinsOf,
 } from './suspect-traits.ts';
 import type { SampledSet, WaitQuestion } from './wait-sample.ts';
 
@@ -66,8 +72,8 @@ const isStrong = (share: number, earlierShare: number): boolean =>
  * shows in its first half, so the second half is then compared alone.
  */
 export function* compareArrivals(
-  sampledEarlier: readonly Compared[],
-  arrived: SampledSet<Compared>,
+  sampledEarlier: readonly MessageTerms[],
+  arrived: SampledSet<MessageTerms>,
   rise: Rise,
 ): Steps<ArrivalVerdict> {
   const earlier = withoutMargin(sampledEarlier, rise);
@@ -90,9 +96,9 @@ export function* compareArrivals(
  * explains. Its culprit would look usual, and so not be named when it floods again.
  */
 export function withoutEarlierFlood(
-  earlier: SampledSet<Compared>,
+  earlier: SampledSet<MessageTerms>,
   rise: Rise,
-): SampledSet<Compared> {
+): SampledSet<MessageTerms> {
   const sorted = earlier.messages.toSorted((a, b) => a.sentAt - b.sentAt);
   const weight = earlier.total / sorted.length;
   const usualIn = (ms: number) => (rise.before * ms) / 1_000;
@@ -117,8 +123,8 @@ export function withoutEarlierFlood(
  * nobody, but would outweigh it. A search counts only as far as its terms are traits.
  */
 export function* floodBesideRule(
-  earlier: SampledSet<Compared>,
-  arrived: SampledSet<Compared>,
+  earlier: SampledSet<MessageTerms>,
+  arrived: SampledSet<MessageTerms>,
   rise: Rise,
   searches: readonly string[],
 ): Steps<ArrivalVerdict | undefined> {
@@ -126,8 +132,8 @@ export function* floodBesideRule(
     return undefined;
   }
   const tests = searches.map((search) => termsOf(search).map(({ text }) => hasTrait(text)));
-  const isOther = (message: Compared) => !tests.some((all) => all.every((has) => has(message)));
-  const othersIn = ({ messages: all, total }: SampledSet<Compared>) => {
+  const isOther = (message: MessageTerms) => !tests.some((all) => all.every((has) => has(message)));
+  const othersIn = ({ messages: all, total }: SampledSet<MessageTerms>) => {
     const messages = all.filter(isOther);
     return { messages, total: (total * messages.length) / all.length };
   };
@@ -152,7 +158,7 @@ function* judge(rates: Rates, rise: Rise): Steps<ArrivalVerdict> {
   let replacing: string | undefined;
   let hasShifted = false;
   while (floods.length < findingsMax && earlier.length > 0) {
-    const suspects = (yield* suspectTraits(arrived, earlier, {
+    const suspects = (yield* findSuspectTraits(arrived, earlier, {
       countMin: failuresMin,
       isStrong,
     })).filter((suspect) => isBeyondChance(suspect, arrived, earlier));
@@ -169,7 +175,7 @@ function* judge(rates: Rates, rise: Rise): Steps<ArrivalVerdict> {
     const { term } = first;
     const having = arrived.filter(hasTrait(term));
     const earlierShare = shareHaving(rates.earlier, term);
-    const twins = twinsOf(first, adding, having);
+    const twins = correlatedTermsOf(first, adding, having);
     floods.push({
       term,
       twins,
@@ -189,13 +195,13 @@ function* judge(rates: Rates, rise: Rise): Steps<ArrivalVerdict> {
   return { kind: hasShifted ? 'spread' : 'alike' };
 }
 
-function withoutMargin(earlier: readonly Compared[], { roseAt }: Rise): Compared[] {
+function withoutMargin(earlier: readonly MessageTerms[], { roseAt }: Rise): MessageTerms[] {
   const first = Math.min(...earlier.map(({ sentAt }) => sentAt));
   return earlier.filter(({ sentAt }) => sentAt <= roseAt - marginPart * (roseAt - first));
 }
 
 /** The user who sent most of the messages. */
-function senderOf(messages: readonly Compared[]): string | undefined {
+function senderOf(messages: readonly MessageTerms[]): string | undefined {
   const senders = Map.groupBy(messages, ({ terms }) =>
     [...terms].find((term) => term.startsWith('sender:')),
   );
@@ -206,13 +212,17 @@ function senderOf(messages: readonly Compared[]): string | undefined {
 
 /** Turns parts of the two samples into messages per ms. */
 class Rates {
-  readonly earlier: readonly Compared[];
-  readonly arrived: readonly Compared[];
+  readonly earlier: readonly MessageTerms[];
+  readonly arrived: readonly MessageTerms[];
   readonly #rise: Rise;
   /** The number of messages that each of `arrived` stands for. */
   readonly #weight: number;
 
-  constructor(earlier: readonly Compared[], { messages, total }: SampledSet<Compared>, rise: Rise) {
+  constructor(
+    earlier: readonly MessageTerms[],
+    { messages, total }: SampledSet<MessageTerms>,
+    rise: Rise,
+  ) {
     this.earlier = earlier;
     this.arrived = messages;
     this.#rise = rise;
@@ -220,8 +230,8 @@ class Rates {
   }
 
   riseOf(
-    earlier: readonly Compared[],
-    arrived: readonly Compared[],
+    earlier: readonly MessageTerms[],
+    arrived: readonly MessageTerms[],
     forMs = this.#sinceMs,
   ): number {
     return (arrived.length * this.#weight) / forMs - this.#rateOf(earlier);
@@ -255,7 +265,7 @@ class Rates {
     return Math.max(1, this.#rise.now - this.#rise.roseAt);
   }
 
-  #rateOf(earlier: readonly Compared[]): number {
+  #rateOf(earlier: readonly MessageTerms[]): number {
     return (this.#rise.before * earlier.length) / this.earlier.length / 1_000;
   }
 }

@@ -5,7 +5,7 @@ import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { finishAtOnce } from '../../../proto/steps.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { parseSearch } from '../search/parse-search.ts';
-import { chanceOf } from './chance.ts';
+import { pValueOf } from './chance.ts';
 import { compareFailures } from './compare-failures.ts';
 import { traitsOf } from './message-traits.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
@@ -374,14 +374,14 @@ test('a message matches each of its traits as a search, whatever its names and v
 test('the chance of a pattern is exact', () => {
   const round = { outcomes: 6, failures: 2, suspects: 2, failedSuspects: 2 };
   const isNear = (chance: number, exact: number) => Math.abs(chance / exact - 1) < 1e-9;
-  assert.ok(isNear(chanceOf(times(4, () => round)), 1 / 15 ** 4));
+  assert.ok(isNear(pValueOf(times(4, () => round)), 1 / 15 ** 4));
   assert.ok(
     isNear(
-      chanceOf([...times(3, () => round), { ...round, failedSuspects: 1 }]),
+      pValueOf([...times(3, () => round), { ...round, failedSuspects: 1 }]),
       (1 + 4 * 8) / 15 ** 4,
     ),
   );
-  assert.is(chanceOf(times(3, () => round)), 1);
+  assert.is(pValueOf(times(3, () => round)), 1);
 });
 
 test.run();

@@ -7,10 +7,15 @@ import {
 import type { Steps } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { failuresMin } from './chance.ts';
-import { countHaving, unpack } from './compared-message.ts';
+import { countHaving, unpackTraits } from './compared-message.ts';
 import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
 import { causeText, commonText, remarkText, sharedText } from './finding-text.ts';
-import { type ComparedMessage, type FailedState, periodOf, sharedTraits } from './shared-traits.ts';
+import {
+  type ComparedMessage,
+  type FailedState,
+  findSharedTraits,
+  periodOf,
+} from './shared-traits.ts';
 import { commonTraits } from './suspect-traits.ts';
 
 export type CausesByState = Readonly<Record<FailedState, readonly FailureCause[]>>;
@@ -36,7 +41,7 @@ export function* compareFailures(samples: readonly FailureSample[]): Steps<Cause
   const comparisons = new Map<string, Comparison>();
   for (const id of ids) {
     const period = periodOf(messages, id);
-    const terms = yield* sharedTraits(period, id, ids.length);
+    const terms = yield* findSharedTraits(period, id, ids.length);
     const hasSuccess = period.some(({ state }) => state === 'acked');
     const common = hasSuccess
       ? []
@@ -81,7 +86,7 @@ function* inOrderOfSends(samples: readonly FailureSample[]): Steps<ComparedMessa
         yield;
       }
       batchIndex = message.sentAt === messages[index - 1]?.sentAt ? batchIndex + 1 : 0;
-      all.push({ ...unpack(message), batchIndex });
+      all.push({ ...unpackTraits(message), batchIndex });
     }
   }
   return samples.length === 1

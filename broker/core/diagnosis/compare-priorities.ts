@@ -8,9 +8,9 @@ import { noiseMs } from '../../../proto/diagnosis/changes.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { type Compared, hasTrait, lacksTrait, priorityOf } from './compared-message.ts';
+import { hasTrait, lacksTrait, type MessageTerms, priorityOf } from './compared-message.ts';
 import { coverageMin } from './suspect-traits.ts';
-import type { Run, Shortage } from './wait-sample.ts';
+import type { SampledRun, Shortage } from './wait-sample.ts';
 
 /** The jobs from `priority` upwards, which starve the others. */
 export interface Starvation {
@@ -30,13 +30,13 @@ const runsMax = 100;
 
 /** Finds the fewest priorities, from the highest down, that starve the `ready` ones below them. */
 export function findStarvation(
-  ready: readonly Compared[],
-  runs: readonly (Compared & Run)[],
+  ready: readonly MessageTerms[],
+  runs: readonly (MessageTerms & SampledRun)[],
   shortage: Shortage,
   now: number,
 ): Starvation | undefined {
   const latest = runs.toSorted((a, b) => b.startedAt - a.startedAt).slice(0, runsMax);
-  const costOf = ({ ms }: Run) => (shortage === 'rate' ? 1 : ms + noiseMs);
+  const costOf = ({ ms }: SampledRun) => (shortage === 'rate' ? 1 : ms + noiseMs);
 
   for (let priority = limits.priorityMax; priority > 0; priority--) {
     const lower = ready.filter((message) => priorityOf(message) < priority);
@@ -57,7 +57,7 @@ export function findStarvation(
 
 /** The lowest priority of the messages that match no culprit. It is 0 if there are none. */
 export function lowestOtherPriority(
-  messages: readonly Compared[],
+  messages: readonly MessageTerms[],
   culprits: readonly string[],
 ): number {
   const others = culprits.reduce((left, term) => left.filter(lacksTrait(term)), messages);
@@ -70,7 +70,7 @@ export function lowestOtherPriority(
  */
 export function rankCulprit(
   { kind, search = '' }: WaitFinding,
-  messages: readonly Compared[],
+  messages: readonly MessageTerms[],
   othersPriority: number,
 ): Pick<WaitFinding, 'isUrgent' | 'isAlone'> {
   const priorities = messages.filter(hasTrait(search)).map(priorityOf);

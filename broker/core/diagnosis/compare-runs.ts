@@ -9,19 +9,19 @@ import { noiseMs } from '../../../proto/diagnosis/changes.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { failuresMin } from './chance.ts';
-import { type Compared, hasTrait, isValue, lacksTrait } from './compared-message.ts';
+import { hasTrait, isValueTerm, lacksTrait, type MessageTerms } from './compared-message.ts';
 import { medianOf } from './number-ranges.ts';
 import {
+  correlatedTermsOf,
   coverageMin,
   findingsMax,
+  findSuspectTraits,
   isBeyondChance,
-  type Suspect,
-  suspectTraits,
-  twinsOf,
+  type SuspectTrait,
 } from './suspect-traits.ts';
-import type { Run } from './wait-sample.ts';
+import type { SampledRun } from './wait-sample.ts';
 
-export type ComparedRun = Compared & Run;
+export type ComparedRun = MessageTerms & SampledRun;
 
 /** The usual run times of some jobs, in ms. `before` is undefined if none of them had succeeded. */
 export interface RunTimes {
@@ -83,11 +83,11 @@ interface Jobs {
  * Compares the running and the finished jobs with the successes before `roseAt`, or else with all
  * successes.
  */
-export function* compareRuns(
+export function* compareRunTimes(
   runs: readonly ComparedRun[],
   roseAt: number | undefined,
 ): Steps<RunVerdict> {
-  const isLater = ({ startedAt, ms, outcome }: Run) =>
+  const isLater = ({ startedAt, ms, outcome }: SampledRun) =>
     outcome === 'running' || startedAt + ms > (roseAt ?? 0);
   const successes = runs.filter(({ outcome }) => outcome === 'acked');
   const before = successes.filter((run) => !isLater(run));
@@ -125,8 +125,8 @@ function* sharedByFew(jobs: Jobs): Steps<string | undefined> {
   }
   const isStrong = (share: number, earlierShare: number) => share === 1 && earlierShare === 0;
   // A single job has many values that no other job has.
-  const suspects = yield* suspectTraits(slow, jobs.earlier, { countMin: 2, isStrong });
-  return suspects.find(({ term }) => isValue(term) && !isWorker(term))?.term;
+  const suspects = yield* findSuspectTraits(slow, jobs.earlier, { countMin: 2, isStrong });
+  return suspects.find(({ term }) => isValueTerm(term) && !isWorker(term))?.term;
 }
 
 /**
@@ -168,7 +168,7 @@ function* behindPrefetch(jobs: Jobs): Steps<RunVerdict | undefined> {
  * of the slow time.
  */
 function* slowTraits(all: Jobs): Steps<RunVerdict | undefined> {
-  const found: { suspect: Suspect; twins: string[]; jobs: Jobs }[] = [];
+  const found: { suspect: SuspectTrait; twins: string[]; jobs: Jobs }[] = [];
   let left = all;
   while (found.length <= findingsMax) {
     const suspects = yield* suspectsOf(left);
@@ -177,7 +177,7 @@ function* slowTraits(all: Jobs): Steps<RunVerdict | undefined> {
       break;
     }
     const jobs = only(left, hasTrait(suspect.term));
-    found.push({ suspect, twins: twinsOf(suspect, suspects, slowOf(jobs)), jobs });
+    found.push({ suspect, twins: correlatedTermsOf(suspect, suspects, slowOf(jobs)), jobs });
     left = only(left, lacksTrait(suspect.term));
   }
   const culprits: SlowJobs[] = [];
@@ -217,18 +217,20 @@ function* slowTraits(all: Jobs): Steps<RunVerdict | undefined> {
  * The traits that set the slow jobs apart from the quick ones of the same time, or else from all
  * quick ones.
  */
-function* suspectsOf(jobs: Jobs): Steps<Suspect[]> {
+function* suspectsOf(jobs: Jobs): Steps<SuspectTrait[]> {
   const slow = slowOf(jobs);
   if (slow.length < jobsMin) {
     return [];
   }
-  const isQuick = ({ ms, outcome }: Run) => outcome !== 'running' && ms < jobs.slowMs;
+  const isQuick = ({ ms, outcome }: SampledRun) => outcome !== 'running' && ms < jobs.slowMs;
   const isStrong = (share: number, quickShare: number) =>
     share >= Math.max(coverageMin, contrastMin * quickShare);
   for (const others of [sinceOnset(jobs), sinceOnset(jobs, 0)]) {
     const quick = others.filter(isQuick);
     const suspects =
-      quick.length > 0 ? yield* suspectTraits(slow, quick, { countMin: jobsMin, isStrong }) : [];
+      quick.length > 0
+        ? yield* findSuspectTraits(slow, quick, { countMin: jobsMin, isStrong })
+        : [];
     const proven = suspects.filter((suspect) => isBeyondChance(suspect, slow, quick));
     // If a worker explains the slow jobs, the traits of the messages that it happens to have are
     // not accused.
@@ -253,7 +255,7 @@ export const isWorker = (term: string): boolean => term.startsWith(workerTerm(''
  * if they have not.
  */
 function changeOf(
-  suspect: Suspect,
+  suspect: SuspectTrait,
   jobs: Jobs,
   all: Jobs,
   slowdown: number,
@@ -306,7 +308,7 @@ function onsetOf(jobs: Jobs): number {
  */
 const isDecided =
   ({ slowMs }: Jobs) =>
-  ({ ms, outcome }: Run): boolean =>
+  ({ ms, outcome }: SampledRun): boolean =>
     outcome !== 'running' || ms >= slowMs;
 
 /**
@@ -318,26 +320,31 @@ const sinceOnset = (jobs: Jobs, onset = onsetOf(jobs)): ComparedRun[] =>
     .filter(({ startedAt }) => startedAt >= onset)
     .filter(isDecided(jobs));
 
-const timesOf = (earlier: readonly Run[], later: readonly Run[], msOf = medianMs): RunTimes => ({
+const timesOf = (
+  earlier: readonly SampledRun[],
+  later: readonly SampledRun[],
+  msOf = medianMs,
+): RunTimes => ({
   before: earlier.length > 0 ? msOf(earlier) : undefined,
   now: msOf(later),
 });
 
-const sumMs = (runs: readonly Run[]): number => sumOf(runs, ({ ms }) => ms);
+const sumMs = (runs: readonly SampledRun[]): number => sumOf(runs, ({ ms }) => ms);
 
-const medianMs = (runs: readonly Run[]): number => medianOf(runs.map(({ ms }) => ms));
+const medianMs = (runs: readonly SampledRun[]): number => medianOf(runs.map(({ ms }) => ms));
 
 /**
  * The geometric mean. One job that hangs hardly moves it, and it does not jump between two kinds of
  * jobs as a median does.
  */
-const typicalMs = (runs: readonly Run[]): number =>
+const typicalMs = (runs: readonly SampledRun[]): number =>
   Math.exp(sumOf(runs, ({ ms }) => Math.log(ms + noiseMs)) / runs.length);
 
-const plainTypicalMs = (runs: readonly Run[]): number => Math.max(0, typicalMs(runs) - noiseMs);
+const plainTypicalMs = (runs: readonly SampledRun[]): number =>
+  Math.max(0, typicalMs(runs) - noiseMs);
 
 /** The run time from which on the jobs take half of the workers' time. */
-function heavyMs(runs: readonly Run[]): number {
+function heavyMs(runs: readonly SampledRun[]): number {
   let left = sumMs(runs) / 2;
   for (const { ms } of runs.toSorted((a, b) => b.ms - a.ms)) {
     left -= ms;

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import { findingsIn } from './test/diagnose-simulated.ts';
-import { type Content, type Plan, simulate, start } from './test/simulated-queue.ts';
+import { type Content, type QueuePlan, simulate, start } from './test/simulated-queue.ts';
 import { questionOf, type WaitQuestion } from './wait-sample.ts';
 
 const changeAt = start + 100_000;
@@ -13,21 +13,21 @@ const sendsOf = (
   from: number,
   until: number,
   contentOf: (n: number) => Content,
-): Plan['sends'] =>
+): QueuePlan['sends'] =>
   Array.from({ length: count }, (_, n) => ({
     ...contentOf(n),
     sentAt: from + Math.floor((n * (until - from)) / count),
   }));
 
-/** Five messages a second, of 101 customers in turn. */
+/** Five messages per second, of 101 customers in turn. */
 const usual = sendsOf(1_000, start, now, (n) => ({
   name: 'Mail',
   payload: { customer: (n * 37) % 101 },
 }));
 
-const usualRunMs: Plan['runMs'] = ({ name }) => (name === 'Backfill' ? 3_600_000 : 200);
+const usualRunMs: QueuePlan['runMs'] = ({ name }) => (name === 'Backfill' ? 3_600_000 : 200);
 
-function findingsOf(added: Plan['sends'], question: WaitQuestion, runMs = usualRunMs) {
+function findingsOf(added: QueuePlan['sends'], question: WaitQuestion, runMs = usualRunMs) {
   return findingsIn(
     simulate({ now, sends: [...usual, ...added], workers: [{ name: 'web', slots: 2 }], runMs }),
     question,
@@ -46,7 +46,7 @@ function riseAt(time: number): WaitQuestion {
   return questionOf([{ cause: 'falling_behind', facts }])!;
 }
 
-const searchesOf = (added: Plan['sends'], roseAt = changeAt) =>
+const searchesOf = (added: QueuePlan['sends'], roseAt = changeAt) =>
   findingsOf(added, riseAt(roseAt)).map(({ search }) => search);
 
 test('a flood from two customers names both, and not the range of numbers that has them', () => {
@@ -129,7 +129,7 @@ test('a value in a list of lists is named once', () => {
 
 test('a flood is alone only if the other messages have stopped', () => {
   const flood = sendsOf(3_000, changeAt, changeAt, () => ({ payload: { customer: 500 } }));
-  const isAloneBeside = (others: Plan['sends']) => {
+  const isAloneBeside = (others: QueuePlan['sends']) => {
     const plan = { now, workers: [{ name: 'web', slots: 2 }], runMs: usualRunMs };
     const [finding] = findingsIn(
       simulate({ ...plan, sends: [...others, ...flood] }),

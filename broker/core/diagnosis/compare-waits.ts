@@ -18,18 +18,18 @@ import {
 import { findStarvation, lowestOtherPriority, rankCulprit } from './compare-priorities.ts';
 import {
   type ComparedRun,
-  compareRuns,
+  compareRunTimes,
   isWorker,
   type RunVerdict,
   workerTerm,
 } from './compare-runs.ts';
 import {
-  type Compared,
   countHaving,
   hasTrait,
-  isUnknown,
+  type MessageTerms,
+  mayMatchUnread,
   priorityOf,
-  unpack,
+  unpackTraits,
 } from './compared-message.ts';
 import {
   commonText,
@@ -40,7 +40,7 @@ import {
   stuckText,
   urgentText,
 } from './finding-text.ts';
-import { type LastEnd, type StuckWorkers, stuckWorkers } from './stuck-workers.ts';
+import { findStuckWorkers, type StuckWorkers, type WorkerLastAttempt } from './stuck-workers.ts';
 import {
   asksForRuns,
   mergeSets,
@@ -56,7 +56,7 @@ const othersExpectedMin = 5;
 const workersListed = 10;
 
 /** The messages in one state, which a finding counts. */
-interface Counted<Message = Compared> extends SampledSet<Message> {
+interface Counted<Message = MessageTerms> extends SampledSet<Message> {
   readonly state: WaitFinding['state'];
 }
 
@@ -65,8 +65,8 @@ type UnpackedRun = ComparedRun & { readonly terms: Set<string> };
 /** The samples of all partitions, merged and unpacked. */
 type Sets = {
   readonly ready: Counted;
-  readonly earlier: SampledSet<Compared>;
-  readonly arrived: SampledSet<Compared>;
+  readonly earlier: SampledSet<MessageTerms>;
+  readonly arrived: SampledSet<MessageTerms>;
   readonly running: SampledSet<UnpackedRun>;
   readonly finished: SampledSet<UnpackedRun>;
 };
@@ -89,7 +89,7 @@ export function* compareWaits(
   samples: readonly WaitSample[],
   question: WaitQuestion,
   now: number,
-  lastEnds: readonly LastEnd[],
+  lastEnds: readonly WorkerLastAttempt[],
 ): Steps<WaitFinding[]> {
   const sets = yield* unpackAll(samples);
   const ofRuns = asksForRuns(question) ? yield* runFindings(sets, question, now, lastEnds) : [];
@@ -134,7 +134,7 @@ function starvationFindings(
 
 /** Reports for each culprit how it ranks among the other messages, if the queue uses priorities. */
 function withRanks(findings: WaitFinding[], sets: Sets, question: WaitQuestion): WaitFinding[] {
-  const all = Object.values(sets).flatMap(({ messages }): readonly Compared[] => messages);
+  const all = Object.values(sets).flatMap(({ messages }): readonly MessageTerms[] => messages);
   if (!question.usesPriorities && !all.some(priorityOf)) {
     return findings;
   }
@@ -199,7 +199,7 @@ function waitAlone(
   usualPerSecond: number,
   now: number,
 ): boolean {
-  const isOfFlood = (message: Compared) => floods.some(({ term }) => hasTrait(term)(message));
+  const isOfFlood = (message: MessageTerms) => floods.some(({ term }) => hasTrait(term)(message));
   if (messages.length === 0 || !messages.every(isOfFlood)) {
     return false;
   }
@@ -214,14 +214,14 @@ function* runFindings(
   { running, finished }: Sets,
   question: WaitQuestion,
   now: number,
-  lastEnds: readonly LastEnd[],
+  lastEnds: readonly WorkerLastAttempt[],
 ): Steps<WaitFinding[]> {
   const leased: Counted<ComparedRun> = { ...running, state: 'leased' };
-  const stuck = yield* stuckWorkers(running.messages, finished.messages, lastEnds, now);
+  const stuck = yield* findStuckWorkers(running.messages, finished.messages, lastEnds, now);
 
   const runs = [...finished.messages, ...running.messages];
   addWorkers(runs);
-  const verdict = yield* compareRuns(runs, question.runTimeRoseAt);
+  const verdict = yield* compareRunTimes(runs, question.runTimeRoseAt);
   const findings = findingsOfRuns(verdict, leased, question);
   if (stuck === undefined) {
     return findings;
@@ -320,7 +320,7 @@ function findingOf(
  * Counts the messages with a trait. A message whose unread part may have it is not counted at all.
  */
 function shareIn({ messages, total }: Counted, term: string): Share {
-  const known = messages.filter((message) => !isUnknown(message, term));
+  const known = messages.filter((message) => !mayMatchUnread(message, term));
   return { having: countHaving(known, term), of: known.length, isAll: known.length === total };
 }
 
@@ -339,12 +339,12 @@ function* unpackAll(samples: readonly WaitSample[]): Steps<Sets> {
 
 function* unpackSet<Sampled extends SampledSend>(sets: readonly SampledSet<Sampled>[]) {
   const { messages: sampled, total } = mergeSets(sets);
-  const messages: ReturnType<typeof unpack<Sampled>>[] = [];
+  const messages: ReturnType<typeof unpackTraits<Sampled>>[] = [];
   for (const [index, message] of sampled.entries()) {
     if (index % 50 === 0) {
       yield;
     }
-    messages.push(unpack(message));
+    messages.push(unpackTraits(message));
   }
   return { messages, total };
 }

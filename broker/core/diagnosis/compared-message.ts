@@ -2,7 +2,7 @@
 import { anyItem, type JsonStep, pathStepsOf, rangeTerm } from '../../../proto/text/search-term.ts';
 import type { Traits } from './message-traits.ts';
 
-export interface Compared {
+export interface MessageTerms {
   /** The publish date, in ms. */
   readonly sentAt: number;
   readonly priority?: number;
@@ -16,10 +16,12 @@ const numberTerm = /^(size|exact\.json[^:]*):(-?\d+(?:\.\d+)?(?:e[+-]?\d+)?)$/;
 const rangePattern = /^([^:]*):([<>])=(.*)$/;
 const priorityPattern = /^priority:0(?:\.\.(\d))?$/;
 
-export const priorityOf = ({ priority = 0 }: Pick<Compared, 'priority'>): number => priority;
+export const priorityOf = ({ priority = 0 }: Pick<MessageTerms, 'priority'>): number => priority;
 
 /** Unpacks the traits of a sampled message, and keeps its other fields. */
-export function unpack<Sampled extends Traits & { readonly sentAt: number }>(sampled: Sampled) {
+export function unpackTraits<Sampled extends Traits & { readonly sentAt: number }>(
+  sampled: Sampled,
+) {
   const terms = new Set(sampled.terms.split('\n').filter(Boolean));
   const numbers = new Map<string, number[]>();
   for (const term of terms) {
@@ -40,10 +42,10 @@ export function unpack<Sampled extends Traits & { readonly sentAt: number }>(sam
 }
 
 /**
- * The test for a term: a value, a field that is present, a range of numbers, a `priorityTerm`, or
- * after `!` the opposite.
+ * The predicate for a term: a value, a field that is present, a range of numbers, a `priorityTerm`,
+ * or after `!` the opposite.
  */
-export function hasTrait(term: string): (message: Compared) => boolean {
+export function hasTrait(term: string): (message: MessageTerms) => boolean {
   if (term.startsWith('!')) {
     return lacksTrait(term.slice(1));
   }
@@ -60,24 +62,25 @@ export function hasTrait(term: string): (message: Compared) => boolean {
     numbers.get(field)?.some((one) => (sign === '<' ? one <= bound : one >= bound)) ?? false;
 }
 
-export function lacksTrait(term: string): (message: Compared) => boolean {
+export function lacksTrait(term: string): (message: MessageTerms) => boolean {
   const has = hasTrait(term);
   return (message) => !has(message);
 }
 
-export const countHaving = (messages: readonly Compared[], term: string): number =>
+export const countHaving = (messages: readonly MessageTerms[], term: string): number =>
   messages.filter(hasTrait(term)).length;
 
 /** The part of the messages that have a trait, from 0 to 1. */
-export const shareHaving = (messages: readonly Compared[], term: string): number =>
+export const shareHaving = (messages: readonly MessageTerms[], term: string): number =>
   countHaving(messages, term) / Math.max(1, messages.length);
 
 /** Whether a term asks only for the presence or the absence of a field. */
-export const isField = (term: string): boolean =>
+export const isFieldTerm = (term: string): boolean =>
   term.indexOf(':') === term.length - 2 && term.endsWith('*');
 
 /** Whether a term asks for one value. */
-export const isValue = (term: string): boolean => !isField(term) && !rangePattern.test(term);
+export const isValueTerm = (term: string): boolean =>
+  !isFieldTerm(term) && !rangePattern.test(term);
 
 /** The field of a term, without `!` and `exact.` before it. */
 export const fieldOf = (term: string): string =>
@@ -92,7 +95,7 @@ export function rangeOf(field: string, range: Parameters<typeof rangeTerm>[1]): 
 }
 
 /** Whether the unread part of a message may match the term. */
-export function isUnknown(message: Compared, term: string): boolean {
+export function mayMatchUnread(message: MessageTerms, term: string): boolean {
   const { terms, unread } = message;
   if (unread.length === 0 || hasTrait(term.replace(/^!/, ''))(message)) {
     return false;

@@ -1,7 +1,7 @@
 // Counts each trait in two sets of messages: values and present fields, and also ranges, types and
 // missing fields.
 import type { Steps } from '../../../proto/steps.ts';
-import { type Compared, countHaving, isField, rangeOf } from './compared-message.ts';
+import { countHaving, isFieldTerm, type MessageTerms, rangeOf } from './compared-message.ts';
 import { rangesOf } from './number-ranges.ts';
 
 /** The counts by term. `limits` is set for a range: the number of limits that were tried. */
@@ -15,8 +15,8 @@ const presentMin = 5;
 const numberFieldsMax = 100;
 
 export function* countTraits(
-  suspected: readonly Compared[],
-  others: readonly Compared[],
+  suspected: readonly MessageTerms[],
+  others: readonly MessageTerms[],
 ): Steps<TraitCounts> {
   const counts = yield* countTerms(suspected, others);
   if (others.length === 0) {
@@ -26,7 +26,7 @@ export function* countTraits(
     suspected: countHaving(suspected, term),
     others: countHaving(others, term),
   });
-  const presences = [...counts.keys()].filter(isField);
+  const presences = [...counts.keys()].filter(isFieldTerm);
   const all = [...suspected, ...others];
   for (const field of numberFields(all)) {
     yield;
@@ -54,8 +54,8 @@ export function* countTraits(
 }
 
 function* countTerms(
-  suspected: readonly Compared[],
-  others: readonly Compared[],
+  suspected: readonly MessageTerms[],
+  others: readonly MessageTerms[],
 ): Steps<TraitCounts> {
   const counts: TraitCounts = new Map();
   for (const [index, { terms }] of [...suspected, ...others].entries()) {
@@ -74,7 +74,7 @@ function* countTerms(
 }
 
 /** The commonest fields that have numbers. */
-function numberFields(messages: readonly Compared[]): string[] {
+function numberFields(messages: readonly MessageTerms[]): string[] {
   const counts = new Map<string, number>();
   for (const { numbers } of messages) {
     for (const field of numbers.keys()) {
@@ -90,7 +90,7 @@ function numberFields(messages: readonly Compared[]): string[] {
  * The term that tells the numbers in a field from other types. A search has one only if no number
  * is negative.
  */
-function numberTypeTerm(field: string, messages: readonly Compared[]): string | undefined {
+function numberTypeTerm(field: string, messages: readonly MessageTerms[]): string | undefined {
   const hasNegative = messages.some(({ numbers }) =>
     numbers.get(field)?.some((number) => number < 0),
   );

@@ -1,7 +1,7 @@
-// A leader's memory of the failed messages of one group. It is part of the record of attempts.
+// A leader's memory of the failed messages of one group. It is part of the attempt history.
 import type { Lease } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
-import type { Exception } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/exception-set.ts';
 
 /**
  * The acks that came after their leases had run out. The times describe the slowest of these jobs,
@@ -20,7 +20,7 @@ export interface MovedLetters {
   count: number;
   /** The date of the last move, in ms. */
   lastAt: number;
-  readonly letters: Exception[];
+  readonly letters: StateRow[];
 }
 
 /** A message's failed attempt. `isDead` if it made the message a dead letter. */
@@ -104,7 +104,7 @@ export class FailedMessages {
     }
   }
 
-  addMoved(letters: readonly Exception[], now: number): void {
+  addMoved(letters: readonly StateRow[], now: number): void {
     this.moved ??= { count: 0, lastAt: now, letters: [] };
     this.moved.count += letters.length;
     this.moved.lastAt = now;

@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFailing } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { Health } from '../../../proto/diagnosis/health.ts';
-import { FailureShare } from './failure-share.ts';
+import { FailureRatio } from './failure-share.ts';
 import { shareOf } from './test/random-queues.ts';
 
 /** Whether a queue with 50 waiting retries is failing after 300 deliveries of `batch` messages. */
 function isFailingAfter(fails: () => boolean, everyMs: number, batch = 1): boolean {
-  const share = new FailureShare(0, 0, 0);
+  const share = new FailureRatio(0, 0, 0);
   for (let n = 0; n < 300; n++) {
     const failed = fails() ? batch : 0;
     share.add(failed, batch - failed, n * everyMs);

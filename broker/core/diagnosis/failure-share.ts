@@ -6,7 +6,7 @@ const recent = { ms: 5_000, attempts: 100 };
  * alone would make one failure in a quiet queue a large share. A hundred attempts alone would do
  * that to one failed batch in a busy queue.
  */
-export class FailureShare {
+export class FailureRatio {
   failed = 0;
   acked: number;
   /** The messages that expired or were dropped. Each counts like one attempt. */

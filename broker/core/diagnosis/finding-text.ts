@@ -25,7 +25,7 @@ import { isWorker, type RunTimes, type SlowJobs } from './compare-runs.ts';
 import { valueIn } from './compared-message.ts';
 import type { CausePart } from './failure-sample.ts';
 import type { StuckWorkers } from './stuck-workers.ts';
-import { traitWords, withWords } from './trait-words.ts';
+import { describeTrait, withTraitPhrase } from './trait-words.ts';
 import type { Shortage } from './wait-sample.ts';
 
 export function causeText({ state, error, count, isEstimate }: Omit<CausePart, 'id'>): string {
@@ -57,7 +57,9 @@ export function floodText(
   ready: Share,
 ): string {
   const now =
-    2 * ready.having > ready.of ? '' : `Much of the rise came from messages ${withWords(term)}. `;
+    2 * ready.having > ready.of
+      ? ''
+      : `Much of the rise came from messages ${withTraitPhrase(term)}. `;
   const waiting = now ? `They are ${partText(ready, 'ready')}` : shareText(term, ready, 'ready');
   const share = earlierShare === 0 ? 'none' : percentText(earlierShare);
   const isSenderNamed = [term, ...twins].some((one) => one.startsWith('sender:'));
@@ -85,7 +87,7 @@ export function slowText(
   { term, twins, change, times, areRunning, others }: SlowJobs,
   leased: Share,
 ): string {
-  const jobs = `Jobs ${isWorker(term) ? `on ${valueIn(term)}` : withWords(term)}`;
+  const jobs = `Jobs ${isWorker(term) ? `on ${valueIn(term)}` : withTraitPhrase(term)}`;
   const take = `${jobs} ${areRunning ? 'have run for' : 'take'}`;
   const asBefore = agree(times)
     ? `${runTimeWords(times.now)} as before, but`
@@ -136,7 +138,7 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
   }
 
   const these = isAll ? 'These jobs' : 'The sampled ones';
-  const all = `${fact} ${these} all have ${traitWords(shared.term).object}`;
+  const all = `${fact} ${these} all have ${describeTrait(shared.term).object}`;
   if (successes === 0) {
     return `${all}.`;
   }
@@ -180,11 +182,11 @@ const verbFor = (verb: 'have' | 'lack', { having }: Share): string =>
   having > 1 ? verb : { have: 'has', lack: 'lacks' }[verb];
 
 function shareText(term: string, share: Share, state: State): string {
-  const { verb, object } = traitWords(term);
+  const { verb, object } = describeTrait(term);
   return `${capitalized(partText(share, state))} ${verbFor(verb, share)} ${object}`;
 }
 
 const twinsText = (twins: readonly string[]): string =>
   twins.length === 0
     ? ''
-    : ` They also share ${twins.map((twin) => traitWords(twin).object).join(' and ')}.`;
+    : ` They also share ${twins.map((twin) => describeTrait(twin).object).join(' and ')}.`;

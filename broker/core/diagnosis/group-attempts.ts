@@ -11,7 +11,7 @@ import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';
 import { scatter } from './failure-sample.ts';
 
 /** The messages that one worker received together and settled together, with one outcome. */
-export interface Attempt<Worker = WorkerIdentity> {
+export interface RecordedAttempt<Worker = WorkerIdentity> {
   /** The offset of one of the messages. */
   offset: number;
   count: number;
@@ -56,7 +56,7 @@ interface RecordedWorker extends WorkerTotals {
   ackedAttempts: number;
 }
 
-type Round = Attempt<RecordedWorker>[];
+type Round = RecordedAttempt<RecordedWorker>[];
 
 /** The time after which attempts, workers and causes are forgotten. */
 export const attemptsKeptMs = 86_400_000;
@@ -217,7 +217,7 @@ export class GroupAttempts {
     }
   }
 
-  #push(attempt: Attempt<RecordedWorker>): void {
+  #push(attempt: RecordedAttempt<RecordedWorker>): void {
     const round = this.rounds.at(-1);
     if (round !== undefined && round.length < roundLength) {
       round.push(attempt);

@@ -1,6 +1,6 @@
 // Times and ids that merely grow set any two periods apart, and explain nothing.
 import { instantOf } from '../../../proto/diagnosis/words.ts';
-import { type Compared, isValue, valueIn } from './compared-message.ts';
+import { isValueTerm, type MessageTerms, valueIn } from './compared-message.ts';
 
 type Value = string | number;
 
@@ -22,7 +22,7 @@ const stepsMin = 3;
 const returnsMax = 0.01;
 
 /** Whether a field holds the time of the send, or a value that goes up and never comes back. */
-export function merelyGrows(field: string, messages: readonly Compared[]): boolean {
+export function isMonotonicField(field: string, messages: readonly MessageTerms[]): boolean {
   const found = messages
     .flatMap((message) =>
       valuesOf(message, field).map((value) => ({ value, sentAt: message.sentAt })),
@@ -33,10 +33,10 @@ export function merelyGrows(field: string, messages: readonly Compared[]): boole
 }
 
 /** A message's first value in the field, if it has one. */
-function valuesOf({ terms }: Compared, field: string): Value[] {
+function valuesOf({ terms }: MessageTerms, field: string): Value[] {
   const start = `${field}:`;
   for (const term of terms) {
-    if (!term.startsWith(start) || !isValue(term)) {
+    if (!term.startsWith(start) || !isValueTerm(term)) {
       continue;
     }
     const text = valueIn(term).replace(/^"|"$/g, '');

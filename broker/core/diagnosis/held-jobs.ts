@@ -4,7 +4,7 @@
 // next job, and the delay of a nacked job may outlast its hold, because repeated nacks back off. To
 // its owner, all of that is one wait. So the diagnosis follows the jobs, and not the single holds.
 import { workerName } from '../../../proto/diagnosis/worker-name.ts';
-import { endOf, type Hold } from '../dispatch/holds.ts';
+import { type Hold, holdEndOf } from '../dispatch/holds.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 
@@ -46,7 +46,7 @@ export class HeldJobs {
 
     const jobs = known ?? new Map<number, HeldJob>();
     const worker = workerName(lease);
-    jobs.set(offset, { offset, worker, since, dueAt, key: hold.key, heldUntil: endOf(hold) });
+    jobs.set(offset, { offset, worker, since, dueAt, key: hold.key, heldUntil: holdEndOf(hold) });
     this.#byGroup.set(group, jobs);
 
     if (jobs.size > jobsMax) {

@@ -22,8 +22,8 @@ const worstStep = 1.25;
 const recordBytes = 300;
 
 /** The changes by which the records of a group follow its trouble. */
-export function changesAfter(
-  group: Keeper,
+export function incidentChangesFor(
+  group: IncidentOwner,
   trouble: GroupTrouble,
   featureLevel: number,
 ): IncidentChange[] {
@@ -33,7 +33,7 @@ export function changesAfter(
 }
 
 function changeAfter(
-  { id: group, incidents }: Keeper,
+  { id: group, incidents }: IncidentOwner,
   trouble: GroupTrouble,
   kind: IncidentKind,
 ): IncidentChange | undefined {
@@ -81,21 +81,24 @@ function endOf(group: number, open: StoredIncident, { at, ended }: GroupTrouble)
 }
 
 /** The node's facts that decide how long records are kept. */
-export interface Keeping {
+export interface RetentionContext {
   /** The latest date that has certainly passed. */
   readonly now: number;
   /** The present age limit of the history. */
   readonly historyMs: number;
 }
 
-export const isExpired = ({ until }: StoredIncident, { now }: Keeping): boolean =>
+export const isExpired = ({ until }: StoredIncident, { now }: RetentionContext): boolean =>
   until > 0 && now - until > limits.incidentKeptMs;
 
 /**
  * Whether the findings must go: the history was shortened since their inspection, or they are too
  * old. A history that is shorter than the default asks for erasure, so it limits their age too.
  */
-export function mustBeErased(incident: StoredIncident, { now, historyMs }: Keeping): boolean {
+export function mustBeErased(
+  incident: StoredIncident,
+  { now, historyMs }: RetentionContext,
+): boolean {
   if (incident.findings === '') {
     return false;
   }
@@ -104,21 +107,24 @@ export function mustBeErased(incident: StoredIncident, { now, historyMs }: Keepi
 }
 
 /** The members of a `DeliveryGroup` that these rules need. */
-interface Keeper {
+interface IncidentOwner {
   readonly id: number;
   readonly incidents: readonly StoredIncident[];
 }
 
 /** The changes that drop the old records of a group, and erase findings. */
-export function tidyingOf({ id, incidents }: Keeper, keeping: Keeping): IncidentChange[] {
+export function cleanupChangesOf(
+  { id, incidents }: IncidentOwner,
+  retention: RetentionContext,
+): IncidentChange[] {
   const ended = incidents.filter(({ until }) => until > 0);
   const listed = incidents.filter(isListed);
   const surplus = ended.slice(0, Math.max(0, listed.length - limits.incidentsKept));
   return incidents.flatMap((incident): IncidentChange[] => {
-    if (surplus.includes(incident) || isExpired(incident, keeping)) {
+    if (surplus.includes(incident) || isExpired(incident, retention)) {
       return [droppingOf(id, incident)];
     }
-    return mustBeErased(incident, keeping) ? [{ ...changeOf(id, incident), isErased: true }] : [];
+    return mustBeErased(incident, retention) ? [{ ...changeOf(id, incident), isErased: true }] : [];
   });
 }
 
@@ -136,8 +142,8 @@ const bytesOf = ({ figures = '', findings = '' }: Partial<StoredIncident>): numb
  * Fits changes into a partition's budget. The incidents that ended first are evicted. If that is
  * not enough, new incidents and findings are left out.
  */
-export function withinBudget(
-  groups: ReadonlySet<Keeper>,
+export function fitToBudget(
+  groups: ReadonlySet<IncidentOwner>,
   changes: readonly IncidentChange[],
   bytesMax: number,
 ): IncidentChange[] {

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StoredIncident } from '../groups/incident-records.ts';
-import { culpritWords } from './incident-view.ts';
+import { culpritText } from './incident-view.ts';
 
 function floodWords(search: string): string {
   const finding = { kind: 'flood', state: 'ready', of: 9, isSample: false, sentence: '' } as const;
-  return culpritWords({ problem: '' } as StoredIncident, { findings: [{ ...finding, search }] });
+  return culpritText({ problem: '' } as StoredIncident, { findings: [{ ...finding, search }] });
 }
 
 test('a flood is named by its value, or by the thing that its messages lack', () => {

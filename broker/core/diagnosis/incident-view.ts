@@ -10,7 +10,7 @@ import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/wo
 import { listWords } from '../../../proto/text/list-words.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
 import { type Findings, findingsIn, statsIn, termsOfCause } from './known-findings.ts';
-import { withWords } from './trait-words.ts';
+import { withTraitPhrase } from './trait-words.ts';
 
 const namedWorkersMax = 3;
 
@@ -18,8 +18,8 @@ const namedWorkersMax = 3;
 export function incidentView(incident: StoredIncident, mayRead: boolean): Incident {
   const { kind, since, until, worst, examinedAt, isErased } = incident;
   const found = mayRead ? findingsIn(incident) : undefined;
-  const publicCause = publicWords(incident);
-  const summary = (found && culpritWords(incident, found)) || publicCause;
+  const publicCause = publicCauseText(incident);
+  const summary = (found && culpritText(incident, found)) || publicCause;
 
   return {
     kind,
@@ -48,7 +48,7 @@ export function standsAlone({ problem }: StoredIncident): boolean {
 }
 
 /** The cause of an incident in the words that every caller may see. */
-export function publicWords(incident: StoredIncident): string {
+export function publicCauseText(incident: StoredIncident): string {
   const stats = standsAlone(incident) ? undefined : statsIn(incident);
   const causes = [
     titleWords(incident.problem),
@@ -81,14 +81,14 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
 
 /** A flood by its value, or by the thing that its messages lack. */
 const floodWords = (search: string): string =>
-  `a flood ${search.startsWith('!') ? 'of messages ' : ''}${withWords(search)}`;
+  `a flood ${search.startsWith('!') ? 'of messages ' : ''}${withTraitPhrase(search)}`;
 
 /** The culprits of an incident. Empty if its findings name none. */
-export function culpritWords(incident: StoredIncident, found: Findings): string {
+export function culpritText(incident: StoredIncident, found: Findings): string {
   const [cause] = found.causes ?? [];
   if (cause === undefined) {
     const culprits = culpritsIn([found]).map(({ kind, search }) =>
-      kind === 'flood' ? floodWords(search) : `slow jobs ${withWords(search)}`,
+      kind === 'flood' ? floodWords(search) : `slow jobs ${withTraitPhrase(search)}`,
     );
     const starvation = starvationIn([found]);
     const urgent = starvation && `jobs of priority ${starvation.priority} went first`;
@@ -96,13 +96,13 @@ export function culpritWords(incident: StoredIncident, found: Findings): string 
       .filter(Boolean)
       .join(', and ');
   }
-  return failureWords(cause);
+  return failureCauseText(cause);
 }
 
 /** An error, with the workers and the messages that have it. */
-export function failureWords(cause: FailureCause): string {
+export function failureCauseText(cause: FailureCause): string {
   const locations = cause.workers.map(({ name }) => `on ${name}`);
-  const traits = termsOfCause(cause).map((term) => `for messages ${withWords(term)}`);
+  const traits = termsOfCause(cause).map((term) => `for messages ${withTraitPhrase(term)}`);
   const where = [...locations, ...traits].join(' and ');
   return [errorWords(cause.error), where].filter(Boolean).join(', ');
 }

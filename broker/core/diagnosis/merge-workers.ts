@@ -1,15 +1,16 @@
-// Joins the records of attempts that the leaders of a group's partitions have.
+// Joins the attempt histories that the leaders of a group's partitions have.
 
 import { workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { WorkerReport } from './attempt-record.ts';
-import type { Attempt, RecordedCause } from './group-attempts.ts';
+import type { RecordedAttempt, RecordedCause } from './group-attempts.ts';
 
 /** The totals of one worker in all partitions. */
-export type Worker = WorkerReport['workers'][number];
+export type MergedWorker = WorkerReport['workers'][number];
 
 /** An attempt, as a test needs it. */
-export interface Trial extends Pick<Attempt<Worker>, 'worker' | 'cause' | 'count' | 'endedAt'> {
+export interface Trial
+  extends Pick<RecordedAttempt<MergedWorker>, 'worker' | 'cause' | 'count' | 'endedAt'> {
   /** The number of the worker's acked attempts just before this one that the record has dropped. */
   readonly droppedAcks: number;
   /**
@@ -20,7 +21,7 @@ export interface Trial extends Pick<Attempt<Worker>, 'worker' | 'cause' | 'count
 }
 
 export interface MergedWorkers {
-  readonly workers: readonly Worker[];
+  readonly workers: readonly MergedWorker[];
   readonly rounds: readonly (readonly Trial[])[];
   /** The trials of all rounds, oldest first. */
   readonly trials: readonly Trial[];
@@ -36,13 +37,13 @@ export interface MergedWorkers {
  */
 const graceMs = 5_000;
 
-export const hasLeft = ({ isConnected, lastAt }: Worker, now: number): boolean =>
+export const hasLeft = ({ isConnected, lastAt }: MergedWorker, now: number): boolean =>
   !isConnected && now - lastAt >= graceMs;
 
 export const messagesIn = (trials: readonly Trial[]): number => sumOf(trials, ({ count }) => count);
 
-export function mergeWorkers(reports: readonly WorkerReport[]): MergedWorkers {
-  const merged = new Map<string, Worker>();
+export function mergeWorkerReports(reports: readonly WorkerReport[]): MergedWorkers {
+  const merged = new Map<string, MergedWorker>();
   const parts = reports.flatMap(({ workers }) => workers);
   for (const [key, same] of Map.groupBy(parts, workerKey)) {
     merged.set(key, sumOfParts(same));
@@ -63,7 +64,7 @@ export function mergeWorkers(reports: readonly WorkerReport[]): MergedWorkers {
   };
 }
 
-function sumOfParts(parts: readonly Worker[]): Worker {
+function sumOfParts(parts: readonly MergedWorker[]): MergedWorker {
   const active = parts.filter(({ acks, failures }) => acks + failures > 0);
   return {
     ...parts[0]!,
@@ -80,7 +81,7 @@ function sumOfParts(parts: readonly Worker[]): Worker {
  * Makes a function that turns the attempts of one partition into trials. It must get them in their
  * order.
  */
-function trialMaker(workers: readonly Worker[]): (attempt: Attempt<number>) => Trial {
+function trialMaker(workers: readonly MergedWorker[]): (attempt: RecordedAttempt<number>) => Trial {
   const seen = workers.map(() => ({
     acks: 0,
     offsets: new Set<number>(),

@@ -1,6 +1,6 @@
 // Finds the limit above or below which the numbers of one set of messages lie, and those of another
 // set do not.
-import { type Compared, rangeOf } from './compared-message.ts';
+import { type MessageTerms, rangeOf } from './compared-message.ts';
 
 export interface NumberRange {
   readonly term: string;
@@ -16,14 +16,14 @@ const sizeDifferenceMin = 64;
 /** The best range of a field in each direction. */
 export function rangesOf(
   field: string,
-  suspects: readonly Compared[],
-  others: readonly Compared[],
+  suspects: readonly MessageTerms[],
+  others: readonly MessageTerms[],
 ): NumberRange[] {
   if (field === 'size' && Math.abs(medianSize(suspects) - medianSize(others)) < sizeDifferenceMin) {
     return [];
   }
   return [1, -1].flatMap((sign) => {
-    const pointsOf = (messages: readonly Compared[], weight: number) =>
+    const pointsOf = (messages: readonly MessageTerms[], weight: number) =>
       messages.flatMap(({ numbers }) => {
         const own = numbers.get(field)?.map((number) => sign * number);
         return own ? [{ value: Math.max(...own), weight }] : [];
@@ -45,7 +45,7 @@ export function rangesOf(
 export const medianOf = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[values.length >> 1]!;
 
-const medianSize = (messages: readonly Compared[]): number =>
+const medianSize = (messages: readonly MessageTerms[]): number =>
   medianOf(messages.map(({ numbers }) => numbers.get('size')?.[0] ?? 0));
 
 /**

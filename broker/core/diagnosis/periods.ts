@@ -1,10 +1,10 @@
 // The periods of a series of readings that are compared: the trouble, and the time before it.
 import { isBacklog } from '../../../proto/diagnosis/lateness.ts';
-import { type Reading, readingAt, workBetween } from './reading-series.ts';
+import { readingAt, type WorkReading, workBetween } from './reading-series.ts';
 
-export interface Period {
-  readonly from: Reading;
-  readonly to: Reading;
+export interface ReadingPeriod {
+  readonly from: WorkReading;
+  readonly to: WorkReading;
 }
 
 /** A period lasts at least `ms`, and longer in a slow queue, until it has so many finished jobs. */
@@ -25,24 +25,24 @@ const load = { factorMin: 1.25, slack: 1.05 };
  * far.
  */
 export function periodBefore(
-  readings: readonly Reading[],
-  to: Reading,
+  readings: readonly WorkReading[],
+  to: WorkReading,
   span: Span = latestSpan,
-): Period {
-  const isEnough = ({ at, finished }: Reading) =>
+): ReadingPeriod {
+  const isEnough = ({ at, finished }: WorkReading) =>
     to.at - at >= span.ms && to.finished - finished >= span.jobs;
   return { from: readings.findLast(isEnough) ?? readings[0]!, to };
 }
 
 /** The period whose stats count as "before", if it ends at this reading. */
-export const calmBefore = (readings: readonly Reading[], end: Reading): Period =>
+export const baselineBefore = (readings: readonly WorkReading[], end: WorkReading): ReadingPeriod =>
   periodBefore(readings, end, spanBefore);
 
 /**
  * The period in which the present backlog grew most clearly, from below a quarter of its size to
  * over three quarters.
  */
-export function pileUp(readings: readonly Reading[]): Period | undefined {
+export function backlogGrowthPeriod(readings: readonly WorkReading[]): ReadingPeriod | undefined {
   // Growth that has drained again does not count: each level is the smallest backlog from that
   // reading on.
   const levels = readings.map(({ ready }) => ready);
@@ -57,7 +57,7 @@ export function pileUp(readings: readonly Reading[]): Period | undefined {
   const rows = [...readings.keys()];
   const starts = rows.filter((row) => levels[row]! <= lowest + growth / 4);
   const ends = rows.filter((row) => levels[row]! >= lowest + (growth * 3) / 4);
-  let best: (Period & { readonly clarity: number }) | undefined;
+  let best: (ReadingPeriod & { readonly clarity: number }) | undefined;
   for (const start of starts) {
     for (const end of ends) {
       const period = { from: readings[start]!, to: readings[end]! };
@@ -72,21 +72,27 @@ export function pileUp(readings: readonly Reading[]): Period | undefined {
 }
 
 /** The last reading up to `end` at which the backlog was small. */
-export function lastSmall(readings: readonly Reading[], end: Reading): Reading | undefined {
+export function lastSmallBacklog(
+  readings: readonly WorkReading[],
+  end: WorkReading,
+): WorkReading | undefined {
   const earlier = readings.filter(({ at }) => at < end.at);
   return [...earlier, end].findLast((reading) => isSmall(readings, reading));
 }
 
 /** The last small readings before each backlog in the period before `end`, oldest first. */
-export function beforeEarlierBacklogs(readings: readonly Reading[], end: Reading): Reading[] {
-  const { from } = calmBefore(readings, end);
+export function beforeEarlierBacklogs(
+  readings: readonly WorkReading[],
+  end: WorkReading,
+): WorkReading[] {
+  const { from } = baselineBefore(readings, end);
   const backlogs = readings.filter(
     (reading) => reading.at >= from.at && reading.at < end.at && !isSmall(readings, reading),
   );
-  return [...new Set(backlogs.flatMap((backlog) => lastSmall(readings, backlog) ?? []))];
+  return [...new Set(backlogs.flatMap((backlog) => lastSmallBacklog(readings, backlog) ?? []))];
 }
 
-function isSmall(readings: readonly Reading[], reading: Reading): boolean {
+function isSmall(readings: readonly WorkReading[], reading: WorkReading): boolean {
   const { at: ms, finished } = workBetween(periodBefore(readings, reading).from, reading);
   return !isBacklog(reading.ready, ms > 0 ? (1_000 * finished) / ms : 0);
 }
@@ -95,9 +101,10 @@ function isSmall(readings: readonly Reading[], reading: Reading): boolean {
  * The reading at which a gradual rise began. A backlog stays small until the workers are full, so
  * its start at `end` may lie far inside the rise. The workers' load shows the real start.
  */
-export function startOfLoad(readings: readonly Reading[], end: Reading): Reading {
-  const workUntil = (reading: Reading) => workBetween(calmBefore(readings, reading).from, reading);
-  const loadUntil = (reading: Reading) => workUntil(reading).runMs / workUntil(reading).at;
+export function startOfLoad(readings: readonly WorkReading[], end: WorkReading): WorkReading {
+  const workUntil = (reading: WorkReading) =>
+    workBetween(baselineBefore(readings, reading).from, reading);
+  const loadUntil = (reading: WorkReading) => workUntil(reading).runMs / workUntil(reading).at;
   const candidates = readings
     .filter(({ at }) => at < end.at && at >= end.at - riseMsMax)
     .filter((reading) => workUntil(reading).finished >= spanBefore.jobs)
@@ -109,7 +116,7 @@ export function startOfLoad(readings: readonly Reading[], end: Reading): Reading
   }
 
   // Old readings are far apart, so the last calm period may reach into the rise.
-  const { from, to } = calmBefore(
+  const { from, to } = baselineBefore(
     readings,
     candidates.findLast((one) => loadUntil(one) <= load.slack * lowest)!,
   );
@@ -117,7 +124,10 @@ export function startOfLoad(readings: readonly Reading[], end: Reading): Reading
 }
 
 /** The difference between the largest and the smallest backlog of a period. */
-export function swingOf(readings: readonly Reading[], { from, to }: Period): number {
+export function backlogSwingOf(
+  readings: readonly WorkReading[],
+  { from, to }: ReadingPeriod,
+): number {
   const backlogs = readings
     .filter(({ at }) => at >= from.at && at <= to.at)
     .map(({ ready }) => ready);

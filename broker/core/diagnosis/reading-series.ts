@@ -5,7 +5,7 @@
 import { sumOf } from '../../../proto/sum.ts';
 
 /** The totals of a group at one time, counted from the start of its series. */
-export interface Reading {
+export interface WorkReading {
   /** The time, in ms since 1970. */
   at: number;
   /** The ready messages at that time. It is the only value that is no total. */
@@ -57,7 +57,7 @@ const bendWeight = 30;
 /** Backlogs below this size are about equal. */
 const smallBacklog = 5;
 
-export function emptyReading(at: number): Reading {
+export function emptyReading(at: number): WorkReading {
   return {
     at,
     ready: 0,
@@ -75,9 +75,10 @@ export function emptyReading(at: number): Reading {
 /** Readings as one list of numbers, oldest first. A leader keeps and sends them in this form. */
 export type PackedReadings = readonly number[];
 
-export const packReading = (reading: Reading): number[] => fields.map((field) => reading[field]);
+export const packReading = (reading: WorkReading): number[] =>
+  fields.map((field) => reading[field]);
 
-function unpackReadings(packed: PackedReadings): Reading[] {
+function unpackReadings(packed: PackedReadings): WorkReading[] {
   return Array.from({ length: packed.length / width }, (_, row) => {
     const reading = emptyReading(0);
     for (const [column, field] of fields.entries()) {
@@ -94,7 +95,7 @@ function unpackReadings(packed: PackedReadings): Reading[] {
 export class ReadingSeries {
   readonly packed: number[] = [];
 
-  add(reading: Reading): void {
+  add(reading: WorkReading): void {
     this.packed.push(...packReading(reading));
     if (this.packed.length > readingsMax * width) {
       this.packed.splice(this.#leastNeeded(reading.at) * width, width);
@@ -150,7 +151,7 @@ export class ReadingSeries {
 const between = (from: number, to: number, share: number): number => from + (to - from) * share;
 
 /** The totals at any time. Between two readings they grow evenly. */
-export function readingAt(readings: readonly Reading[], at: number): Reading {
+export function readingAt(readings: readonly WorkReading[], at: number): WorkReading {
   const next = readings.findIndex((reading) => reading.at >= at);
   if (next <= 0) {
     return { ...readings.at(next)!, at };
@@ -166,7 +167,7 @@ export function readingAt(readings: readonly Reading[], at: number): Reading {
 }
 
 /** The readings of a group over all its partitions, for the time that each of them knows. */
-export function mergeSeries(series: readonly PackedReadings[]): Reading[] {
+export function mergeSeries(series: readonly PackedReadings[]): WorkReading[] {
   const parts = series.map(unpackReadings);
   if (parts.length <= 1) {
     return parts[0] ?? [];
@@ -177,8 +178,8 @@ export function mergeSeries(series: readonly PackedReadings[]): Reading[] {
   // enough.
   const busiest = parts.reduce((a, b) => (b.at(-1)!.arrived > a.at(-1)!.arrived ? b : a));
   const inner = busiest.map(({ at }) => at).filter((at) => at > since && at < until);
-  const merged: Reading[] = [];
-  let earlier: Reading[] = [];
+  const merged: WorkReading[] = [];
+  let earlier: WorkReading[] = [];
   for (const at of until > since ? [since, ...inner, until] : []) {
     const present = parts.map((part) => readingAt(part, at));
     const sum = emptyReading(at);
@@ -200,7 +201,7 @@ export function mergeSeries(series: readonly PackedReadings[]): Reading[] {
  * The work between two readings. `at` is the length of the period, and `ready` the growth of the
  * backlog.
  */
-export function workBetween(from: Reading, to: Reading): Reading {
+export function workBetween(from: WorkReading, to: WorkReading): WorkReading {
   const work = emptyReading(0);
   for (const field of fields) {
     work[field] = to[field] - from[field];

@@ -5,11 +5,11 @@ import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 import { openIncident, type StoredIncident } from '../groups/incident-records.ts';
 import { statsIn } from './known-findings.ts';
-import { presentStats, type Work } from './what-changed.ts';
+import { type PartitionWork, presentStats } from './what-changed.ts';
 
 /** The reports of a group's partitions, as far as the stats depend on them. */
 type Reports = readonly {
-  readonly work?: Work | undefined;
+  readonly work?: PartitionWork | undefined;
   readonly openIncidents?: readonly StoredIncident[] | undefined;
 }[];
 

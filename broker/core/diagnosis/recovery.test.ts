@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { finishAtOnce } from '../../../proto/steps.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import { AttemptRecord } from './attempt-record.ts';
-import { mergeWorkers } from './merge-workers.ts';
+import { AttemptHistory } from './attempt-record.ts';
+import { mergeWorkerReports } from './merge-workers.ts';
 import { findUnhealthyWorkers } from './sick-workers.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 
@@ -18,11 +18,11 @@ class Crew {
   pid = 1;
   batch = 1;
   #offset = 0;
-  readonly #partitions: AttemptRecord[];
+  readonly #partitions: AttemptHistory[];
   readonly #random: Random;
 
   constructor(partitions = 1, random: Random = () => 0) {
-    this.#partitions = Array.from({ length: partitions }, () => new AttemptRecord());
+    this.#partitions = Array.from({ length: partitions }, () => new AttemptHistory());
     this.#random = random;
   }
 
@@ -52,7 +52,7 @@ class Crew {
     const reports = this.#partitions.map((counts) =>
       counts.report(1, connected, this.now, 1 / this.#partitions.length),
     );
-    return finishAtOnce(findUnhealthyWorkers(mergeWorkers(reports), this.now)).flatMap(
+    return finishAtOnce(findUnhealthyWorkers(mergeWorkerReports(reports), this.now)).flatMap(
       ({ workers }) => workers,
     );
   }

@@ -9,7 +9,7 @@ import type { MergedWorkers, Trial } from './merge-workers.ts';
 import type { FailedState } from './shared-traits.ts';
 
 /** The last series of failures. Times are dates in ms. */
-export interface Incident {
+export interface FailurePeriod {
   readonly since: number;
   readonly lastAt: number;
   /** The last failure that a long run of acks followed. It is `lastAt` if the incident is over. */
@@ -28,10 +28,10 @@ interface Gap {
  * The last incident among trials, which must be in their order. Undefined if none of them is a
  * failure.
  */
-export function lastIncident(
+export function lastFailurePeriod(
   trials: readonly Trial[],
   isFailure: (trial: Trial) => boolean,
-): Incident | undefined {
+): FailurePeriod | undefined {
   let gaps: Gap[] = [];
   for (const trial of trials) {
     if (gaps.length > 0) {
@@ -86,7 +86,7 @@ export function succeedsAgain(
   const parts = causes.get(id) ?? [];
   const failedAt = Math.max(...parts.map(({ lastAt }) => lastAt));
   const successes = parts.flatMap(({ succeeded }) => succeeded ?? []);
-  const incident = lastIncident(trials, ({ cause }) => cause === id);
+  const incident = lastFailurePeriod(trials, ({ cause }) => cause === id);
   const isOver = incident?.isOver === true && incident.lastAt >= failedAt;
   // If some retries succeeded while others still failed, one more success is no news.
   const isNews = successes.every(({ firstAt }) => firstAt > failedAt);

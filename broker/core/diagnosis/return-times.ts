@@ -7,7 +7,7 @@ const bucketMs = 1_000;
  * with the message. It keeps counts and no offsets: if n of these messages wait, the oldest has
  * waited at least since the nth latest one.
  */
-export class ReturnTimes {
+export class RequeueTimes {
   /**
    * Each bucket says that `total` messages had returned by the time `at`. The oldest comes first.
    */

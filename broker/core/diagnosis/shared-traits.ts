@@ -1,14 +1,20 @@
 // Finds the traits that the failed messages of one cause share, and the successes of the same time
 // do not.
 import type { Steps } from '../../../proto/steps.ts';
-import { chanceOf, contrastMin, failuresMin, falseAlarmChance, type Round } from './chance.ts';
-import { type Compared, hasTrait, lacksTrait } from './compared-message.ts';
-import { coverageMin, findingsMax, suspectTraits } from './suspect-traits.ts';
+import {
+  contrastMin,
+  failuresMin,
+  falseAlarmChance,
+  type OutcomeRound,
+  pValueOf,
+} from './chance.ts';
+import { hasTrait, lacksTrait, type MessageTerms } from './compared-message.ts';
+import { coverageMin, findingsMax, findSuspectTraits } from './suspect-traits.ts';
 
 export type FailedState = 'dead' | 'retrying';
 
 /** One message of a sample. A message occurs once, however often it was tried. */
-export interface ComparedMessage extends Compared {
+export interface ComparedMessage extends MessageTerms {
   /**
    * `other` is a message that still waits, was dropped, or failed with an error that was not read.
    */
@@ -33,7 +39,7 @@ export function periodOf(messages: readonly ComparedMessage[], cause: string): C
  * `causeCount` is the number of causes that are compared, because each is another chance for a
  * false alarm.
  */
-export function* sharedTraits(
+export function* findSharedTraits(
   period: readonly ComparedMessage[],
   cause: string,
   causeCount: number,
@@ -65,25 +71,29 @@ function* strongestTrait(
   }
   const isStrong = (share: number, ackedShare: number) =>
     share >= Math.max(coverageMin, contrastMin * ackedShare);
-  for (const { term, tries } of yield* suspectTraits(failed, acked, {
+  for (const { term, tries } of yield* findSuspectTraits(failed, acked, {
     countMin: failuresMin,
     isStrong,
   })) {
     yield;
-    if (chanceOf(roundsOf(compared, cause, term)) > chanceMax / tries) {
+    if (pValueOf(roundsOf(compared, cause, term)) > chanceMax / tries) {
       continue;
     }
     // A value that always fails with another error is missing from the successes, but says nothing
     // about this cause.
-    if (chanceOf(roundsOf(all, cause, term)) <= chanceMax) {
+    if (pValueOf(roundsOf(all, cause, term)) <= chanceMax) {
       return term;
     }
   }
   return undefined;
 }
 
-function roundsOf(messages: readonly ComparedMessage[], cause: string, term: string): Round[] {
-  const rounds: Round[] = [];
+function roundsOf(
+  messages: readonly ComparedMessage[],
+  cause: string,
+  term: string,
+): OutcomeRound[] {
+  const rounds: OutcomeRound[] = [];
   const isSuspect = hasTrait(term);
   for (let from = 0; from < messages.length; from += roundLength) {
     const round = messages.slice(from, from + roundLength);

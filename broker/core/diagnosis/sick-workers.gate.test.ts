@@ -4,8 +4,8 @@ import type { SickWorker } from '../../../proto/diagnosis/failure-causes.ts';
 import { finishAtOnce } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import { AttemptRecord } from './attempt-record.ts';
-import { mergeWorkers } from './merge-workers.ts';
+import { AttemptHistory } from './attempt-record.ts';
+import { mergeWorkerReports } from './merge-workers.ts';
 import { findUnhealthyWorkers } from './sick-workers.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 
@@ -30,7 +30,7 @@ function unhealthyAfter(
   deliver: (n: number) => Delivery,
   connected: readonly string[] = [],
 ): SickWorker[] {
-  const counts = new AttemptRecord();
+  const counts = new AttemptHistory();
   for (let n = 0; n < count; n++) {
     const { process, consumer = 'ann', size = 1, offset = 1_000 * (n + 1), fails } = deliver(n);
     const leases = Array.from({ length: size }, (_, i) =>
@@ -49,7 +49,7 @@ function unhealthyAfter(
     connected.map((process) => leaseOf(process)),
     10 * count,
   );
-  return finishAtOnce(findUnhealthyWorkers(mergeWorkers([report]), 10 * count)).flatMap(
+  return finishAtOnce(findUnhealthyWorkers(mergeWorkerReports([report]), 10 * count)).flatMap(
     ({ workers }) => workers,
   );
 }

@@ -7,14 +7,14 @@ import { failuresMin, falseAlarmChance } from './chance.ts';
 import { comparedCausesMax } from './failure-sample.ts';
 import {
   hasLeft,
+  type MergedWorker,
   type MergedWorkers,
   messagesIn,
   type Trial,
-  type Worker,
 } from './merge-workers.ts';
-import { lastIncident } from './recovery.ts';
-import { type IsFailure, suspectWorkers } from './suspect-workers.ts';
-import { coverOf, type Pool, poolsOf } from './worker-pools.ts';
+import { lastFailurePeriod } from './recovery.ts';
+import { findSuspectWorkers, type IsFailure } from './suspect-workers.ts';
+import { coveringPools, poolsOf, type WorkerPool } from './worker-pools.ts';
 
 /**
  * The unhealthy workers of one cause. Causes that follow from one problem have the same list of
@@ -28,7 +28,7 @@ export interface WorkerProblem {
 
 /** The workers that have most failures of an incident, and all trials since it began. */
 interface Finding {
-  readonly unhealthy: ReadonlySet<Worker>;
+  readonly unhealthy: ReadonlySet<MergedWorker>;
   readonly trials: readonly Trial[];
   readonly isFailure: IsFailure;
 }
@@ -88,19 +88,19 @@ const isAnyFailure: IsFailure = ({ cause }) => cause !== undefined;
 
 /** The last incident among some trials. A failure that repeats an earlier one does not count. */
 const incidentIn = (trials: readonly Trial[], isFailure: IsFailure) =>
-  lastIncident(trials, (trial) => isFailure(trial) && !trial.isRepeat);
+  lastFailurePeriod(trials, (trial) => isFailure(trial) && !trial.isRepeat);
 
 function find(
   record: MergedWorkers,
   isFailure: IsFailure,
-  pools: readonly Pool<Worker>[],
+  pools: readonly WorkerPool<MergedWorker>[],
   chanceMax: number,
 ): Finding | undefined {
   const findAmong = (isCounted: (trial: Trial) => boolean): Finding | undefined => {
     const rounds = record.rounds.map((round) =>
       round.filter((trial) => isCounted(trial) && !trial.isRepeat),
     );
-    const unhealthy = suspectWorkers(rounds, isFailure, pools, chanceMax);
+    const unhealthy = findSuspectWorkers(rounds, isFailure, pools, chanceMax);
     return unhealthy && { unhealthy, trials: record.trials.filter(isCounted), isFailure };
   };
   const incident = incidentIn(withoutHealthyAcks(record.trials, isFailure), isFailure);
@@ -138,7 +138,7 @@ function hasMostFailures({ unhealthy, trials, isFailure }: Finding): boolean {
 function describe(
   finding: Finding,
   record: MergedWorkers,
-  pools: readonly Pool<Worker>[],
+  pools: readonly WorkerPool<MergedWorker>[],
   now: number,
 ): SickWorker[] {
   const { unhealthy, trials, isFailure } = finding;
@@ -171,8 +171,11 @@ function describe(
   });
 }
 
-function namesOf(unhealthy: ReadonlySet<Worker>, pools: readonly Pool<Worker>[]): Pool<Worker>[] {
-  const cover = coverOf(unhealthy, pools);
+function namesOf(
+  unhealthy: ReadonlySet<MergedWorker>,
+  pools: readonly WorkerPool<MergedWorker>[],
+): WorkerPool<MergedWorker>[] {
+  const cover = coveringPools(unhealthy, pools);
   if (cover.length <= namedMax) {
     return cover;
   }
@@ -187,10 +190,10 @@ function namesOf(unhealthy: ReadonlySet<Worker>, pools: readonly Pool<Worker>[])
 
 function isStillFailing(
   { trials, isFailure }: Finding,
-  members: ReadonlySet<Worker>,
+  members: ReadonlySet<MergedWorker>,
   now: number,
 ): boolean {
-  const isAround = (worker: Worker) =>
+  const isAround = (worker: MergedWorker) =>
     !hasLeft(worker, now) || (members.size > 1 && now - worker.lastAt < restartMs);
   const own = trials.filter(({ worker }) => members.has(worker) && isAround(worker));
   const incident = incidentIn(own, isFailure);

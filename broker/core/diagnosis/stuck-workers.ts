@@ -8,11 +8,11 @@ import {
 } from '../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import type { ComparedRun } from './compare-runs.ts';
-import { fieldOf, isValue } from './compared-message.ts';
-import { type Suspect, suspectTraits } from './suspect-traits.ts';
+import { fieldOf, isValueTerm } from './compared-message.ts';
+import { findSuspectTraits, type SuspectTrait } from './suspect-traits.ts';
 
 /** A worker with the time at which its last attempt ended, in any partition. */
-export type LastEnd = WorkerIdentity & { readonly lastAt: number };
+export type WorkerLastAttempt = WorkerIdentity & { readonly lastAt: number };
 
 export interface StuckWorkers {
   readonly names: readonly string[];
@@ -20,7 +20,7 @@ export interface StuckWorkers {
   /** The time for which none of the workers has begun or ended a job. */
   readonly forMs: number;
   /** A value that all their jobs have, and that most finished jobs lack. */
-  readonly shared: Suspect | undefined;
+  readonly shared: SuspectTrait | undefined;
   /** The number of successes that the jobs were compared with. */
   readonly successes: number;
 }
@@ -28,10 +28,10 @@ export interface StuckWorkers {
 /** A value that this share of the finished jobs has says nothing about the stuck ones. */
 const usualShare = 0.5;
 
-export function* stuckWorkers(
+export function* findStuckWorkers(
   running: readonly ComparedRun[],
   finished: readonly ComparedRun[],
-  lastEnds: readonly LastEnd[],
+  lastEnds: readonly WorkerLastAttempt[],
   now: number,
 ): Steps<StuckWorkers | undefined> {
   const acked = finished.filter(({ outcome }) => outcome === 'acked');
@@ -54,12 +54,12 @@ export function* stuckWorkers(
   const jobs = stuck.flatMap((one) => one.jobs);
   const isStrong = (share: number, ackedShare: number) => share === 1 && ackedShare < usualShare;
   // A single job has many values that no other job has.
-  const suspects = yield* suspectTraits(jobs, acked, { countMin: 2, isStrong });
+  const suspects = yield* findSuspectTraits(jobs, acked, { countMin: 2, isStrong });
   return {
     names: stuck.map(({ name }) => name).sort(),
     jobs,
     forMs: Math.min(...stuck.map(({ forMs }) => forMs)),
-    shared: suspects.find(({ term }) => isValue(term) && fieldOf(term) !== 'sender'),
+    shared: suspects.find(({ term }) => isValueTerm(term) && fieldOf(term) !== 'sender'),
     successes: acked.length,
   };
 }

@@ -1,15 +1,19 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { finishAtOnce } from '../../../proto/steps.ts';
-import { type Compared, unpack } from './compared-message.ts';
-import { isBeyondChance, suspectTraits } from './suspect-traits.ts';
+import { type MessageTerms, unpackTraits } from './compared-message.ts';
+import { findSuspectTraits, isBeyondChance } from './suspect-traits.ts';
 
 const start = Date.parse('2030-01-01');
 
 /** Makes one message for each value of the field, a second apart. */
-function messagesWith(field: string, values: readonly string[]): Compared[] {
+function messagesWith(field: string, values: readonly string[]): MessageTerms[] {
   return values.map((value, index) =>
-    unpack({ terms: `${field}:*\n${field}:${value}`, unread: [], sentAt: start + 1_000 * index }),
+    unpackTraits({
+      terms: `${field}:*\n${field}:${value}`,
+      unread: [],
+      sentAt: start + 1_000 * index,
+    }),
   );
 }
 
@@ -30,7 +34,7 @@ test('a value is no suspect if its field merely grows', () => {
     const messages = messagesWith('json.batch', values);
     const wanted = { countMin: 5, isStrong: (share: number, other: number) => share - other > 0.9 };
     const suspects = finishAtOnce(
-      suspectTraits(messages.slice(-20), messages.slice(0, -20), wanted),
+      findSuspectTraits(messages.slice(-20), messages.slice(0, -20), wanted),
     );
     return suspects.map(({ term }) => term);
   };
@@ -46,7 +50,7 @@ test('a new customer who floods a quiet queue is a suspect, although its number 
     const usual = Array.from({ length }, (_, n) => String((n * step) % 101));
     const messages = messagesWith('json.customer', [...usual, ...flood]);
     const suspects = finishAtOnce(
-      suspectTraits(messages.slice(length), messages.slice(0, length), wanted),
+      findSuspectTraits(messages.slice(length), messages.slice(0, length), wanted),
     );
     return suspects[0]?.term !== 'json.customer:88213';
   };
@@ -62,7 +66,10 @@ test('a field that merely grows is no suspect, although most messages have its l
   const messages = messagesWith('json.hour', [...usual, ...Array<string>(300).fill('f')]);
   const wanted = { countMin: 5, isStrong: (share: number, other: number) => share > other };
 
-  assert.equal(finishAtOnce(suspectTraits(messages.slice(60), messages.slice(0, 60), wanted)), []);
+  assert.equal(
+    finishAtOnce(findSuspectTraits(messages.slice(60), messages.slice(0, 60), wanted)),
+    [],
+  );
 });
 
 test.run();

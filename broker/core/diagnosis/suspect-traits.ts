@@ -2,22 +2,22 @@
 // running messages all begin here, and each question then applies its own test.
 // docs/internals/how-why-works.md explains the whole.
 import type { Steps } from '../../../proto/steps.ts';
-import { chanceOfTable, falseAlarmChance } from './chance.ts';
+import { falseAlarmChance, pValueOfTable } from './chance.ts';
 import {
-  type Compared,
   countHaving,
   fieldOf,
   hasTrait,
-  isField,
-  isUnknown,
-  isValue,
+  isFieldTerm,
+  isValueTerm,
+  type MessageTerms,
+  mayMatchUnread,
   shareHaving,
   valueIn,
 } from './compared-message.ts';
 import { countTraits } from './count-traits.ts';
-import { merelyGrows } from './growing-fields.ts';
+import { isMonotonicField } from './growing-fields.ts';
 
-export interface Suspect {
+export interface SuspectTrait {
   readonly term: string;
   /** The shares of the suspected messages and of the others that have the trait, from 0 to 1. */
   readonly share: number;
@@ -26,7 +26,7 @@ export interface Suspect {
   readonly tries: number;
 }
 
-export interface Wanted {
+export interface SuspectCriteria {
   /** The fewest suspected messages that must have the trait. */
   readonly countMin: number;
   isStrong(share: number, otherShare: number): boolean;
@@ -49,11 +49,11 @@ const oneValueShare = 0.9;
  * The strongest traits of `suspected`, by their lead over `others`. Each was read in every message
  * of both sets.
  */
-export function* suspectTraits(
-  suspected: readonly Compared[],
-  others: readonly Compared[],
-  { countMin, isStrong }: Wanted,
-): Steps<Suspect[]> {
+export function* findSuspectTraits(
+  suspected: readonly MessageTerms[],
+  others: readonly MessageTerms[],
+  { countMin, isStrong }: SuspectCriteria,
+): Steps<SuspectTrait[]> {
   const counts = yield* countTraits(suspected, others);
   // Each trait that is common enough to be named is another chance for a false alarm.
   const common = [...counts].filter(([, count]) => count.suspected + count.others >= countMin);
@@ -66,10 +66,10 @@ export function* suspectTraits(
       return { term, share, otherShare, lead, tries: common.length * (count.limits ?? 1) };
     })
     .filter(({ share, otherShare }) => isStrong(share, otherShare))
-    .sort((a, b) => b.lead - a.lead || rankOf(a.term) - rankOf(b.term));
+    .sort((a, b) => b.lead - a.lead || termRankOf(a.term) - termRankOf(b.term));
   const all = [...others, ...suspected];
   const growing = new Map<string, boolean>();
-  const suspects: Suspect[] = [];
+  const suspects: SuspectTrait[] = [];
   for (const suspect of ranked) {
     if (suspects.length === suspectsMax) {
       break;
@@ -78,9 +78,9 @@ export function* suspectTraits(
     const { term } = suspect;
     const field = fieldOf(term);
     const isRange = counts.get(term)!.limits !== undefined;
-    const hasValue = isValue(term) || isRange;
+    const hasValue = isValueTerm(term) || isRange;
     if (hasValue && !growing.has(field)) {
-      growing.set(field, merelyGrows(field, all));
+      growing.set(field, isMonotonicField(field, all));
     }
     if (hasValue && growing.get(field)) {
       continue;
@@ -88,7 +88,7 @@ export function* suspectTraits(
     if (isRange && takesInBystanders(term, ranked, { suspected, others }, isStrong)) {
       continue;
     }
-    if (!all.some((message) => isUnknown(message, term))) {
+    if (!all.some((message) => mayMatchUnread(message, term))) {
       suspects.push(suspect);
     }
   }
@@ -102,9 +102,9 @@ export function* suspectTraits(
  */
 function takesInBystanders(
   range: string,
-  strong: readonly Suspect[],
-  sets: { readonly suspected: readonly Compared[]; readonly others: readonly Compared[] },
-  isStrong: Wanted['isStrong'],
+  strong: readonly SuspectTrait[],
+  sets: { readonly suspected: readonly MessageTerms[]; readonly others: readonly MessageTerms[] },
+  isStrong: SuspectCriteria['isStrong'],
 ): boolean {
   if (isMostlyOneValue(range, sets.suspected)) {
     return true;
@@ -112,8 +112,8 @@ function takesInBystanders(
 
   const values = strong
     .map(({ term }) => term)
-    .filter((term) => isValue(term) && fieldOf(term) === fieldOf(range));
-  const lacksValues = ({ terms }: Compared) => !values.some((value) => terms.has(value));
+    .filter((term) => isValueTerm(term) && fieldOf(term) === fieldOf(range));
+  const lacksValues = ({ terms }: MessageTerms) => !values.some((value) => terms.has(value));
   const share = shareHaving(sets.suspected.filter(lacksValues), range);
   const otherShare = shareHaving(sets.others.filter(lacksValues), range);
   // A range that has only a few values would still accuse each customer who comes later.
@@ -125,7 +125,7 @@ function takesInBystanders(
  * Whether one value makes nearly all of a range, which has others too. If that value is just too
  * weak to be named, the range may pass by chance.
  */
-function isMostlyOneValue(range: string, suspected: readonly Compared[]): boolean {
+function isMostlyOneValue(range: string, suspected: readonly MessageTerms[]): boolean {
   const field = range.slice(0, range.indexOf(':'));
   const having = suspected.filter(hasTrait(range));
   const byValue = Map.groupBy(having, ({ numbers }) => numbers.get(field)?.join());
@@ -138,9 +138,9 @@ function isMostlyOneValue(range: string, suspected: readonly Compared[]): boolea
  * messages.
  */
 export function isBeyondChance(
-  { term, tries }: Suspect,
-  suspected: readonly Compared[],
-  others: readonly Compared[],
+  { term, tries }: SuspectTrait,
+  suspected: readonly MessageTerms[],
+  others: readonly MessageTerms[],
 ) {
   const failedSuspects = countHaving(suspected, term);
   const suspects = failedSuspects + countHaving(others, term);
@@ -150,7 +150,7 @@ export function isBeyondChance(
     suspects,
     failedSuspects,
   };
-  return chanceOfTable(table) <= falseAlarmChance / tries;
+  return pValueOfTable(table) <= falseAlarmChance / tries;
 }
 
 const fieldOrder = ['name', 'address', 'json', 'header', 'sender', 'key', 'size'];
@@ -162,10 +162,10 @@ const kindField = /^json.*\.(?:task|job|class|type|name|event)$/;
  * Then a plain term comes before an exact one, the kind of a job before other fields, and outer
  * fields before inner ones.
  */
-function rankOf(term: string): number {
+function termRankOf(term: string): number {
   const field = fieldOf(term);
   const path = field.split('.');
-  const form = isValue(term) ? 0 : !isField(term) ? 3 : term.startsWith('!') ? 1 : 2;
+  const form = isValueTerm(term) ? 0 : !isFieldTerm(term) ? 3 : term.startsWith('!') ? 1 : 2;
   const fieldRank = kindField.test(field) ? 1 : fieldOrder.indexOf(path[0]!);
   return 1_000 * form + 100 * Number(term.includes('exact.json')) + 10 * fieldRank + path.length;
 }
@@ -180,15 +180,15 @@ const twins = { shareMin: 0.95, otherShareGapMax: 0.1, max: 2 };
  * The values of other fields that select about the same messages as `first`. They help a person to
  * recognise those.
  */
-export function twinsOf(
-  first: Suspect,
-  suspects: readonly Suspect[],
-  having: readonly Compared[],
+export function correlatedTermsOf(
+  first: SuspectTrait,
+  suspects: readonly SuspectTrait[],
+  having: readonly MessageTerms[],
 ): string[] {
   const terms = suspects
     .filter(
       ({ term, otherShare }) =>
-        isValue(term) && otherShare <= first.otherShare + twins.otherShareGapMax,
+        isValueTerm(term) && otherShare <= first.otherShare + twins.otherShareGapMax,
     )
     .map(({ term }) => term)
     .filter((term) => countHaving(having, term) >= twins.shareMin * having.length);
@@ -209,22 +209,22 @@ const sharingMin = 5;
  * the most telling: a value that some messages lack comes before one that all have, which may be a
  * constant of the sender.
  */
-export function* commonTraits(messages: readonly Compared[]): Steps<string[]> {
-  const suspects = yield* suspectTraits(messages, [], {
+export function* commonTraits(messages: readonly MessageTerms[]): Steps<string[]> {
+  const suspects = yield* findSuspectTraits(messages, [], {
     countMin: sharingMin,
     isStrong: (share) => share < 1 && share > 0.5,
   });
-  const constants = yield* suspectTraits(messages, [], {
+  const constants = yield* findSuspectTraits(messages, [], {
     countMin: sharingMin,
     isStrong: (share) => share === 1,
   });
   const values = [
     ...suspects,
     ...constants.filter(({ term }) => fieldOf(term) !== 'sender'),
-  ].filter(({ term }) => isValue(term));
+  ].filter(({ term }) => isValueTerm(term));
   const [first] = values;
   if (first === undefined) {
     return [];
   }
-  return [first.term, ...twinsOf(first, values, messages.filter(hasTrait(first.term)))];
+  return [first.term, ...correlatedTermsOf(first, values, messages.filter(hasTrait(first.term)))];
 }

@@ -4,9 +4,9 @@
 // the second kind, so one of them fits more easily by chance. Each candidate therefore pays for the
 // number of sets that were as likely a choice.
 import { sumOf } from '../../../proto/sum.ts';
-import { chanceOf, contrastMin, failuresMin, type Round } from './chance.ts';
-import { messagesIn, type Trial, type Worker } from './merge-workers.ts';
-import type { Pool } from './worker-pools.ts';
+import { contrastMin, failuresMin, type OutcomeRound, pValueOf } from './chance.ts';
+import { type MergedWorker, messagesIn, type Trial } from './merge-workers.ts';
+import type { WorkerPool } from './worker-pools.ts';
 
 export type IsFailure = (trial: Trial) => boolean;
 
@@ -17,7 +17,7 @@ interface Score {
 }
 
 interface Candidate {
-  readonly members: Iterable<Worker>;
+  readonly members: Iterable<MergedWorker>;
   readonly score: Score;
   /** The logarithm of the number of sets that this one was chosen from. */
   readonly logChoices: number;
@@ -27,14 +27,14 @@ interface Candidate {
  * The workers that fail far more often than the others in the same rounds. Undefined if chance
  * explains that.
  */
-export function suspectWorkers(
+export function findSuspectWorkers(
   allRounds: readonly (readonly Trial[])[],
   isFailure: IsFailure,
-  pools: readonly Pool<Worker>[],
+  pools: readonly WorkerPool<MergedWorker>[],
   chanceMax: number,
-): ReadonlySet<Worker> | undefined {
+): ReadonlySet<MergedWorker> | undefined {
   const rounds = allRounds.filter((round) => round.some(isFailure) && round.some(isAck));
-  const scores = new Map<Worker, Score>();
+  const scores = new Map<MergedWorker, Score>();
   for (const [worker, trials] of Map.groupBy(rounds.flat(), (trial) => trial.worker)) {
     scores.set(worker, {
       failures: trials.filter(isFailure).length,
@@ -55,14 +55,14 @@ export function suspectWorkers(
     return undefined;
   }
   const members = new Set(best.members);
-  const chance = chanceOf(rounds.map((round) => tally(round, isFailure, members)));
+  const chance = pValueOf(rounds.map((round) => tally(round, isFailure, members)));
   return Math.log(chance) + best.logChoices <= Math.log(chanceMax) ? members : undefined;
 }
 
 /**
  * The two workers that fail most, the three, and so on. Each must have enough failures of its own.
  */
-function worstWorkers(scores: ReadonlyMap<Worker, Score>, all: Score): Candidate[] {
+function worstWorkers(scores: ReadonlyMap<MergedWorker, Score>, all: Score): Candidate[] {
   const excess = ({ failures, acks }: Score) => failures - failedShare(all) * (failures + acks);
   const ranked = [...scores]
     .filter(([, score]) => score.failures >= failuresMin)
@@ -99,7 +99,11 @@ function logFit({ failures, acks }: Score): number {
   return part(failures) + part(acks);
 }
 
-function tally(round: readonly Trial[], isFailure: IsFailure, members: ReadonlySet<Worker>): Round {
+function tally(
+  round: readonly Trial[],
+  isFailure: IsFailure,
+  members: ReadonlySet<MergedWorker>,
+): OutcomeRound {
   const suspects = round.filter(({ worker }) => members.has(worker));
   return {
     outcomes: round.length,

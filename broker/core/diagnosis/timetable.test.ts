@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Timetable } from './timetable.ts';
+import { InspectionSchedule } from './timetable.ts';
 
 /** Follows a timetable for some minutes, and returns its tasks. A survey has the group -1. */
 function follow(groups: number, minutes: number, costs: { survey: number; inspection: number }) {
-  const timetable = new Timetable(0);
+  const timetable = new InspectionSchedule(0);
   const lasting = Array.from({ length: groups }, (_, group) => ({ group, kind: 'late' as const }));
   const tasks: { group: number; at: number; ms: number }[] = [];
   for (let at = 0; at < minutes * 60_000; ) {

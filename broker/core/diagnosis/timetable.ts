@@ -16,13 +16,13 @@ const inspectionInterval = { ms: 10_000, msMax: 300_000 };
  */
 const budget = { ms: 1_300, inMs: 60_000 };
 
-export interface Trouble {
+export interface IncidentKey {
   readonly group: number;
   readonly kind: IncidentKind;
 }
 
 /** The next inspection of a lasting incident. */
-export interface Inspection extends Trouble {
+export interface Inspection extends IncidentKey {
   dueAt: number;
   /** The delay before this inspection. 0 for the first one. */
   delayMs: number;
@@ -30,9 +30,9 @@ export interface Inspection extends Trouble {
   state?: string;
 }
 
-const keyOf = ({ group, kind }: Trouble): string => `${group} ${kind}`;
+const keyOf = ({ group, kind }: IncidentKey): string => `${group} ${kind}`;
 
-export class Timetable {
+export class InspectionSchedule {
   #surveyAt: number;
   #inspections = new Map<string, Inspection>();
   /** The earliest time at which an inspection may be due. It saves a search at each tick. */
@@ -83,8 +83,8 @@ export class Timetable {
   }
 
   /** Plans inspections of these incidents, and forgets all others. */
-  keep(lasting: readonly Trouble[]): void {
-    const inspectionOf = (trouble: Trouble): Inspection =>
+  keep(lasting: readonly IncidentKey[]): void {
+    const inspectionOf = (trouble: IncidentKey): Inspection =>
       this.#inspections.get(keyOf(trouble)) ?? { ...trouble, dueAt: 0, delayMs: 0 };
     this.#inspections = new Map(lasting.map((trouble) => [keyOf(trouble), inspectionOf(trouble)]));
     this.#nextDueAt = 0;

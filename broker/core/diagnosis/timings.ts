@@ -1,8 +1,8 @@
 // A leader's memory of how long messages wait and run. It begins again with each leader.
 // Delivery uses it only to free waiting messages before they expire.
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
-import { ReturnTimes } from './return-times.ts';
-import { type GroupState, type RunningJob, WorkLog } from './work-log.ts';
+import { RequeueTimes } from './return-times.ts';
+import { type GroupWorkState, type RunningJob, WorkTracker } from './work-log.ts';
 
 const timingLimits = {
   /**
@@ -48,9 +48,9 @@ export class GroupTimings {
   meanRunMs: number | undefined;
   /** Like `meanRunMs`, of the jobs that were acked. */
   meanAckedRunMs: number | undefined;
-  returns: ReturnTimes | undefined;
+  returns: RequeueTimes | undefined;
   /** Undefined if the partition has no memory for it. */
-  log: WorkLog | undefined;
+  log: WorkTracker | undefined;
   /** The messages that arrived at the time `arrivedAt`. */
   #batch = 0;
   #ended = 0;
@@ -93,7 +93,7 @@ export class GroupTimings {
 
   /** Counts messages that became ready again, or came due. */
   returned(count: number, now: number): void {
-    this.returns ??= new ReturnTimes();
+    this.returns ??= new RequeueTimes();
     this.returns.add(count, now);
   }
 
@@ -151,7 +151,7 @@ export class GroupTimings {
 /**
  * The timings of a partition's groups. A group gets them with its first lease or returned message.
  */
-export class Timings {
+export class PartitionTimings {
   readonly #groups = new Map<number, GroupTimings>();
   /** The groups that have a series of readings. */
   readonly #logged = new Map<number, GroupTimings>();
@@ -165,7 +165,7 @@ export class Timings {
   leased(group: number, worker: WorkerIdentity, ready: number, now: number): GroupTimings {
     const timings = this.open(group);
     if (timings.log === undefined && this.#logged.size < timingLimits.series) {
-      timings.log = new WorkLog(now, ready);
+      timings.log = new WorkTracker(now, ready);
       this.#logged.set(group, timings);
     }
     timings.workedAt = now;
@@ -174,7 +174,7 @@ export class Timings {
   }
 
   /** Adds a reading to each series, and forgets idle groups. Call it every few seconds. */
-  record(stateOf: (group: number) => GroupState, now: number): void {
+  record(stateOf: (group: number) => GroupWorkState, now: number): void {
     for (const [group, timings] of this.#logged) {
       timings.log!.record(stateOf(group), now);
     }
@@ -182,7 +182,7 @@ export class Timings {
       return;
     }
     this.#sweptAt = now;
-    const isEmpty = ({ ready, leases }: GroupState) => ready + leases.size === 0;
+    const isEmpty = ({ ready, leases }: GroupWorkState) => ready + leases.size === 0;
     for (const [group, { workedAt, arrivedAt }] of this.#groups) {
       if (now - Math.max(workedAt, arrivedAt) > timingLimits.idleMs && isEmpty(stateOf(group))) {
         this.remove(group);

@@ -1,6 +1,6 @@
 // Puts a search term in words. A value keeps the term's escapes.
 import { countWords } from '../../../proto/diagnosis/words.ts';
-import { fieldOf, isField, isValue, valueIn } from './compared-message.ts';
+import { fieldOf, isFieldTerm, isValueTerm, valueIn } from './compared-message.ts';
 
 const fieldWords = new Map([
   ['name', 'the job name'],
@@ -11,23 +11,23 @@ const fieldWords = new Map([
 ]);
 
 /** The words for a term: `have` and `currency JPY`, or `lack` and `the header tenant`. */
-export function traitWords(term: string): {
+export function describeTrait(term: string): {
   readonly verb: 'have' | 'lack';
   readonly object: string;
 } {
   const field = fieldOf(term);
   const subject =
     fieldWords.get(field) ?? field.replace(/^header\./, 'the header ').replace(/^json\./, '');
-  const words = isField(term) ? presenceWords : isValue(term) ? valueWords : rangeWords;
+  const words = isFieldTerm(term) ? presenceWords : isValueTerm(term) ? valueWords : rangeWords;
   return { verb: term.startsWith('!') ? 'lack' : 'have', object: words(subject, term) };
 }
 
 /** The words after a noun: `with currency JPY`, `without the header tenant`. */
-export function withWords(term: string): string {
+export function withTraitPhrase(term: string): string {
   if (term === '!json:*') {
     return 'that are not JSON';
   }
-  const { verb, object } = traitWords(term);
+  const { verb, object } = describeTrait(term);
   return `${verb === 'have' ? 'with' : 'without'} ${object}`;
 }
 

@@ -6,7 +6,7 @@ import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { Attempt } from './attempt-record.ts';
+import type { RecordedAttempt } from './attempt-record.ts';
 import { spreadIndexes } from './failure-sample.ts';
 import type { Traits } from './message-traits.ts';
 
@@ -38,7 +38,7 @@ export interface SampledSend extends Traits {
 }
 
 /** One delivery of a message. */
-export interface Run {
+export interface SampledRun {
   readonly worker: WorkerIdentity;
   readonly startedAt: number;
   /** The run time, or the age of a job that still runs. */
@@ -60,8 +60,8 @@ export interface WaitSample {
   /** The messages that were sent before arrivals rose, and since then, in any state. */
   readonly earlier: SampledSet;
   readonly arrived: SampledSet;
-  readonly running: SampledSet<SampledSend & Run>;
-  readonly finished: readonly (SampledSend & Run)[];
+  readonly running: SampledSet<SampledSend & SampledRun>;
+  readonly finished: readonly (SampledSend & SampledRun)[];
   /** Whether a ready, leased or scheduled message has a priority. Absent from an older leader. */
   readonly usesPriorities?: boolean;
 }
@@ -145,8 +145,10 @@ export const spreadOver = <Item>(items: readonly Item[], max: number): Item[] =>
   spreadIndexes(items.length, max).map((index) => items[index]!);
 
 /** The finished jobs of a leader's record. A message counts once, with its last attempt. */
-export function finishedRuns(attempts: readonly Attempt[]): (Run & { readonly offset: number })[] {
-  const runs = new Map<number, Run & { readonly offset: number }>();
+export function finishedRuns(
+  attempts: readonly RecordedAttempt[],
+): (SampledRun & { readonly offset: number })[] {
+  const runs = new Map<number, SampledRun & { readonly offset: number }>();
   const lastEnds = new Map<WorkerIdentity, number>();
   for (const { offset, worker, startedAt, endedAt, cause } of attempts) {
     const outcome = cause === undefined ? 'acked' : 'failed';
@@ -168,7 +170,7 @@ export function finishedRuns(attempts: readonly Attempt[]): (Run & { readonly of
  * Chooses the finished jobs of a sample, so that the many jobs after a rise do not crowd out those
  * before it.
  */
-export function chooseFinished<Item extends Run>(
+export function chooseFinished<Item extends SampledRun>(
   all: readonly Item[],
   { runTimeRoseAt }: WaitQuestion,
   max: number,

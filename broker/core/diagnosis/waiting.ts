@@ -3,7 +3,7 @@ import type { Contact, Waiting } from '../../../proto/diagnosis/lateness.ts';
 import { periodBefore } from './periods.ts';
 import { mergeSeries, workBetween } from './reading-series.ts';
 import { GroupTimings } from './timings.ts';
-import type { GroupState } from './work-log.ts';
+import type { GroupWorkState } from './work-log.ts';
 
 /** The timings of a group that has had no lease from this leader. */
 const unknown = new GroupTimings();
@@ -13,8 +13,8 @@ const arrivalsEndMs = 5_000;
 const drainRateMsMin = 5_000;
 
 /** A group as its leader sees it. Times are ms since 1970. */
-export interface Observed {
-  readonly state: GroupState;
+export interface ObservedGroup {
+  readonly state: GroupWorkState;
   readonly timings: GroupTimings | undefined;
   readonly leaderSince: number;
   readonly now: number;
@@ -23,8 +23,8 @@ export interface Observed {
 /**
  * `since` is when the oldest ready message became ready, and `sentAt` the time of the last send.
  */
-export function waitingOf(
-  observed: Observed,
+export function waitSignalsOf(
+  observed: ObservedGroup,
   since: number,
   sentAt: number,
   isFirstInFirstOut: boolean,
@@ -44,7 +44,7 @@ export function waitingOf(
  * The jobs per ms that the workers finish, judged in their favour. Only the time with a backlog
  * counts, because idle or absent workers do not show what they can do.
  */
-function drainRateOf({ state, timings, now }: Observed): number | undefined {
+function drainRateOf({ state, timings, now }: ObservedGroup): number | undefined {
   if (timings?.log === undefined || timings.meanRunMs === undefined) {
     return undefined;
   }
@@ -70,7 +70,12 @@ function drainRateOf({ state, timings, now }: Observed): number | undefined {
   return finished < running ? Math.max(counted, expected) : counted;
 }
 
-export function contactOf({ state, timings = unknown, leaderSince, now }: Observed): Contact {
+export function workerContactOf({
+  state,
+  timings = unknown,
+  leaderSince,
+  now,
+}: ObservedGroup): Contact {
   const { lastSeenAt, silentMs, longestRunMs } = timings;
   const since = Math.max(leaderSince, lastSeenAt);
   return {
@@ -81,7 +86,7 @@ export function contactOf({ state, timings = unknown, leaderSince, now }: Observ
 }
 
 /** Whether a consumer waits, or holds a lease that would have ended with its connection. */
-function isConnected({ waiters, leases }: GroupState): boolean {
+function isConnected({ waiters, leases }: GroupWorkState): boolean {
   if (waiters.size > 0) {
     return true;
   }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { emptyReading, packReading } from './reading-series.ts';
-import { whatChanged } from './what-changed.ts';
+import { detectChanges } from './what-changed.ts';
 
 const stepMs = 5_000;
 
@@ -31,14 +31,14 @@ function readingsWith(floods: Record<number, number>, ready = 0): number[] {
 for (const early of [0, 300, 2_000, 5_000]) {
   test(`a flood of which ${early} messages came just before a reading is no part of the time before`, () => {
     const readings = readingsWith({ 14: early, 15: 11_000 - early });
-    const changes = whatChanged([{ readings, running: { count: 0, ageMs: 0 } }])!;
+    const changes = detectChanges([{ readings, running: { count: 0, ageMs: 0 } }])!;
     assert.is(changes.arrivalsBefore, 8);
     assert.is(Date.parse(changes.arrivalsRoseAt!), (early === 0 ? 14 : 13) * stepMs);
   });
 }
 
 const changesWith = (floods: Record<number, number>, ready = 0) =>
-  whatChanged([{ readings: readingsWith(floods, ready), running: { count: 0, ageMs: 0 } }]);
+  detectChanges([{ readings: readingsWith(floods, ready), running: { count: 0, ageMs: 0 } }]);
 const inSteps = (from: number, count: number) =>
   Object.fromEntries(Array.from({ length: 26 - from }, (_, n) => [from + n, count]));
 
@@ -93,7 +93,10 @@ function readingsUntil(trouble: { workers: number; finishedInStep: number }): nu
 
 test('jobs that never finish count with their age, so the run time has risen', () => {
   const readings = readingsUntil({ workers: 4, finishedInStep: 0 });
-  const changes = whatChanged([{ readings, running: { count: 4, ageMs: 4 * 50_000 } }], troubleAt)!;
+  const changes = detectChanges(
+    [{ readings, running: { count: 4, ageMs: 4 * 50_000 } }],
+    troubleAt,
+  )!;
 
   assert.equal([changes.runMsBefore, changes.runMsAfter], [400, 50_000]);
   assert.is(Date.parse(changes.runTimeRoseAt!), troubleAt);
@@ -101,7 +104,7 @@ test('jobs that never finish count with their age, so the run time has risen', (
 
 test('three lost workers of four are named, and the run time is not', () => {
   const readings = readingsUntil({ workers: 1, finishedInStep: 10 });
-  const changes = whatChanged([{ readings, running: { count: 0, ageMs: 0 } }], troubleAt)!;
+  const changes = detectChanges([{ readings, running: { count: 0, ageMs: 0 } }], troubleAt)!;
 
   assert.equal([changes.workersBefore, changes.workersAfter], [4, 1]);
   assert.is(Date.parse(changes.workersFellAt!), troubleAt);

@@ -9,33 +9,33 @@ import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import {
+  backlogGrowthPeriod,
+  backlogSwingOf,
+  baselineBefore,
   beforeEarlierBacklogs,
-  calmBefore,
-  lastSmall,
-  type Period,
+  lastSmallBacklog,
   periodBefore,
-  pileUp,
+  type ReadingPeriod,
   startOfLoad,
-  swingOf,
 } from './periods.ts';
 import {
   mergeSeries,
   type PackedReadings,
-  type Reading,
   readingAt,
+  type WorkReading,
   workBetween,
 } from './reading-series.ts';
 
 /** The jobs that run now. `ageMs` is the sum of their ages. */
-export interface Running {
+export interface RunningJobs {
   readonly count: number;
   readonly ageMs: number;
 }
 
 /** A group's work in one partition. The last reading is the present. */
-export interface Work {
+export interface PartitionWork {
   readonly readings: PackedReadings;
-  readonly running: Running;
+  readonly running: RunningJobs;
 }
 
 /** The fewest jobs before the trouble that allow a comparison. */
@@ -67,18 +67,21 @@ interface Trend {
 }
 
 /** A group's trouble in the readings of all its partitions. */
-interface Trouble extends Period {
-  readonly readings: readonly Reading[];
-  readonly running: Running;
+interface Trouble extends ReadingPeriod {
+  readonly readings: readonly WorkReading[];
+  readonly running: RunningJobs;
 }
 
 /**
  * Compares a group's trouble with the time before it. `since` is the start of a trouble that needs
  * no backlog, such as a job that hangs. Undefined if nothing is known of the time before.
  */
-export function whatChanged(parts: readonly Work[], since?: number): Changes | undefined {
+export function detectChanges(
+  parts: readonly PartitionWork[],
+  since?: number,
+): Changes | undefined {
   const readings = mergeSeries(parts.map((part) => part.readings));
-  const sum = (field: keyof Running) => sumOf(parts, (part) => part.running[field]);
+  const sum = (field: keyof RunningJobs) => sumOf(parts, (part) => part.running[field]);
   const running = { count: sum('count'), ageMs: sum('ageMs') };
   const present = readings.at(-1);
   if (present === undefined) {
@@ -86,7 +89,9 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
   }
 
   const period =
-    since === undefined ? pileUp(readings) : { from: readingAt(readings, since), to: present };
+    since === undefined
+      ? backlogGrowthPeriod(readings)
+      : { from: readingAt(readings, since), to: present };
   if (period === undefined || period.to.at <= period.from.at) {
     return undefined;
   }
@@ -100,20 +105,20 @@ export function whatChanged(parts: readonly Work[], since?: number): Changes | u
 /** Compares a trouble with the time before the backlog was last small, if that is known. */
 function changesOf(
   trouble: Trouble,
-  compareWith: (trouble: Trouble, end: Reading) => Changes | undefined,
+  compareWith: (trouble: Trouble, end: WorkReading) => Changes | undefined,
 ): Changes | undefined {
   const { readings, from } = trouble;
-  const end = lastSmall(readings, from);
+  const end = lastSmallBacklog(readings, from);
   if (end === undefined) {
     return changesOnBacklog(trouble);
   }
   const hasStood =
-    end !== from && calmBefore(readings, from).from.ready >= standingShare * from.ready;
+    end !== from && baselineBefore(readings, from).from.ready >= standingShare * from.ready;
   return (hasStood ? changesOnBacklog(trouble) : undefined) ?? compareWith(trouble, end);
 }
 
 /** Searches further back than `end` if the minutes before it were not usual. */
-function compareWithUsual(trouble: Trouble, end: Reading): Changes | undefined {
+function compareWithUsual(trouble: Trouble, end: WorkReading): Changes | undefined {
   const { readings } = trouble;
   const changes = compare(trouble, end);
   if (changes === undefined) {
@@ -133,7 +138,7 @@ const hasChange = (changes: Changes | undefined): boolean =>
   changeDates.some((name) => changes?.[name]);
 
 /** The run time and the workers of the latest jobs. They need no time before the trouble. */
-export function presentStats(parts: readonly Work[]): Partial<Changes> {
+export function presentStats(parts: readonly PartitionWork[]): Partial<Changes> {
   const readings = mergeSeries(parts.map((part) => part.readings));
   if (readings.length < 2) {
     return { jobsAfter: 0, workersAfter: undefined };
@@ -164,9 +169,9 @@ function changesOnBacklog(trouble: Trouble): Changes | undefined {
 }
 
 /** Compares a trouble, which began after `start`, with the period that ends at `end`. */
-function compare(trouble: Trouble, end: Reading, start = end): Changes | undefined {
+function compare(trouble: Trouble, end: WorkReading, start = end): Changes | undefined {
   const { readings, running } = trouble;
-  const calm = calmBefore(readings, end);
+  const calm = baselineBefore(readings, end);
   const before = workBetween(calm.from, calm.to);
   if (before.finished < jobsBeforeMin) {
     return undefined;
@@ -178,8 +183,8 @@ function compare(trouble: Trouble, end: Reading, start = end): Changes | undefin
   if (latest.from.at > trouble.from.at) {
     periods.push(latest);
   }
-  const runningIn = ({ to }: Period) => (to === present ? running : { count: 0, ageMs: 0 });
-  const arrivals = arrivalTrend(before, trouble, swingOf(readings, calm));
+  const runningIn = ({ to }: ReadingPeriod) => (to === present ? running : { count: 0, ageMs: 0 });
+  const arrivals = arrivalTrend(before, trouble, backlogSwingOf(readings, calm));
   const runTime = clearest(
     periods.map((period) => runTimeTrend(before, period, runningIn(period))),
   );
@@ -208,7 +213,7 @@ function compare(trouble: Trouble, end: Reading, start = end): Changes | undefin
 
 const rounded = (value: number): number => Number(value.toPrecision(3));
 
-function arrivalRate(from: Reading, to: Reading): number {
+function arrivalRate(from: WorkReading, to: WorkReading): number {
   const { arrived, at: ms } = workBetween(from, to);
   return (1_000 * arrived) / ms;
 }
@@ -254,12 +259,12 @@ function clearest(trends: readonly Trend[]): Trend {
  * The reading before a pile-up, if arrivals had already risen after it. A flood seldom begins at a
  * reading, and its first messages would otherwise count as the usual arrivals.
  */
-function startOfRise(readings: readonly Reading[], start: Reading): Reading {
+function startOfRise(readings: readonly WorkReading[], start: WorkReading): WorkReading {
   const previous = readings[readings.indexOf(start) - 1];
   if (previous === undefined) {
     return start;
   }
-  const calm = calmBefore(readings, previous);
+  const calm = baselineBefore(readings, previous);
   const before = workBetween(calm.from, calm.to);
   if (before.finished < jobsBeforeMin) {
     return start;
@@ -267,7 +272,7 @@ function startOfRise(readings: readonly Reading[], start: Reading): Reading {
   const { changedAt } = arrivalTrend(
     before,
     { from: previous, to: start },
-    swingOf(readings, calm),
+    backlogSwingOf(readings, calm),
   );
   return changedAt === undefined ? start : previous;
 }
@@ -285,7 +290,7 @@ function excessOf(count: number, otherCount: number, share: number): number {
  * Arrivals rose if there are more than chance explains, and more than the bursts that the queue had
  * before.
  */
-function arrivalTrend(before: Reading, { from, to }: Period, usualBurst: number): Trend {
+function arrivalTrend(before: WorkReading, { from, to }: ReadingPeriod, usualBurst: number): Trend {
   const after = workBetween(from, to);
   const expected = (before.arrived * after.at) / before.at;
   // Messages that come in batches vary more by chance.
@@ -297,7 +302,7 @@ function arrivalTrend(before: Reading, { from, to }: Period, usualBurst: number)
     after.arrived >= factorMin.arrivals * expected &&
     after.arrived - expected > 2 * usualBurst &&
     excess >= deviationsMin;
-  const perSecond = ({ arrived, at }: Reading) => (1000 * arrived) / at;
+  const perSecond = ({ arrived, at }: WorkReading) => (1000 * arrived) / at;
   return {
     before: perSecond(before),
     after: perSecond(after),
@@ -310,7 +315,11 @@ function arrivalTrend(before: Reading, { from, to }: Period, usualBurst: number)
  * prove nothing: in a backlog, a worker with prefetch or SQS batches holds messages that it has not
  * begun.
  */
-function runTimeTrend(before: Reading, { from, to }: Period, running: Running): Trend {
+function runTimeTrend(
+  before: WorkReading,
+  { from, to }: ReadingPeriod,
+  running: RunningJobs,
+): Trend {
   const after = workBetween(from, to);
   const jobs = after.finished + running.count;
   const meanBefore = before.runMs / before.finished;
@@ -335,7 +344,7 @@ function runTimeTrend(before: Reading, { from, to }: Period, running: Running): 
   };
 }
 
-function workerTrend(before: Reading, { from, to }: Period): Trend {
+function workerTrend(before: WorkReading, { from, to }: ReadingPeriod): Trend {
   const meanBefore = before.workerMs / before.at;
   const meanAfter = (to.workerMs - from.workerMs) / (to.at - from.at);
   const hasFallen =

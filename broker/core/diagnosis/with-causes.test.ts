@@ -4,16 +4,16 @@ import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { finishAtOnce } from '../../../proto/steps.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import { AttemptRecord } from './attempt-record.ts';
-import { mergeWorkers } from './merge-workers.ts';
+import { AttemptHistory } from './attempt-record.ts';
+import { mergeWorkerReports } from './merge-workers.ts';
 import { findUnhealthyWorkers } from './sick-workers.ts';
-import { withCauses } from './with-causes.ts';
+import { withFailureCauses } from './with-causes.ts';
 
 const trait = { search: 'json.tenant:acme', failed: 9, acked: 0, sentence: '' };
 
 /** Three workers that take turns. */
 class Queue {
-  readonly #record = new AttemptRecord();
+  readonly #record = new AttemptHistory();
   #attempt = 0;
 
   /** Runs new jobs, or the job at `offset` again. */
@@ -44,10 +44,10 @@ class Queue {
    * The cause of the dead letters with this error. A comparison has found that they share `shared`.
    */
   cause(error: string, shared: FailureCause['shared'] = []): FailureCause {
-    const record = mergeWorkers([this.#record.report(1, [], this.#attempt)]);
+    const record = mergeWorkerReports([this.#record.report(1, [], this.#attempt)]);
     const dead = [{ id: causeIdOf(error), error, shared, workers: [] } as unknown as FailureCause];
     const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
-    const reasons = withCauses(
+    const reasons = withFailureCauses(
       [reason],
       { dead, retrying: [] },
       finishAtOnce(findUnhealthyWorkers(record, this.#attempt)),

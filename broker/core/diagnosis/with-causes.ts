@@ -23,7 +23,7 @@ const isFailing = ({ workers }: Pick<WorkerProblem, 'workers'>): boolean =>
   workers.some((worker) => worker.isFailing);
 
 /** Adds the unhealthy workers to a cause, and the evidence that its messages would succeed now. */
-export function withAttempts(
+export function withWorkerEvidence(
   cause: FailureCause,
   state: FailedState,
   unhealthy: readonly WorkerProblem[],
@@ -42,7 +42,10 @@ export function withAttempts(
 }
 
 /** Says in a cause's sentence where its dead letters are now. */
-export function withTarget(cause: FailureCause, { facts: { deadTo } }: Reason): FailureCause {
+export function withDeadLetterTarget(
+  cause: FailureCause,
+  { facts: { deadTo } }: Reason,
+): FailureCause {
   return deadTo
     ? {
         ...cause,
@@ -58,14 +61,14 @@ export function withTarget(cause: FailureCause, { facts: { deadTo } }: Reason): 
  * Adds the causes to the reasons `failing` and `dead_letters`. An unhealthy worker is a reason even
  * if no message waits, because the other workers may take its messages at once.
  */
-export function withCauses(
+export function withFailureCauses(
   reasons: readonly Reason[],
   found: CausesByState,
   unhealthy: readonly WorkerProblem[],
   record: MergedWorkers,
 ): Reason[] {
   const causesOf = (state: FailedState) =>
-    found[state].map((cause) => withAttempts(cause, state, unhealthy, record));
+    found[state].map((cause) => withWorkerEvidence(cause, state, unhealthy, record));
   const listed = [...found.dead, ...found.retrying];
   const problemGroups = [
     ...Map.groupBy(unhealthy.filter(isFailing), ({ workers }) => workers[0]!.name).values(),
@@ -77,7 +80,10 @@ export function withCauses(
   const retrying = [...causesOf('retrying'), ...unlisted.map(causeWithoutMessages)];
   const all = reasons.map((reason) => {
     if (reason.cause === 'dead_letters') {
-      return { ...reason, causes: causesOf('dead').map((cause) => withTarget(cause, reason)) };
+      return {
+        ...reason,
+        causes: causesOf('dead').map((cause) => withDeadLetterTarget(cause, reason)),
+      };
     }
     if (reason.cause === 'failing') {
       return { ...reason, causes: retrying.length > 0 ? retrying : unlistedError(reason, listed) };

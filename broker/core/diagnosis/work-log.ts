@@ -6,13 +6,13 @@ import {
   emptyReading,
   type PackedReadings,
   packReading,
-  type Reading,
   ReadingSeries,
+  type WorkReading,
 } from './reading-series.ts';
-import type { Running, Work } from './what-changed.ts';
+import type { PartitionWork, RunningJobs } from './what-changed.ts';
 
 /** The present state of a group. A dispatcher has it. */
-export interface GroupState {
+export interface GroupWorkState {
   readonly ready: number;
   readonly waiters: { readonly size: number; values(): Iterable<WorkerIdentity> };
   readonly leases: { readonly size: number; values(): Iterable<RunningJob> };
@@ -42,9 +42,9 @@ const betweenPollsMs = 5_000;
 const returnMs = 30_000;
 
 /** Counts the work and the workers of one group, and records the totals in a series of readings. */
-export class WorkLog {
+export class WorkTracker {
   /** The running totals. Their time, backlog and workers are those of the last reading. */
-  readonly totals: Reading;
+  readonly totals: WorkReading;
   readonly leaseCounts = new LeaseCounts();
   readonly #series = new ReadingSeries();
   readonly #workers = new Map<string, Worker>();
@@ -68,7 +68,7 @@ export class WorkLog {
    * Adds a reading. A silent worker counts while it holds a lease, because it may run a long job.
    * If that lease runs out, the worker has been gone since its last call.
    */
-  record(state: GroupState, now: number): void {
+  record(state: GroupWorkState, now: number): void {
     if (now <= this.totals.at) {
       return;
     }
@@ -78,14 +78,14 @@ export class WorkLog {
   }
 
   /** The readings, of which the last is the present. */
-  readings(state: GroupState, now: number): PackedReadings {
+  readings(state: GroupWorkState, now: number): PackedReadings {
     const { packed } = this.#series;
     return now > this.totals.at
       ? [...packed, ...packReading(this.#present(state, now))]
       : [...packed];
   }
 
-  work(state: GroupState, now: number): Work {
+  work(state: GroupWorkState, now: number): PartitionWork {
     return { readings: this.readings(state, now), running: this.#running(state, now) };
   }
 
@@ -93,7 +93,7 @@ export class WorkLog {
    * The running jobs. A job's age counts until its worker's last call, so the jobs of a killed
    * worker do not look slow.
    */
-  #running({ leases }: GroupState, now: number): Running {
+  #running({ leases }: GroupWorkState, now: number): RunningJobs {
     const running = { count: 0, ageMs: 0 };
     for (const lease of leases.values()) {
       const lastSeenAt = lease.outlivesNode ? this.#find(lease)?.lastSeenAt : now;
@@ -106,12 +106,12 @@ export class WorkLog {
     return running;
   }
 
-  #present({ ready }: GroupState, now: number): Reading {
+  #present({ ready }: GroupWorkState, now: number): WorkReading {
     const { at, workerMs } = this.totals;
     return { ...this.totals, at: now, ready, workerMs: workerMs + this.#workers.size * (now - at) };
   }
 
-  #dropGoneWorkers({ waiters, leases }: GroupState, now: number): void {
+  #dropGoneWorkers({ waiters, leases }: GroupWorkState, now: number): void {
     for (const worker of this.#workers.values()) {
       worker.isHolder = false;
     }

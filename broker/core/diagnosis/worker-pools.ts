@@ -7,7 +7,7 @@ import {
 } from '../../../proto/diagnosis/worker-name.ts';
 
 /** One worker, or several that have a name, a host or the start of either in common. */
-export interface Pool<Worker> {
+export interface WorkerPool<Worker> {
   readonly name: string;
   readonly members: ReadonlySet<Worker>;
 }
@@ -22,7 +22,7 @@ const prefixesMax = 6;
  */
 export function poolsOf<Worker extends WorkerIdentity & { readonly isConnected?: boolean }>(
   workers: readonly Worker[],
-): Pool<Worker>[] {
+): WorkerPool<Worker>[] {
   const byName = Map.groupBy(workers, workerLabel);
   const labelOf = (worker: Worker) => {
     const name = workerLabel(worker);
@@ -73,12 +73,12 @@ const prefixesOf = (name: string): string[] =>
   );
 
 /** The fewest pools that together have exactly these workers. */
-export function coverOf<Worker>(
+export function coveringPools<Worker>(
   workers: ReadonlySet<Worker>,
-  pools: readonly Pool<Worker>[],
-): Pool<Worker>[] {
+  pools: readonly WorkerPool<Worker>[],
+): WorkerPool<Worker>[] {
   const left = new Set(workers);
-  const cover: Pool<Worker>[] = [];
+  const cover: WorkerPool<Worker>[] = [];
   for (const pool of pools.toSorted((a, b) => b.members.size - a.members.size)) {
     if (![...pool.members].every((worker) => left.has(worker))) {
       continue;

@@ -8,7 +8,7 @@ const halfLifeMs = 30_000;
  * A histogram of the times from send to ack. Recent acks count most: the weight of an ack halves
  * every 30 s.
  */
-export class AckTimes {
+export class AckLatencyHistogram {
   readonly weights: number[] = [];
   #halvedAt = 0;
 

@@ -5,8 +5,8 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import { routesMatching } from '../routing/filter-trie.ts';
 import type { BacklogReader } from './backlog-reader.ts';
-import type { Waiter } from './lease.ts';
-import type { Candidate } from './offset-window.ts';
+import type { WaitingConsumer } from './lease.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
 
 /** An audience that has not asked for messages for this long is forgotten. */
 const unusedMs = 60_000;
@@ -79,7 +79,7 @@ export class Audiences {
    * Yields the audiences of these consumers round robin. Each goes to the end of the line when it
    * is yielded.
    */
-  *roundRobin(waiters: Iterable<Waiter>, now: number): Generator<Audience> {
+  *roundRobin(waiters: Iterable<WaitingConsumer>, now: number): Generator<Audience> {
     // A change of the routes may give an audience a message that it has skipped.
     if (this.#routes !== this.#group.definition.routes) {
       this.clear();
@@ -118,7 +118,7 @@ export class Audiences {
     }
   }
 
-  putBack(candidate: Candidate): void {
+  putBack(candidate: DeliveryCandidate): void {
     for (const reader of this.readers) {
       reader.putBack(candidate);
     }

@@ -1,7 +1,7 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { passedOverMax } from '../groups/delivery-lane.ts';
-import type { KnownOffsets, OffsetRun } from '../groups/known-offsets.ts';
-import { type Candidate, OffsetWindow } from './offset-window.ts';
+import type { OffsetIndex, OffsetRun } from '../groups/known-offsets.ts';
+import { type DeliveryCandidate, OffsetWindow } from './offset-window.ts';
 
 /** The most message offsets that one read of the message index returns. */
 export const scanLimit = 1_000;
@@ -12,13 +12,13 @@ export const scanLimit = 1_000;
  */
 export class BacklogReader {
   readonly #group: DeliveryGroup;
-  readonly #knownOffsets: KnownOffsets;
+  readonly #offsetIndex: OffsetIndex;
   readonly #skips: (offset: number) => boolean;
-  // Every message below this offset has ended, was picked or skipped, is in an exception set or is
+  // Every message below this offset has ended, was picked or skipped, is in a state table or is
   // in `#released`.
   #position: number;
   #returnedFrom = 0;
-  readonly #released: Candidate[] = [];
+  readonly #released: DeliveryCandidate[] = [];
   readonly #window = new OffsetWindow();
   /**
    * Where the stored index of message offsets ended when its scan began. The scan may miss blocks
@@ -27,13 +27,9 @@ export class BacklogReader {
   #scanEnd = 0;
 
   /** Creates a reader of a group's backlog. `skips` leaves out messages, such as leased ones. */
-  constructor(
-    group: DeliveryGroup,
-    knownOffsets: KnownOffsets,
-    skips: (offset: number) => boolean,
-  ) {
+  constructor(group: DeliveryGroup, offsetIndex: OffsetIndex, skips: (offset: number) => boolean) {
     this.#group = group;
-    this.#knownOffsets = knownOffsets;
+    this.#offsetIndex = offsetIndex;
     this.#skips = skips;
     this.#position = group.cursor;
   }
@@ -46,7 +42,7 @@ export class BacklogReader {
    * Adds requeued messages to the batch `picked`, up to a length of `wanted`. Never overtakes a
    * running seek.
    */
-  pickReturned(picked: Candidate[], wanted: number): void {
+  pickReturned(picked: DeliveryCandidate[], wanted: number): void {
     const { returned, seek } = this.#group;
     const first = returned.indexFrom(this.#returnedFrom);
     for (let i = first; i < returned.count && picked.length < wanted; i++) {
@@ -67,7 +63,7 @@ export class BacklogReader {
    */
   pickReturnedExcept(
     passesOver: (offset: number) => boolean,
-    picked: Candidate[],
+    picked: DeliveryCandidate[],
     wanted: number,
   ): void {
     const { returned, seek } = this.#group;
@@ -88,7 +84,7 @@ export class BacklogReader {
    * Fills the batch `picked` from the ordinary backlog, up to a length of `wanted`, and sorts it by
    * offset. Returns 'stored' if the next message offsets must first be read from the store.
    */
-  pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
+  pickInOrder(picked: DeliveryCandidate[], wanted: number): 'stored' | undefined {
     this.#pickReleased(picked, wanted);
     const isMixed = picked.length > 0;
     const rest = this.#pickNew(picked, wanted);
@@ -103,7 +99,7 @@ export class BacklogReader {
    * read from.
    */
   beginScan(): number {
-    this.#scanEnd = this.#knownOffsets.storedUntil(this.#group.id);
+    this.#scanEnd = this.#offsetIndex.storedUntil(this.#group.id);
     return this.#window.left > 0 ? this.#window.end : this.#position;
   }
 
@@ -125,7 +121,7 @@ export class BacklogReader {
   /**
    * Returns a message that was picked for delivery to the backlog, so that it can be picked again.
    */
-  putBack({ offset, from }: Candidate): void {
+  putBack({ offset, from }: DeliveryCandidate): void {
     if (this.#group.returned.has(offset)) {
       this.returned(offset);
     } else if (offset < this.#position && this.#group.isWaitingInOrder(offset)) {
@@ -136,7 +132,7 @@ export class BacklogReader {
     }
   }
 
-  #pickReleased(picked: Candidate[], wanted: number): void {
+  #pickReleased(picked: DeliveryCandidate[], wanted: number): void {
     let scanned = 0;
     for (const candidate of this.#released) {
       if (picked.length >= wanted) {
@@ -150,11 +146,11 @@ export class BacklogReader {
     this.#released.splice(0, scanned);
   }
 
-  #pickNew(picked: Candidate[], wanted: number): 'stored' | undefined {
+  #pickNew(picked: DeliveryCandidate[], wanted: number): 'stored' | undefined {
     while (picked.length < wanted) {
       if (this.#window.left === 0) {
         this.#skipSettled();
-        const next = this.#knownOffsets.after(this.#group.id, this.#position, scanLimit);
+        const next = this.#offsetIndex.after(this.#group.id, this.#position, scanLimit);
         if (next === 'stored' || next === undefined) {
           return next;
         }
@@ -175,7 +171,7 @@ export class BacklogReader {
     if (this.#window.left >= wanted) {
       return false;
     }
-    return this.#window.end < this.#knownOffsets.storedUntil(this.#group.id);
+    return this.#window.end < this.#offsetIndex.storedUntil(this.#group.id);
   }
 
   #skipSettled(): void {
@@ -184,7 +180,7 @@ export class BacklogReader {
     this.#position = settled.endOfIntervalAt(position) ?? position;
   }
 
-  #takeFromWindow(picked: Candidate[], wanted: number): void {
+  #takeFromWindow(picked: DeliveryCandidate[], wanted: number): void {
     while (picked.length < wanted) {
       const candidate = this.#window.take();
       if (candidate === undefined) {
@@ -197,7 +193,7 @@ export class BacklogReader {
     }
   }
 
-  #isWanted({ offset }: Candidate): boolean {
+  #isWanted({ offset }: DeliveryCandidate): boolean {
     return this.#group.isWaitingInOrder(offset) && !this.#skips(offset);
   }
 }

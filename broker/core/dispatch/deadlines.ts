@@ -4,7 +4,7 @@ import { BusyMap } from '../../../proto/busy-map.ts';
  * Items with a deadline, in buckets of `bucketMs`. Adding and removing take constant time. An item
  * becomes due up to one bucket late, never early.
  */
-export class Deadlines<T> {
+export class DeadlineBuckets<T> {
   readonly #buckets = new BusyMap<number, Set<T>>();
   readonly #bucketMs: number;
   #earliest = Number.POSITIVE_INFINITY;

@@ -11,7 +11,7 @@ import { wholeGroup } from './holds.ts';
 import type { LeaseTable } from './lease-table.ts';
 
 /** A group with its running jobs. */
-export interface Limited {
+export interface GroupWithLeases {
   readonly group: DeliveryGroup;
   readonly leases: LeaseTable;
   readonly isCheckingTokens?: boolean;
@@ -27,16 +27,16 @@ interface GroupLimit {
   /** Undefined for a limit that lasts only a moment, and so explains no wait. */
   readonly name: Limit | undefined;
   /** The number of messages that the limit allows now. */
-  capacity(limited: Limited, context: LimitContext): number;
+  capacity(limited: GroupWithLeases, context: LimitContext): number;
 }
 
 /** A limit on the messages of each key. Messages of other keys pass. */
 interface KeyLimit {
   readonly name: Limit;
   /** The number of messages that the limit allows a key now. */
-  capacityOfKey(limited: Limited, context: LimitContext, key: number): number;
+  capacityOfKey(limited: GroupWithLeases, context: LimitContext, key: number): number;
   /** The number of ready messages that the limit keeps back. */
-  keptBack(limited: Limited, context: LimitContext): number;
+  keptBack(limited: GroupWithLeases, context: LimitContext): number;
 }
 
 /** A count of the messages beyond `maxLeasedPerKey` checks this many keys. */
@@ -106,7 +106,7 @@ const keyLimitsOfPassing = keyLimits.filter(({ name }) => name !== 'hold');
 
 /** The number of messages that the limits of a group allow now. */
 export function groupCapacity(
-  limited: Limited,
+  limited: GroupWithLeases,
   context: LimitContext,
   passesHolds = false,
 ): number {
@@ -119,7 +119,7 @@ export function groupCapacity(
 
 /** The number of messages that the limits of a key allow now. */
 export function keyCapacity(
-  limited: Limited,
+  limited: GroupWithLeases,
   context: LimitContext,
   key: number,
   passesHolds = false,
@@ -134,13 +134,13 @@ export function keyCapacity(
 export const maxLeasedOf = ({ definition }: DeliveryGroup): number =>
   definition.maxLeased ?? limits.leasedMax;
 
-function isHeld({ group }: Limited, context: LimitContext, key: number): boolean {
+function isHeld({ group }: GroupWithLeases, context: LimitContext, key: number): boolean {
   const { rateLimits, justHeld, now } = context;
   return rateLimits.holds.has(group.id, key, now) || justHeld?.has(key) === true;
 }
 
 /** The keys that have more ready messages than `maxLeasedPerKey` allows now, apart from held keys. */
-export function keysOverLimit(limited: Limited, context: LimitContext) {
+export function keysOverLimit(limited: GroupWithLeases, context: LimitContext) {
   const { group, leases } = limited;
   if (group.definition.maxLeasedPerKey === undefined || group.index === undefined) {
     return [];
@@ -153,7 +153,7 @@ export function keysOverLimit(limited: Limited, context: LimitContext) {
 }
 
 /** The number of ready messages that workers have put on hold. */
-export function heldCount(limited: Limited, context: LimitContext): number {
+export function heldCount(limited: GroupWithLeases, context: LimitContext): number {
   const { group, leases } = limited;
   if (isHeld(limited, context, wholeGroup)) {
     return readyCount(group, leases);

@@ -2,11 +2,11 @@
 // `DispatchContext`, and returns the actions that `partition/delivering.ts` then performs.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaseContext } from './grant-lease.ts';
-import type { HeadCheck } from './head-check.ts';
-import type { EndingMessage, Grant, Waiter } from './lease.ts';
+import type { ExpiryScan } from './head-check.ts';
+import type { EndingMessage, LeaseGrant, WaitingConsumer } from './lease.ts';
 import type { RateLimits } from './rate-limits.ts';
-import type { RuleTest } from './rule-test.ts';
-import type { StagedGate } from './staged-gate.ts';
+import type { RuleMatchRequest } from './rule-test.ts';
+import type { AdmissionGate } from './staged-gate.ts';
 
 /** The state of a partition's leader that delivery depends on. */
 export interface DispatchContext extends LeaseContext {
@@ -20,7 +20,7 @@ export interface DispatchContext extends LeaseContext {
   };
   readonly rateLimits: RateLimits;
   /** The gates of the groups that have a rule of postponement, by group id. */
-  readonly gates: ReadonlyMap<number, StagedGate>;
+  readonly gates: ReadonlyMap<number, AdmissionGate>;
 }
 
 /** Something that the leader must do for a dispatcher's group. */
@@ -32,12 +32,16 @@ export type DispatchAction =
       readonly type: 'read';
       readonly offsets: readonly number[];
       readonly inOrder: boolean;
-      readonly test: RuleTest | undefined;
+      readonly test: RuleMatchRequest | undefined;
     }
   /** Ends a receive, with or without messages. */
-  | { readonly type: 'answer'; readonly waiter: Waiter; readonly grants: readonly Grant[] }
+  | {
+      readonly type: 'answer';
+      readonly waiter: WaitingConsumer;
+      readonly grants: readonly LeaseGrant[];
+    }
   /** Ends a receive whose consumer may ask again when it has reserved `neededBytes`. */
-  | { readonly type: 'sendAway'; readonly waiter: Waiter; readonly neededBytes: number }
+  | { readonly type: 'sendAway'; readonly waiter: WaitingConsumer; readonly neededBytes: number }
   /** Tries to deliver again at this time. */
   | { readonly type: 'pumpAt'; readonly at: number }
   /** Drops or dead-letters messages whose time to live is over. */
@@ -45,6 +49,6 @@ export type DispatchAction =
   /** Removes a requeued offset that has no message of the group (miscounts.ts). */
   | { readonly type: 'forgetPhantom'; readonly offset: number }
   /** Schedules the next expiry check, after this one has ended. */
-  | { readonly type: 'headChecked'; readonly check: HeadCheck };
+  | { readonly type: 'headChecked'; readonly check: ExpiryScan };
 
-export type Act = (action: DispatchAction) => void;
+export type ActionSink = (action: DispatchAction) => void;

@@ -1,15 +1,15 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Choice } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import { messageSize } from '../groups/group-fold.ts';
-import { lastTakenBack } from '../groups/taken-back.ts';
-import type { Grant, Lease, Waiter } from './lease.ts';
+import { lastReclaimedAttempt } from '../groups/taken-back.ts';
+import type { Lease, LeaseGrant, WaitingConsumer } from './lease.ts';
 import { type LeaseCounter, leaseNonce } from './lease-nonce.ts';
 import type { LeaseTable } from './lease-table.ts';
 
 /** A message that was picked for delivery and read. */
-export interface Taken {
-  readonly candidate: Choice;
+export interface PickedMessage {
+  readonly candidate: ChosenMessage;
   readonly message: IMessage;
   readonly publishedAt: number;
 }
@@ -19,7 +19,7 @@ export interface LeaseContext {
   readonly leaderEpoch: number;
   readonly now: number;
   readonly leaseCounter: LeaseCounter;
-  readonly lastEnds: {
+  readonly failureStreaks: {
     /** Records a redelivery, and returns how often in a row the message's lease ran out. */
     redelivered(lease: Lease): number;
     wasTemporaryNack(message: Pick<Lease, 'group' | 'offset'>): boolean;
@@ -34,10 +34,10 @@ interface LeasedGroup {
 /** Starts the lease of a message for a consumer. */
 export function grantLease(
   { group, leases }: LeasedGroup,
-  taken: Taken,
-  waiter: Waiter,
+  taken: PickedMessage,
+  waiter: WaitingConsumer,
   context: LeaseContext,
-): Grant {
+): LeaseGrant {
   const { candidate, message, publishedAt } = taken;
   const { now } = context;
   const { offset, from } = candidate;
@@ -67,9 +67,10 @@ export function grantLease(
   group.index?.order.main.delivered(candidate);
 
   const isAlone =
-    returned !== undefined && mustBeAlone(group, lease, context.lastEnds.redelivered(lease));
+    returned !== undefined && mustBeAlone(group, lease, context.failureStreaks.redelivered(lease));
   const revivedAt = group.revivedAt(offset);
-  const takenBack = returned === undefined ? 0 : lastTakenBack(group.takenBack, offset);
+  const takenBack =
+    returned === undefined ? 0 : lastReclaimedAttempt(group.takeBackOutcome, offset);
 
   const grant = { lease, message, publishedAt };
   if (!isAlone && revivedAt === 0 && takenBack === 0) {

@@ -1,23 +1,23 @@
 import { BusyMap } from '../../../proto/busy-map.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Choice } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import { type DataPartitionState, messageSize } from '../groups/group-fold.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import { groupCapacity, keyCapacity } from './delivery-limits.ts';
-import type { Act, DispatchAction, DispatchContext } from './dispatch-step.ts';
-import { grantLease, type Taken } from './grant-lease.ts';
-import { HeadCheck } from './head-check.ts';
-import type { EndingMessage, Lease, Waiter } from './lease.ts';
+import type { ActionSink, DispatchAction, DispatchContext } from './dispatch-step.ts';
+import { grantLease, type PickedMessage } from './grant-lease.ts';
+import { ExpiryScan } from './head-check.ts';
+import type { EndingMessage, Lease, WaitingConsumer } from './lease.ts';
 import { LeaseTable } from './lease-table.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import { MessagePicker } from './message-picker.ts';
-import type { Candidate } from './offset-window.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
 import { expiredAmong, pairWithRows, type ReadRow } from './read-rows.ts';
-import { ruleTestOf } from './rule-test.ts';
+import { readyMatchRequestOf } from './rule-test.ts';
 import { ReceiveMemory } from './waiter-rooms.ts';
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
@@ -31,7 +31,7 @@ export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined):
  */
 type Reading =
   | { readonly type: 'scan'; readonly backlog: BacklogReader }
-  | { readonly type: 'delivery' | 'check'; readonly picked: readonly Choice[] };
+  | { readonly type: 'delivery' | 'check'; readonly picked: readonly ChosenMessage[] };
 
 const noActions: readonly DispatchAction[] = [];
 
@@ -55,7 +55,7 @@ export class GroupDispatcher {
    * committed.
    */
   readonly ending = new Set<number>();
-  readonly waiters = new BusyMap<number, Waiter>();
+  readonly waiters = new BusyMap<number, WaitingConsumer>();
   readonly receiveMemory: ReceiveMemory;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;
@@ -72,17 +72,17 @@ export class GroupDispatcher {
   #reading: Reading | undefined;
   /** The rule of postponement that the group had when the last read began. */
   #testedRule: PostponeRule | undefined;
-  #headCheck: HeadCheck | undefined;
+  #expiryScan: ExpiryScan | undefined;
   /** The actions of the running step. */
   #actions: DispatchAction[] | undefined;
 
   constructor(group: DeliveryGroup, state: DataPartitionState) {
-    const act: Act = (action) => this.#act(action);
+    const act: ActionSink = (action) => this.#act(action);
     this.group = group;
     this.leases = new LeaseTable(group);
     this.receiveMemory = new ReceiveMemory(this.waiters, act);
     this.#state = state;
-    this.#picker = new MessagePicker(this, state.knownOffsets, act);
+    this.#picker = new MessagePicker(this, state.offsetIndex, act);
   }
 
   get isIdle(): boolean {
@@ -96,7 +96,7 @@ export class GroupDispatcher {
   }
 
   get isCheckingHead(): boolean {
-    return this.#headCheck !== undefined;
+    return this.#expiryScan !== undefined;
   }
 
   get isReading(): boolean {
@@ -125,7 +125,7 @@ export class GroupDispatcher {
 
   /** Expires overdue messages at the head of the group, even if no consumer waits. */
   checkHead(context: DispatchContext): readonly DispatchAction[] {
-    this.#headCheck ??= new HeadCheck(this.group, this.#wholeBacklog());
+    this.#expiryScan ??= new ExpiryScan(this.group, this.#wholeBacklog());
     return this.pump(context);
   }
 
@@ -194,8 +194,8 @@ export class GroupDispatcher {
    */
   reset(): void {
     this.#picker.reset();
-    if (this.#headCheck !== undefined) {
-      this.#headCheck.backlog = this.#wholeBacklog();
+    if (this.#expiryScan !== undefined) {
+      this.#expiryScan.backlog = this.#wholeBacklog();
     }
   }
 
@@ -240,7 +240,7 @@ export class GroupDispatcher {
   /**
    * Starts reading the picked messages for which consumers have memory, and puts the others back.
    */
-  #readWithinMemory(picked: Choice[], inOrder: boolean, now: number): void {
+  #readWithinMemory(picked: ChosenMessage[], inOrder: boolean, now: number): void {
     if (!this.receiveMemory.isSmallRead(this.group, picked.length)) {
       const waiters = this.#picker.consumers(now);
       const count = this.receiveMemory.reserveForRead(this.group, waiters, picked.length, now);
@@ -257,7 +257,7 @@ export class GroupDispatcher {
 
   #read(
     type: 'delivery' | 'check',
-    picked: readonly Choice[],
+    picked: readonly ChosenMessage[],
     inOrder: boolean,
     now: number,
   ): void {
@@ -268,7 +268,7 @@ export class GroupDispatcher {
     }
 
     this.#testedRule = this.group.postponeRule;
-    const test = type === 'delivery' ? ruleTestOf(this.group, picked, now) : undefined;
+    const test = type === 'delivery' ? readyMatchRequestOf(this.group, picked, now) : undefined;
     this.#act({ type: 'read', offsets, inOrder, test });
   }
 
@@ -277,7 +277,11 @@ export class GroupDispatcher {
     this.#act({ type: 'scan', from: backlog.beginScan() });
   }
 
-  #deliver(picked: readonly Choice[], rows: readonly ReadRow[], context: DispatchContext): void {
+  #deliver(
+    picked: readonly ChosenMessage[],
+    rows: readonly ReadRow[],
+    context: DispatchContext,
+  ): void {
     const deliverable = picked.filter(({ offset }) => this.#picker.isDeliverable(offset));
     const free = this.#withoutPostponed(deliverable);
     if (this.#testedRule !== this.group.postponeRule && free.length > 0) {
@@ -311,7 +315,7 @@ export class GroupDispatcher {
   }
 
   /** Puts back the messages that a rule has taken over while they were read. */
-  #withoutPostponed(free: Choice[]): Choice[] {
+  #withoutPostponed(free: ChosenMessage[]): ChosenMessage[] {
     if (this.group.returned.postponed === 0) {
       return free;
     }
@@ -324,7 +328,10 @@ export class GroupDispatcher {
   }
 
   /** Puts back the messages whose key was held, or has got other leases, while they were read. */
-  #withinKeyLimits(taken: readonly Taken[], context: DispatchContext): readonly Taken[] {
+  #withinKeyLimits(
+    taken: readonly PickedMessage[],
+    context: DispatchContext,
+  ): readonly PickedMessage[] {
     const { maxLeasedPerKey, maxHoldMs } = this.group.definition;
     if (!maxLeasedPerKey && !maxHoldMs && !this.leases.cancelled) {
       return taken;
@@ -344,7 +351,7 @@ export class GroupDispatcher {
   }
 
   /** Shares the messages among the waiting consumers, and returns how many were delivered. */
-  #share(taken: readonly Taken[], context: DispatchContext): number {
+  #share(taken: readonly PickedMessage[], context: DispatchContext): number {
     const { now } = context;
     const allowed = taken.slice(0, groupCapacity(this, context, taken.every(passesHolds)));
     const sizes = allowed.map(({ message }) => messageSize(message));
@@ -365,13 +372,13 @@ export class GroupDispatcher {
     return given;
   }
 
-  #putBack(candidate: Candidate): void {
+  #putBack(candidate: DeliveryCandidate): void {
     const beingRead = this.#reading?.type === 'delivery' ? this.#reading.picked : undefined;
     this.#picker.putBack(candidate, beingRead);
   }
 
   #continueHeadCheck({ locks, now }: DispatchContext): void {
-    const check = this.#headCheck;
+    const check = this.#expiryScan;
     if (check === undefined || this.#reading !== undefined || locks.isShifting(this.group)) {
       return;
     }
@@ -388,11 +395,11 @@ export class GroupDispatcher {
 
   /** Expires the overdue messages among the rows that the expiry check has read. */
   #expireAtHead(
-    picked: readonly Choice[],
+    picked: readonly ChosenMessage[],
     rows: readonly ReadRow[],
     context: DispatchContext,
   ): void {
-    const check = this.#headCheck!;
+    const check = this.#expiryScan!;
     const free = picked.filter(
       ({ offset }) => this.#picker.isFree(offset) || this.#isFreeAndScheduled(offset),
     );
@@ -411,19 +418,17 @@ export class GroupDispatcher {
     );
   }
 
-  #endHeadCheck(check: HeadCheck): void {
-    this.#headCheck = undefined;
+  #endHeadCheck(check: ExpiryScan): void {
+    this.#expiryScan = undefined;
     this.#act({ type: 'headChecked', check });
   }
 
   #wholeBacklog(): BacklogReader {
-    return new BacklogReader(this.group, this.#state.knownOffsets, (offset) =>
-      this.isTaken(offset),
-    );
+    return new BacklogReader(this.group, this.#state.offsetIndex, (offset) => this.isTaken(offset));
   }
 
   /** Pairs picked messages with their rows, and removes the offsets that have no message. */
-  #pair(picked: readonly Choice[], rows: readonly ReadRow[]) {
+  #pair(picked: readonly ChosenMessage[], rows: readonly ReadRow[]) {
     const paired = pairWithRows(this.group, picked, rows);
     for (const offset of paired.phantoms) {
       this.ending.add(offset);
@@ -433,7 +438,7 @@ export class GroupDispatcher {
   }
 
   /** Expires the overdue messages and returns the others. */
-  #endOverdue(taken: readonly Taken[], context: DispatchContext): readonly Taken[] {
+  #endOverdue(taken: readonly PickedMessage[], context: DispatchContext): readonly PickedMessage[] {
     const neverExpires = this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty;
     if (neverExpires || context.locks.isLocked(this.group.id)) {
       return taken;
@@ -452,7 +457,7 @@ export class GroupDispatcher {
   }
 }
 
-const passesHolds = ({ candidate }: Taken): boolean => candidate.passesHolds === true;
+const passesHolds = ({ candidate }: PickedMessage): boolean => candidate.passesHolds === true;
 
 /** Whether these messages were picked by key or priority, so that their offsets need not ascend. */
-const isReordered = (picked: readonly Choice[]): boolean => picked[0]?.turn !== undefined;
+const isReordered = (picked: readonly ChosenMessage[]): boolean => picked[0]?.turn !== undefined;

@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { BacklogReader } from './backlog-reader.ts';
-import type { Candidate } from './offset-window.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
 
 /** How many of a group's oldest messages are read at a time to check them for expiry. */
 const headCheckRows = 100;
@@ -9,7 +9,7 @@ const headCheckRows = 100;
  * A running check for expired messages at the head of a group. It reads the scheduled messages,
  * then the requeued ones, and then the backlog, each up to the first message that has not expired.
  */
-export class HeadCheck {
+export class ExpiryScan {
   /**
    * The check's own reader of the backlog. Delivery has another, as it need not begin with the
    * oldest message.
@@ -31,7 +31,10 @@ export class HeadCheck {
    * Picks the next messages to read. `rest` is 'stored' if their offsets must first be read from
    * the store.
    */
-  pick(isTaken: (offset: number) => boolean): { picked: Candidate[]; rest: 'stored' | undefined } {
+  pick(isTaken: (offset: number) => boolean): {
+    picked: DeliveryCandidate[];
+    rest: 'stored' | undefined;
+  } {
     const picked = this.#at === 'scheduled' ? this.#pickScheduled(isTaken) : [];
     if (picked.length > 0) {
       return { picked, rest: undefined };
@@ -46,9 +49,9 @@ export class HeadCheck {
     };
   }
 
-  #pickScheduled(isTaken: (offset: number) => boolean): Candidate[] {
+  #pickScheduled(isTaken: (offset: number) => boolean): DeliveryCandidate[] {
     const { scheduled } = this.#group;
-    const picked: Candidate[] = [];
+    const picked: DeliveryCandidate[] = [];
     for (
       let i = scheduled.indexFrom(this.#scheduledFrom);
       i < scheduled.count && picked.length < headCheckRows;
@@ -64,7 +67,7 @@ export class HeadCheck {
   }
 
   /** Takes back the picked messages that a read has not reached. */
-  putBack(unread: readonly Candidate[]): void {
+  putBack(unread: readonly DeliveryCandidate[]): void {
     if (this.#at === 'scheduled') {
       this.#scheduledFrom = unread[0]?.offset ?? this.#scheduledFrom;
     } else {

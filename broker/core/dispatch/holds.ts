@@ -2,7 +2,7 @@ import { workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { HoldResult, HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Choice } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import type { Lease } from './lease.ts';
 
 /** Stands for a whole group in place of the hash of a key. */
@@ -11,7 +11,7 @@ export const wholeGroup = -1;
 const never = Number.POSITIVE_INFINITY;
 
 /** A message that passes a hold from the time `passesAt` on. */
-export interface PassingMessage extends Choice {
+export interface BypassMessage extends ChosenMessage {
   /** The hash of the message's key, or 0. */
   readonly key: number;
   readonly passesAt: number;
@@ -43,14 +43,14 @@ export interface Hold {
   /** The earliest known half life of a held message. Each nack forgets one that has passed. */
   halfLifeAt: number;
   /** The messages that pass now or before the next search, in the order of delivery. */
-  passing: readonly PassingMessage[];
+  passing: readonly BypassMessage[];
   /** Whether `passing` cannot list all such messages. The hold then ends at `halfLifeAt`. */
   isOverrun: boolean;
   /** When the held messages are next searched for passing ones. */
   searchAt: number;
 }
 
-export const endOf = ({ askedUntil, isOverrun, halfLifeAt }: Hold): number =>
+export const holdEndOf = ({ askedUntil, isOverrun, halfLifeAt }: Hold): number =>
   isOverrun ? Math.min(askedUntil, halfLifeAt) : askedUntil;
 
 /**
@@ -73,7 +73,7 @@ export class Holds {
 
   has(group: number, key: number, now: number): boolean {
     const hold = this.byGroup.get(group)?.get(key);
-    return hold !== undefined && now < endOf(hold);
+    return hold !== undefined && now < holdEndOf(hold);
   }
 
   /** The holds that cover a message: that of its group, and that of its key. */
@@ -140,8 +140,8 @@ export class Holds {
 
     holds.set(key, hold);
     this.byGroup.set(group.id, holds);
-    this.next = Math.min(this.next, hold.searchAt, endOf(hold));
-    return { heldMs: Math.max(1, Math.round(endOf(hold) - now)) };
+    this.next = Math.min(this.next, hold.searchAt, holdEndOf(hold));
+    return { heldMs: Math.max(1, Math.round(holdEndOf(hold) - now)) };
   }
 
   /** Forgets the nacks of a message's earlier leases, because this lease has failed. */

@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
-import type { Grant } from './lease.ts';
+import type { LeaseGrant } from './lease.ts';
 
 const limited = (maxLeasedPerKey: number, more = {}) =>
   new OneQueueLeader({ fairBy: 'key', maxLeasedPerKey, ...more });
 const withKeys = (keys: string) => [...keys].map((key) => ({ key: key === '-' ? '' : key }));
-const keysOf = (grants: readonly Grant[]) =>
+const keysOf = (grants: readonly LeaseGrant[]) =>
   grants
     .map(({ message }) => message.key || '-')
     .sort()

@@ -1,6 +1,6 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { LeaseClaim } from './lease-token.ts';
-import type { Candidate } from './offset-window.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
 
 /** The user who holds leases in a group, and the id of the service token used, if known. */
 export interface LeaseHolder {
@@ -62,7 +62,7 @@ export interface MemoryReservation {
 }
 
 /** A consumer whose receive waits for messages. */
-export interface Waiter extends LeaseHolder {
+export interface WaitingConsumer extends LeaseHolder {
   readonly id: number;
   readonly max: number;
   /** How long the consumer may hold each message. Undefined means the default of the group. */
@@ -86,7 +86,7 @@ export interface Waiter extends LeaseHolder {
 }
 
 /** A new lease with its message, as the consumer gets it. */
-export interface Grant {
+export interface LeaseGrant {
   readonly lease: Lease;
   readonly message: IMessage;
   readonly publishedAt: number;
@@ -105,7 +105,7 @@ export interface Grant {
  * A message's position and size, as needed to log that it was acked, expired, dropped or
  * dead-lettered.
  */
-export interface EndingMessage extends Candidate {
+export interface EndingMessage extends DeliveryCandidate {
   readonly size: number;
   /**
    * Whether the message is tracked individually (requeued, scheduled or dead) instead of by the

@@ -12,11 +12,11 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import {
+  type GroupWithLeases,
   groupLimits,
   keyCapacity,
   keyLimits,
   type LimitContext,
-  type Limited,
 } from './delivery-limits.ts';
 import { RateMeter, rateWindowMs } from './rate-meter.ts';
 
@@ -40,12 +40,12 @@ interface Met {
 }
 
 /** The limits that the consumers of a leader's groups have lately run into. */
-export class LimitWatch {
+export class BottleneckTracker {
   readonly #met = new WeakMap<DeliveryGroup, Met>();
   readonly #pollEndedAt = new WeakMap<DeliveryGroup, number>();
 
   /** Records after each step of delivery whether consumers are left waiting. */
-  stepped(limited: Limited, context: LimitContext, areWaiting: boolean): void {
+  stepped(limited: GroupWithLeases, context: LimitContext, areWaiting: boolean): void {
     const { group } = limited;
     const obstacle = areWaiting ? obstacleAfterPick(limited, context) : undefined;
     if (obstacle === this.#metBy(group)?.waiting?.obstacle) {
@@ -58,7 +58,7 @@ export class LimitWatch {
   }
 
   /** Records a receive whose time is up, and that has got fewer messages than it asked for. */
-  turnedAway(limited: Limited, context: LimitContext): void {
+  turnedAway(limited: GroupWithLeases, context: LimitContext): void {
     this.#pollEndedAt.set(limited.group, context.now);
 
     const obstacle = obstacleAfterPick(limited, context);
@@ -86,7 +86,7 @@ export class LimitWatch {
   }
 
   /** The limit that keeps a group's ready messages back. */
-  limitOf(limited: Limited, context: LimitContext): Limit {
+  limitOf(limited: GroupWithLeases, context: LimitContext): Limit {
     const { group, leases } = limited;
     if (readyCount(group, leases) === 0) {
       return 'workers';
@@ -152,7 +152,7 @@ function countWait(met: Met, now: number): void {
 }
 
 /** The obstacle of the ready messages that a pick has left, although consumers wanted them. */
-function obstacleAfterPick(limited: Limited, context: LimitContext): Obstacle | undefined {
+function obstacleAfterPick(limited: GroupWithLeases, context: LimitContext): Obstacle | undefined {
   const { group, leases } = limited;
   if (readyCount(group, leases) === 0) {
     return undefined;
@@ -166,7 +166,7 @@ function obstacleAfterPick(limited: Limited, context: LimitContext): Obstacle | 
 }
 
 /** Whether the limits of keys would let a consumer have some message now. */
-function hasFreeKey(limited: Limited, context: LimitContext): boolean {
+function hasFreeKey(limited: GroupWithLeases, context: LimitContext): boolean {
   const { group, leases } = limited;
   if (!usesKeys(group.definition) || group.index === undefined) {
     return true;
@@ -179,7 +179,7 @@ function hasFreeKey(limited: Limited, context: LimitContext): boolean {
 }
 
 /** The limit of keys that keeps back the most messages, if any does. */
-function largestKeyLimit(limited: Limited, context: LimitContext): Limit | undefined {
+function largestKeyLimit(limited: GroupWithLeases, context: LimitContext): Limit | undefined {
   const counts = keyLimits.map(({ name, keptBack }) => ({
     name,
     count: keptBack(limited, context),

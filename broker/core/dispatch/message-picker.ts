@@ -1,39 +1,39 @@
 import type { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Choice } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import type { DeliveryOrder } from '../groups/delivery-order.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
-import type { KnownOffsets } from '../groups/known-offsets.ts';
+import type { OffsetIndex } from '../groups/known-offsets.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader } from './backlog-reader.ts';
-import { groupCapacity, keyCapacity, type Limited } from './delivery-limits.ts';
-import type { Act, DispatchContext } from './dispatch-step.ts';
-import type { Taken } from './grant-lease.ts';
+import { type GroupWithLeases, groupCapacity, keyCapacity } from './delivery-limits.ts';
+import type { ActionSink, DispatchContext } from './dispatch-step.ts';
+import type { PickedMessage } from './grant-lease.ts';
 import { wholeGroup } from './holds.ts';
-import type { Waiter } from './lease.ts';
-import type { Candidate } from './offset-window.ts';
-import { PassingPick } from './passing-pick.ts';
-import type { StagedGate } from './staged-gate.ts';
+import type { WaitingConsumer } from './lease.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
+import { HoldBypassPicker } from './passing-pick.ts';
+import type { AdmissionGate } from './staged-gate.ts';
 import type { ReceiveMemory } from './waiter-rooms.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
-interface Served extends Limited {
-  readonly waiters: BusyMap<number, Waiter>;
+interface Served extends GroupWithLeases {
+  readonly waiters: BusyMap<number, WaitingConsumer>;
   readonly receiveMemory: ReceiveMemory;
   /** Whether a message is leased, or is about to end. */
   isTaken(offset: number): boolean;
 }
 
 /** The result of a pick: messages to read, or a backlog whose offsets must be read first. */
-export type Picked =
-  | { readonly type: 'messages'; readonly choices: Choice[]; readonly inOrder: boolean }
+export type PickResult =
+  | { readonly type: 'messages'; readonly choices: ChosenMessage[]; readonly inOrder: boolean }
   | { readonly type: 'scan'; readonly backlog: BacklogReader };
 
 type PassesOver = (offset: number) => boolean;
 
-const inAnyOrder = (choices: Choice[]): Picked | undefined =>
+const inAnyOrder = (choices: ChosenMessage[]): PickResult | undefined =>
   choices.length > 0 ? { type: 'messages', choices, inOrder: false } : undefined;
 
 /**
@@ -45,24 +45,24 @@ const inAnyOrder = (choices: Choice[]): Picked | undefined =>
 export class MessagePicker {
   readonly #served: Served;
   readonly #group: DeliveryGroup;
-  readonly #knownOffsets: KnownOffsets;
-  readonly #act: Act;
+  readonly #offsetIndex: OffsetIndex;
+  readonly #act: ActionSink;
   /**
    * Reads the messages that are delivered oldest first: all that are not delivered by key or
    * priority.
    */
   #backlog: BacklogReader;
   /** The gate that has admitted matches to the last pick, if one has. */
-  #gate: StagedGate | undefined;
+  #gate: AdmissionGate | undefined;
   /** Set once a `$share` group has routes. */
   #audiences: Audiences | undefined;
   /** The consumers for whom messages were picked last. Undefined stands for all. */
   #audience: Audience | undefined;
 
-  constructor(served: Served, knownOffsets: KnownOffsets, act: Act) {
+  constructor(served: Served, offsetIndex: OffsetIndex, act: ActionSink) {
     this.#served = served;
     this.#group = served.group;
-    this.#knownOffsets = knownOffsets;
+    this.#offsetIndex = offsetIndex;
     this.#act = act;
     this.#backlog = this.#restart();
   }
@@ -100,7 +100,7 @@ export class MessagePicker {
   }
 
   /** The waiting consumers of the present audience. */
-  consumers(now: number): Waiter[] {
+  consumers(now: number): WaitingConsumer[] {
     const all = this.#served.receiveMemory.served(now);
     const audience = this.#audience;
     return audience
@@ -109,13 +109,13 @@ export class MessagePicker {
   }
 
   /** The consumers that accept the messages of the last pick. */
-  receivers(now: number): Waiter[] {
+  receivers(now: number): WaitingConsumer[] {
     const consumers = this.consumers(now);
     return this.#gate ? consumers.filter(({ readyOnly }) => !readyOnly) : consumers;
   }
 
   /** Picks as many messages as the consumers want and the limits allow. */
-  pick(context: DispatchContext): Picked | undefined {
+  pick(context: DispatchContext): PickResult | undefined {
     const isHeld = context.rateLimits.holds.has(this.#group.id, wholeGroup, context.now);
     const wanted = Math.min(
       this.#demand(context.now),
@@ -149,17 +149,25 @@ export class MessagePicker {
     return Math.min(demand, limits.receiveMax);
   }
 
-  #passingPick(wanted: number, context: DispatchContext, passesOver?: PassesOver): PassingPick {
+  #passingPick(
+    wanted: number,
+    context: DispatchContext,
+    passesOver?: PassesOver,
+  ): HoldBypassPicker {
     const skips = (offset: number) => this.#isWithheld(offset) || Boolean(passesOver?.(offset));
-    return new PassingPick(this.#served, context, wanted, skips);
+    return new HoldBypassPicker(this.#served, context, wanted, skips);
   }
 
-  #pickReady(wanted: number, context: DispatchContext): Picked | undefined {
+  #pickReady(wanted: number, context: DispatchContext): PickResult | undefined {
     return this.#pickAsWished(context, (passesOver) => this.#pickNext(wanted, context, passesOver));
   }
 
   /** Picks messages, and among them as many staged ones as their rules allow. */
-  #pickUnderRules(gate: StagedGate, wanted: number, context: DispatchContext): Picked | undefined {
+  #pickUnderRules(
+    gate: AdmissionGate,
+    wanted: number,
+    context: DispatchContext,
+  ): PickResult | undefined {
     const consumers = this.consumers(context.now);
     const hasReadyOnly = consumers.some(({ readyOnly }) => readyOnly);
     const ready = hasReadyOnly ? this.#pickReady(wanted, context) : undefined;
@@ -189,7 +197,7 @@ export class MessagePicker {
     wanted: number,
     context: DispatchContext,
     passesOver?: PassesOver,
-  ): Picked | undefined {
+  ): PickResult | undefined {
     const hidden = this.#audience?.hiddenMatches;
     const admitted = this.#gate!.admit({
       wanted,
@@ -212,8 +220,8 @@ export class MessagePicker {
   /** Lets `pick` choose messages, with the retries where the consumers want them. */
   #pickAsWished(
     context: DispatchContext,
-    pick: (passesOver?: PassesOver) => Picked | undefined,
-  ): Picked | undefined {
+    pick: (passesOver?: PassesOver) => PickResult | undefined,
+  ): PickResult | undefined {
     const retries = this.#retriesWanted();
     if (retries === 'first') {
       return pick();
@@ -228,7 +236,7 @@ export class MessagePicker {
    * come first, as usual.
    */
   #retriesWanted(): 'first' | 'last' | 'never' {
-    let wish: Waiter['retries'];
+    let wish: WaitingConsumer['retries'];
     for (const { retries } of this.#served.waiters.values()) {
       if (retries === undefined || (wish !== undefined && retries !== wish)) {
         return 'first';
@@ -242,15 +250,21 @@ export class MessagePicker {
    * Whether a delivery of this ready message has failed. Only this leader remembers failures that
    * cost no attempt.
    */
-  #isRetry(offset: number, { lastEnds }: DispatchContext): boolean {
+  #isRetry(offset: number, { failureStreaks }: DispatchContext): boolean {
     const returned = this.#group.returned.get(offset);
     if (returned === undefined) {
       return false;
     }
-    return returned.attempts > 0 || lastEnds.wasTemporaryNack({ group: this.#group.id, offset });
+    return (
+      returned.attempts > 0 || failureStreaks.wasTemporaryNack({ group: this.#group.id, offset })
+    );
   }
 
-  #pickNext(wanted: number, context: DispatchContext, passesOver?: PassesOver): Picked | undefined {
+  #pickNext(
+    wanted: number,
+    context: DispatchContext,
+    passesOver?: PassesOver,
+  ): PickResult | undefined {
     const audience = this.#audience;
     if (audience?.backlog) {
       return this.#pickOldest(Math.max(wanted, audience.lookAhead), audience.backlog);
@@ -263,8 +277,12 @@ export class MessagePicker {
   }
 
   /** Picks up to `wanted` of the oldest messages, requeued ones first. */
-  #pickOldest(wanted: number, backlog: BacklogReader, passesOver?: PassesOver): Picked | undefined {
-    const choices: Candidate[] = [];
+  #pickOldest(
+    wanted: number,
+    backlog: BacklogReader,
+    passesOver?: PassesOver,
+  ): PickResult | undefined {
+    const choices: DeliveryCandidate[] = [];
     if (passesOver) {
       backlog.pickReturnedExcept(passesOver, choices, wanted);
     } else {
@@ -280,7 +298,11 @@ export class MessagePicker {
     return rest === 'stored' ? { type: 'scan', backlog } : undefined;
   }
 
-  #pickInOrder(picked: Candidate[], wanted: number, backlog: BacklogReader): 'stored' | undefined {
+  #pickInOrder(
+    picked: DeliveryCandidate[],
+    wanted: number,
+    backlog: BacklogReader,
+  ): 'stored' | undefined {
     const { group, leases } = this.#served;
     if (group.seek !== undefined) {
       return undefined;
@@ -297,7 +319,7 @@ export class MessagePicker {
     wanted: number,
     context: DispatchContext,
     passesOver?: PassesOver,
-  ): Picked | undefined {
+  ): PickResult | undefined {
     const { seek, live } = this.#group;
     // A seek may still find messages that must come first.
     if (seek !== undefined && !isSeekStalled(this.#group)) {
@@ -305,7 +327,7 @@ export class MessagePicker {
     }
 
     // `plain` has the next message of the ordinary backlog, whose priority is 0.
-    const plain: Candidate[] = [];
+    const plain: DeliveryCandidate[] = [];
     const lookAhead = () => {
       if (live === order.live) {
         return undefined;
@@ -341,7 +363,7 @@ export class MessagePicker {
   }
 
   /** Leaves out the messages that the present audience may not read. */
-  readable(taken: readonly Taken[]): readonly Taken[] {
+  readable(taken: readonly PickedMessage[]): readonly PickedMessage[] {
     const audience = this.#audience;
     const readable = audience?.select(taken) ?? taken;
 
@@ -354,7 +376,7 @@ export class MessagePicker {
   }
 
   /** Counts the first `count` messages of the last pick, which consumers have got. */
-  delivered(taken: readonly Taken[], count: number, now: number): void {
+  delivered(taken: readonly PickedMessage[], count: number, now: number): void {
     if (this.#gate) {
       const choices = taken.slice(0, count).map(({ candidate }) => candidate);
       this.#gate.delivered(choices, now);
@@ -409,7 +431,7 @@ export class MessagePicker {
    * Makes a message that was leased or picked available again. `beingRead` are the messages of the
    * running read for delivery.
    */
-  putBack(candidate: Candidate, beingRead: readonly Choice[] | undefined): void {
+  putBack(candidate: DeliveryCandidate, beingRead: readonly ChosenMessage[] | undefined): void {
     const { offset } = candidate;
     this.#audiences?.putBack(candidate);
 
@@ -445,6 +467,6 @@ export class MessagePicker {
   }
 
   #backlogWithout(skips: PassesOver): BacklogReader {
-    return new BacklogReader(this.#group, this.#knownOffsets, skips);
+    return new BacklogReader(this.#group, this.#offsetIndex, skips);
   }
 }

@@ -1,7 +1,7 @@
 import type { OffsetRun } from '../groups/known-offsets.ts';
 
 /** A message to deliver: its offset, and the offset after the previous message of its group. */
-export interface Candidate {
+export interface DeliveryCandidate {
   readonly offset: number;
   readonly from: number;
 }
@@ -10,7 +10,7 @@ export interface Candidate {
  * A candidate with a shape of its own. As an object literal it shares one with others, and V8 never
  * optimises its users.
  */
-class WindowCandidate implements Candidate {
+class WindowCandidate implements DeliveryCandidate {
   readonly offset: number;
   readonly from: number;
 
@@ -45,7 +45,7 @@ export class OffsetWindow {
     this.end = Math.max(this.end, offset);
   }
 
-  take(): Candidate | undefined {
+  take(): DeliveryCandidate | undefined {
     const run = this.#runs[0];
     if (run === undefined) {
       return undefined;

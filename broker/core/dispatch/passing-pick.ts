@@ -1,24 +1,24 @@
 import { firstOf } from '../first-of.ts';
-import type { Choice } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
-import { keyCapacity, type LimitContext, type Limited } from './delivery-limits.ts';
-import type { Hold, PassingMessage } from './holds.ts';
+import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';
+import type { BypassMessage, Hold } from './holds.ts';
 
 /**
  * One pick among the messages that pass the holds of a group. They obey all other limits. In an
  * ordered group, the first message of a key is picked in place of a passing one behind it.
  */
-export class PassingPick {
-  readonly #limited: Limited;
+export class HoldBypassPicker {
+  readonly #limited: GroupWithLeases;
   readonly #context: LimitContext;
   readonly #wanted: number;
   readonly #skips: (offset: number) => boolean;
   /** The deliverable messages of the held keys that were asked for. */
-  readonly #ofKeys = new Map<number, Choice[]>();
+  readonly #ofKeys = new Map<number, ChosenMessage[]>();
 
   /** Begins a pick of up to `wanted` messages. `skips` leaves out some, such as leased ones. */
   constructor(
-    limited: Limited,
+    limited: GroupWithLeases,
     context: LimitContext,
     wanted: number,
     skips: (offset: number) => boolean,
@@ -34,7 +34,7 @@ export class PassingPick {
   }
 
   /** Picks the messages for a group that is held as a whole. */
-  ofWholeGroup(): Choice[] {
+  ofWholeGroup(): ChosenMessage[] {
     const candidates = firstOf(this.#deliverable(this.#holds.values()), this.#wanted);
     const choices = candidates.flatMap((candidate) => this.#choose(candidate) ?? []);
 
@@ -60,8 +60,8 @@ export class PassingPick {
    * Gives the turns of held keys to their passing messages. `capacityOf` must have limited the
    * turns.
    */
-  fillTurns(choices: readonly Choice[]): Choice[] {
-    const passingOf = ({ turn }: Choice) => this.#ofKeys.get(turn!.key);
+  fillTurns(choices: readonly ChosenMessage[]): ChosenMessage[] {
+    const passingOf = ({ turn }: ChosenMessage) => this.#ofKeys.get(turn!.key);
     for (const { offset } of choices.filter(passingOf)) {
       this.#limited.group.index!.order.putBack(offset);
     }
@@ -80,7 +80,7 @@ export class PassingPick {
    * Yields the messages that can be delivered through these holds, as far as their keys have
    * capacity.
    */
-  *#deliverable(holds: Iterable<Hold>): Generator<Choice> {
+  *#deliverable(holds: Iterable<Hold>): Generator<ChosenMessage> {
     const isOrdered = this.#limited.group.definition.ordered === 'key';
     const capacityLeft = new Map<number, number>();
     const yielded = new Set<number>();
@@ -106,7 +106,7 @@ export class PassingPick {
     }
   }
 
-  *#passingNow(holds: Iterable<Hold>): Generator<PassingMessage> {
+  *#passingNow(holds: Iterable<Hold>): Generator<BypassMessage> {
     for (const { passing } of holds) {
       for (const message of passing) {
         if (message.passesAt <= this.#context.now) {
@@ -117,12 +117,12 @@ export class PassingPick {
   }
 
   /** Whether a message is ready or leased. A running seek may still find one that comes first. */
-  #isReady({ offset }: Choice): boolean {
+  #isReady({ offset }: ChosenMessage): boolean {
     const { group } = this.#limited;
     return !group.seek && group.attemptsOfLive(offset) !== undefined && !isScheduled(group, offset);
   }
 
-  #firstInLine(message: PassingMessage): Choice {
+  #firstInLine(message: BypassMessage): ChosenMessage {
     const { index } = this.#limited.group;
     const indexed = message.key === 0 ? undefined : index?.get(message.offset);
     const blocker = indexed && index!.order.blockerOf(indexed);
@@ -130,7 +130,7 @@ export class PassingPick {
   }
 
   /** Takes a message out of its lane, if it has one. Undefined if it is chosen already. */
-  #choose(choice: Choice): Choice | undefined {
+  #choose(choice: ChosenMessage): ChosenMessage | undefined {
     const { index, returned } = this.#limited.group;
     const { offset } = choice;
     if (!index?.orders(offset)) {

@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { Deadlines } from './deadlines.ts';
+import { DeadlineBuckets } from './deadlines.ts';
 import { Holds, wholeGroup } from './holds.ts';
 
 /**
@@ -75,7 +75,7 @@ export class RateLimits {
    * Ids of the groups that have hit their rate limit or keep messages back, by the time when
    * delivery may resume.
    */
-  readonly waiting = new Deadlines<number>(4);
+  readonly waiting = new DeadlineBuckets<number>(4);
   /** The windows by group id. */
   readonly #windows = new Map<number, RateWindow>();
 
@@ -127,7 +127,7 @@ export class RateLimits {
     }
   }
 
-  #windowOf({ id, handOver: { recentDeliveries } }: DeliveryGroup, now: number): RateWindow {
+  #windowOf({ id, leaseHandover: { recentDeliveries } }: DeliveryGroup, now: number): RateWindow {
     let window = this.#windows.get(id);
     if (window === undefined) {
       window = new RateWindow();

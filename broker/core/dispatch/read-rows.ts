@@ -2,9 +2,9 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Choice } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import { messageSize } from '../groups/group-fold.ts';
-import type { Taken } from './grant-lease.ts';
+import type { PickedMessage } from './grant-lease.ts';
 import type { EndingMessage } from './lease.ts';
 
 export interface ReadRow {
@@ -18,11 +18,11 @@ export interface ReadRow {
  */
 export function pairWithRows(
   group: DeliveryGroup,
-  picked: readonly Choice[],
+  picked: readonly ChosenMessage[],
   rows: readonly ReadRow[],
 ) {
-  const taken: Taken[] = [];
-  const unread: Choice[] = [];
+  const taken: PickedMessage[] = [];
+  const unread: ChosenMessage[] = [];
   const phantoms: number[] = [];
   const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
   let byOffset: Map<number, ReadRow> | undefined;
@@ -56,7 +56,7 @@ export function pairWithRows(
 /** The messages whose time to live was over at `earliest`. */
 export function expiredAmong(
   group: DeliveryGroup,
-  taken: readonly Taken[],
+  taken: readonly PickedMessage[],
   earliest: number,
 ): EndingMessage[] {
   const expired = taken.filter(

@@ -1,10 +1,10 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import { postponedAt, waitedUnder } from '../groups/postponed-messages.ts';
-import type { Candidate } from './offset-window.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
 
 /** A message that is to be tested against a rule of postponement. */
-interface Untested extends Candidate {
+interface UncheckedMessage extends DeliveryCandidate {
   readonly attempts: number;
   /** The due time of a message that is postponed already. */
   readonly dueAt: number | undefined;
@@ -14,22 +14,22 @@ interface Untested extends Candidate {
  * The request to test messages while they are read. The runtime does that, because it may take many
  * time slices.
  */
-export interface RuleTest {
+export interface RuleMatchRequest {
   readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'or' | 'kind' | 'id' | 'since'>;
-  readonly messages: readonly Untested[];
+  readonly messages: readonly UncheckedMessage[];
 }
 
-export interface Tested extends Untested {
+export interface CheckedMessage extends UncheckedMessage {
   readonly isMatch: boolean;
   readonly size: number;
   readonly publishedAt: number;
 }
 
-export interface RuleResult {
+export interface RuleMatchResult {
   /** The offset of the rule's entry. */
   readonly rule: number;
   /** The messages that were read, and match or are postponed, in ascending order. */
-  readonly messages: readonly Tested[];
+  readonly messages: readonly CheckedMessage[];
 }
 
 /** Whether a message has waited under its group's present rule. It then needs no test. */
@@ -39,20 +39,23 @@ export const hasWaited = (group: DeliveryGroup, offset: number): boolean =>
 /**
  * The test that ready messages need before they are delivered. Undefined if no rule covers them.
  */
-export function ruleTestOf(
+export function readyMatchRequestOf(
   group: DeliveryGroup,
-  candidates: readonly Candidate[],
+  candidates: readonly DeliveryCandidate[],
   now: number,
-): RuleTest | undefined {
+): RuleMatchRequest | undefined {
   if (group.postponeRule === undefined || group.postponeRule.until <= now) {
     return undefined;
   }
   const untested = candidates.filter(({ offset }) => !hasWaited(group, offset));
-  return untested.length > 0 ? testOf(group, untested) : undefined;
+  return untested.length > 0 ? matchRequestOf(group, untested) : undefined;
 }
 
 /** The test of these messages against their group's rule, whether they are ready or postponed. */
-export function testOf(group: DeliveryGroup, candidates: readonly Candidate[]): RuleTest {
+export function matchRequestOf(
+  group: DeliveryGroup,
+  candidates: readonly DeliveryCandidate[],
+): RuleMatchRequest {
   const messages = candidates.map(({ offset, from }) => {
     return {
       offset,

@@ -1,6 +1,6 @@
 import { firstOf } from '../first-of.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Choice, Chooser } from '../groups/delivery-lane.ts';
+import type { ChoiceContext, ChosenMessage } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import type { LeaseTable } from './lease-table.ts';
@@ -11,12 +11,12 @@ import { WorkerThroughput } from './worker-pace.ts';
 export const stagedAhead = 500;
 
 /** A match that may be delivered, with its turn in the lane of its rule. */
-interface Admission extends Choice {
+interface Admission extends ChosenMessage {
   readonly conditions: RuleConditions;
 }
 
 /** One pick of messages for the waiting consumers. */
-export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver' | 'capacityOf'> {
+export interface GateRequest extends Pick<ChoiceContext, 'isTaken' | 'passesOver' | 'capacityOf'> {
   readonly wanted: number;
   /** Whether no other message can be delivered. */
   readonly isIdle: boolean;
@@ -29,7 +29,7 @@ export interface GateRequest extends Pick<Chooser, 'isTaken' | 'passesOver' | 'c
  * every rule admits its next matches in the order of its own lane. For that one pick, they stand
  * among the ready messages, so keys, priorities and limits decide between the two as usual.
  */
-export class StagedGate {
+export class AdmissionGate {
   /** The conditions of the present rule and of the earlier ones. */
   rules: readonly RuleConditions[] = [];
   readonly throughput = new WorkerThroughput();
@@ -86,7 +86,7 @@ export class StagedGate {
   }
 
   /** Counts the messages of the last pick that consumers have got. */
-  delivered(choices: readonly Choice[], now: number): void {
+  delivered(choices: readonly ChosenMessage[], now: number): void {
     const { index, definition } = this.#group;
     const offsets = new Set(choices.map(({ offset }) => offset));
     const matches = [...this.#admitted.values()].filter(({ offset }) => offsets.has(offset));
@@ -99,14 +99,14 @@ export class StagedGate {
       conditions.delivered(own, choices.length - own, now);
     }
 
-    const overtakes = ({ offset, turn }: Choice) =>
+    const overtakes = ({ offset, turn }: ChosenMessage) =>
       Boolean(definition.fairBy === 'key' || turn?.priority) &&
       this.#group.isWaitingInOrder(offset);
     this.throughput.overtaking.add(choices.filter(overtakes).length, now);
   }
 
   /** The offsets of the matches that a rule will deliver next, whether they are staged or not. */
-  upcoming(ruleId: number, isTaken: Chooser['isTaken']): number[] {
+  upcoming(ruleId: number, isTaken: ChoiceContext['isTaken']): number[] {
     const { index } = this.#group;
     const firsts = this.#choose(ruleId, stagedAhead, [], {
       isTaken,
@@ -158,8 +158,8 @@ export class StagedGate {
     ruleId: number,
     count: number,
     plain: readonly number[],
-    chooser: Pick<Chooser, 'isTaken' | 'passesOver' | 'capacityOf'>,
-  ): Choice[] {
+    chooser: Pick<ChoiceContext, 'isTaken' | 'passesOver' | 'capacityOf'>,
+  ): ChosenMessage[] {
     const { index, seek } = this.#group;
     const candidates = plain.map((offset) => ({ offset, from: offset }));
     if (!index?.order.live) {

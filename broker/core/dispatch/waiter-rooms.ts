@@ -1,7 +1,7 @@
 import type { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Act } from './dispatch-step.ts';
-import type { MemoryReservation, Waiter } from './lease.ts';
+import type { ActionSink } from './dispatch-step.ts';
+import type { MemoryReservation, WaitingConsumer } from './lease.ts';
 
 /** The bytes that a delivery takes beside its payload, key and headers, roughly. */
 const envelopeBytes = 300;
@@ -30,10 +30,10 @@ export const fixedReservation = (bytes: number): MemoryReservation => ({
  * them. A consumer without memory for its first message is sent away to reserve it.
  */
 export class ReceiveMemory {
-  readonly #waiters: BusyMap<number, Waiter>;
-  readonly #act: Act;
+  readonly #waiters: BusyMap<number, WaitingConsumer>;
+  readonly #act: ActionSink;
   /** The consumers that have reserved memory for the running read. */
-  #readFor: Waiter[] = [];
+  #readFor: WaitingConsumer[] = [];
   /**
    * The number of consumers of other nodes that were sent away and are expected back by
    * `#keptUntil`.
@@ -41,7 +41,7 @@ export class ReceiveMemory {
   #expected = 0;
   #keptUntil = 0;
 
-  constructor(waiters: BusyMap<number, Waiter>, act: Act) {
+  constructor(waiters: BusyMap<number, WaitingConsumer>, act: ActionSink) {
     this.#waiters = waiters;
     this.#act = act;
   }
@@ -62,7 +62,7 @@ export class ReceiveMemory {
    * Adds a waiting consumer. One that comes back with a reservation gets its position at the front
    * again.
    */
-  add(waiter: Waiter): void {
+  add(waiter: WaitingConsumer): void {
     const others = waiter.hasReserved ? [...this.#waiters.values()] : [];
     if (waiter.hasReserved) {
       this.#expected = Math.max(0, this.#expected - 1);
@@ -75,7 +75,7 @@ export class ReceiveMemory {
   }
 
   /** The consumers that may get messages now, in their order. */
-  served(now: number): Waiter[] {
+  served(now: number): WaitingConsumer[] {
     const all = [...this.#waiters.values()];
     return this.isKeeping(now)
       ? all.filter((waiter) => waiter.hasReserved || this.#readFor.includes(waiter))
@@ -93,7 +93,7 @@ export class ReceiveMemory {
    */
   reserveForRead(
     group: DeliveryGroup,
-    waiters: readonly Waiter[],
+    waiters: readonly WaitingConsumer[],
     count: number,
     now: number,
   ): number {
@@ -119,10 +119,10 @@ export class ReceiveMemory {
    * messages given.
    */
   share(
-    waiters: readonly Waiter[],
+    waiters: readonly WaitingConsumer[],
     sizes: readonly number[],
     now: number,
-    give: (waiter: Waiter, from: number, to: number) => void,
+    give: (waiter: WaitingConsumer, from: number, to: number) => void,
   ): number {
     let given = 0;
     let left = sizes.length;
@@ -145,7 +145,7 @@ export class ReceiveMemory {
     return given;
   }
 
-  #sendToReserve(waiter: Waiter, bytes: number, now: number): void {
+  #sendToReserve(waiter: WaitingConsumer, bytes: number, now: number): void {
     this.#waiters.delete(waiter.id);
     this.#act({ type: 'sendAway', waiter, neededBytes: bytes });
     // A consumer of this node has no memory now, so the messages go to the others at once.

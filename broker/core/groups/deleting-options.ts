@@ -2,7 +2,7 @@
 import type { GroupOptions } from './group-options.ts';
 
 /** The options that decide when a queue or subscription deletes a message. */
-export type DeletingOptions = Pick<
+export type RetentionOptions = Pick<
   GroupOptions,
   'ttlMs' | 'deadOnExpiry' | 'deadTtlMs' | 'deadTo' | 'maxLength' | 'maxBytes' | 'dropOldest'
 >;
@@ -13,24 +13,24 @@ export const soonMs = 60_000;
 const never = Number.POSITIVE_INFINITY;
 
 /** How long a dead letter is kept, in ms. Infinite if it stays, or moves to another queue. */
-export const deadKeptMs = ({ deadTo, deadTtlMs }: DeletingOptions): number =>
+export const deadKeptMs = ({ deadTo, deadTtlMs }: RetentionOptions): number =>
   (deadTo === undefined && deadTtlMs) || never;
 
 /** How long an expired message is kept as a dead letter, in ms. */
-export const expiredKeptMs = (options: DeletingOptions): number =>
+export const expiredKeptMs = (options: RetentionOptions): number =>
   options.deadOnExpiry ? deadKeptMs(options) : 0;
 
 /** The three ways in which new options can delete more than the old ones. */
 export type Tightening = Readonly<Record<'expiry' | 'deadExpiry' | 'size', boolean>>;
 
 export function tighteningOf(
-  before: DeletingOptions,
-  after: DeletingOptions,
+  before: RetentionOptions,
+  after: RetentionOptions,
   isSubscription: boolean,
 ): Tightening {
-  const isLower = (limitOf: (options: DeletingOptions) => number) =>
+  const isLower = (limitOf: (options: RetentionOptions) => number) =>
     limitOf(after) < limitOf(before);
-  const dropLimit = (name: 'maxLength' | 'maxBytes') => (options: DeletingOptions) =>
+  const dropLimit = (name: 'maxLength' | 'maxBytes') => (options: RetentionOptions) =>
     ((isSubscription || options.dropOldest) && options[name]) || never;
   const expiresEarlier = isLower(({ ttlMs }) => ttlMs || never) || isLower(expiredKeptMs);
 

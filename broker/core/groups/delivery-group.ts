@@ -14,28 +14,28 @@ import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/kept-ids.ts';
 import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
-import { type Exception, ExceptionSet } from './exception-set.ts';
+import { MessageStateTable, type StateRow } from './exception-set.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
 import type { StateSize } from './fold-size.ts';
-import type { EndObserver } from './garbage.ts';
+import type { MessageEndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
-import { GroupHandOver } from './group-hand-over.ts';
-import { GroupSets } from './group-sets.ts';
+import { HandedOverLeases } from './group-hand-over.ts';
+import { GroupStateTables } from './group-sets.ts';
 import { noIncidents } from './incident-records.ts';
 import type { OrderIndex } from './indexed-messages.ts';
-import { Lifetimes } from './lifetimes.ts';
+import { MessageLifetimes } from './lifetimes.ts';
 import {
-  type Amount,
   endInOrderIndex,
   estimateLive,
   fitsCounts,
   fitsIntervals,
   hasLiveMessage,
   liveAmountOf,
+  type MessageAmount,
   openParts,
 } from './miscounts.ts';
 import { asEarlierRule, noRules, type PostponeRule } from './postpone-rule.ts';
-import { noneTakenBack, withTakeBack } from './taken-back.ts';
+import { noneReclaimed, withTakeBack } from './taken-back.ts';
 
 /**
  * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp
@@ -53,7 +53,7 @@ export interface Seek {
  * Marks a queue as closed to new messages before its deletion: which version of it was closed, and
  * when.
  */
-export interface Seal {
+export interface QueueSeal {
   readonly definedAt: number;
   readonly at: number;
 }
@@ -71,9 +71,9 @@ type MessageTimes = Pick<IMessage, 'expiresAt' | 'followsTtl' | 'ttlFrom'>;
 
 type Readable<S> = Omit<S, 'add' | 'remove' | 'trim'>;
 
-const noExceptions = new ExceptionSet();
+const emptyStateTable = new MessageStateTable();
 const noEnded = new EndedIntervals();
-const noExpiries = new Lifetimes();
+const noExpiries = new MessageLifetimes();
 
 /** The reasons for dropping a message, in the order of the counters in `DeliveryGroup.dropped`. */
 const droppedReasons: readonly number[] = [
@@ -122,7 +122,7 @@ export class DeliveryGroup {
    */
   fillFrom: number | undefined;
   seek: Seek | undefined;
-  seal: Seal | undefined;
+  seal: QueueSeal | undefined;
   postponeRule: PostponeRule | undefined;
   /** The replaced rules that may still have postponed messages, oldest first. */
   earlierRules = noRules;
@@ -133,7 +133,7 @@ export class DeliveryGroup {
    * predate it.
    */
   redrivenAt = 0;
-  takenBack = noneTakenBack;
+  takeBackOutcome = noneReclaimed;
   /** The records of the group's incidents, oldest first. Only its first partition has them. */
   incidents = noIncidents;
   /**
@@ -141,7 +141,7 @@ export class DeliveryGroup {
    * exact.
    */
   miscountedAt = 0;
-  readonly handOver = new GroupHandOver();
+  readonly leaseHandover = new HandedOverLeases();
   /**
    * The keys, priorities and own retry options of the messages. Undefined until a message needs one
    * of them.
@@ -155,15 +155,15 @@ export class DeliveryGroup {
   /** The latest trim that ended kept ids of this queue early. */
   keptIdsCut: KeptIdsCut | undefined;
   readonly settled: IntervalSet;
-  readonly #sets: GroupSets;
-  readonly #observer: EndObserver;
+  readonly #sets: GroupStateTables;
+  readonly #observer: MessageEndObserver;
 
   /** Creates the delivery state of a group. Pass `settled` and `sets` to restore a checkpoint. */
   constructor(
     definition: GroupDefinition,
-    observer: EndObserver,
+    observer: MessageEndObserver,
     settled: IntervalSet = new IntervalSet(),
-    sets: GroupSets = new GroupSets(),
+    sets: GroupStateTables = new GroupStateTables(),
   ) {
     this.definition = definition;
     this.#observer = observer;
@@ -192,31 +192,31 @@ export class DeliveryGroup {
     size.packedBytes += (this.index?.memoryBytes ?? 0) + (this.uniqueIds?.memoryBytes ?? 0);
   }
 
-  get returned(): Readable<ExceptionSet> {
-    return this.#sets.returned ?? noExceptions;
+  get returned(): Readable<MessageStateTable> {
+    return this.#sets.returned ?? emptyStateTable;
   }
 
-  get scheduled(): Readable<ExceptionSet> {
-    return this.#sets.scheduled ?? noExceptions;
+  get scheduled(): Readable<MessageStateTable> {
+    return this.#sets.scheduled ?? emptyStateTable;
   }
 
   /**
    * The scheduled messages that failed. `at` is the entry with the error. No rule of the state
    * machine may read this set.
    */
-  get retrying(): Readable<ExceptionSet> {
-    return this.#sets.retrying ?? noExceptions;
+  get retrying(): Readable<MessageStateTable> {
+    return this.#sets.retrying ?? emptyStateTable;
   }
 
-  get dead(): Readable<ExceptionSet> {
-    return this.#sets.dead ?? noExceptions;
+  get dead(): Readable<MessageStateTable> {
+    return this.#sets.dead ?? emptyStateTable;
   }
 
   get ended(): Readable<EndedIntervals> {
     return this.#sets.ended ?? noEnded;
   }
 
-  get expiries(): Readable<Lifetimes> {
+  get expiries(): Readable<MessageLifetimes> {
     return this.#sets.expiries ?? noExpiries;
   }
 
@@ -328,7 +328,7 @@ export class DeliveryGroup {
    * Closes the queue to new messages before its deletion, unless it was redefined or closed again
    * since.
    */
-  sealWith(seal: Seal): void {
+  sealWith(seal: QueueSeal): void {
     const isOlder = seal.definedAt <= (this.seal?.definedAt ?? -1);
     if (!isOlder && seal.definedAt >= this.definition.catalogOffset) {
       this.seal = seal;
@@ -401,7 +401,7 @@ export class DeliveryGroup {
         this.#takeOut(offset, false);
       }
     } else if (entry.exceptions?.length) {
-      this.#endExceptions(entry.exceptions, outcome);
+      this.#endStateRows(entry.exceptions, outcome);
     }
 
     this.#count(outcome, entry.count ?? 0);
@@ -457,7 +457,7 @@ export class DeliveryGroup {
       return;
     }
 
-    this.#moveToExceptions(intervals);
+    this.#moveToStateTable(intervals);
     for (const message of entry.messages ?? []) {
       const offset = message.offset ?? 0;
       this.#takeOut(offset, message.reason === 'resumed');
@@ -468,7 +468,7 @@ export class DeliveryGroup {
       this.index?.setState([offset], at > 0 ? 'retrying' : 'ready');
     }
 
-    this.takenBack = withTakeBack(this.takenBack, entry.messages, this);
+    this.takeBackOutcome = withTakeBack(this.takeBackOutcome, entry.messages, this);
   }
 
   /**
@@ -485,7 +485,7 @@ export class DeliveryGroup {
     assert(rule !== undefined, `entry ${entryOffset} postpones messages without a rule`);
     const countBefore = this.countOfRule(rule.id);
 
-    this.#moveToExceptions(intervals);
+    this.#moveToStateTable(intervals);
     const postponed = (entry.messages ?? []).map(({ offset, attempts, size, dueAt, ruleId }) => {
       return {
         offset: offset ?? 0,
@@ -512,7 +512,7 @@ export class DeliveryGroup {
     }
   }
 
-  #moveToExceptions(intervals: readonly number[]): void {
+  #moveToStateTable(intervals: readonly number[]): void {
     for (let i = 0; i < intervals.length; i += 2) {
       this.#settleInterval(intervals[i]!, intervals[i + 1]!);
       this.#observer.movedToExceptions(intervals[i]!, intervals[i + 1]!);
@@ -590,7 +590,7 @@ export class DeliveryGroup {
   ): void {
     this.redrivenAt = entryOffset;
     // The attempts restart at 0, so an old handed-over lease would look valid again.
-    this.handOver.withdraw(new Set(offsets));
+    this.leaseHandover.withdraw(new Set(offsets));
 
     for (const offset of offsets ?? []) {
       const { size, attempts } = this.#removeDead(offset);
@@ -608,7 +608,7 @@ export class DeliveryGroup {
   purgeWaiting(): void {
     this.dropWaiting(Outcome.DROPPED_PURGED);
     this.seek = undefined;
-    this.handOver.withdrawAll();
+    this.leaseHandover.withdrawAll();
   }
 
   dropWaiting(outcome: number): void {
@@ -750,7 +750,7 @@ export class DeliveryGroup {
     }
   }
 
-  #endExceptions(offsets: readonly number[], outcome: number): void {
+  #endStateRows(offsets: readonly number[], outcome: number): void {
     const sorted = offsets.toSorted((a, b) => a - b);
     const letters = this.#sets.removeAll('dead', sorted);
     for (const { at } of letters) {
@@ -766,11 +766,11 @@ export class DeliveryGroup {
     );
 
     for (const offset of offsets) {
-      this.#endException(offset, outcome);
+      this.#endStateRow(offset, outcome);
     }
   }
 
-  #endException(offset: number, outcome: number): void {
+  #endStateRow(offset: number, outcome: number): void {
     this.#sets.forgetDeadlines(offset, offset + 1);
     this.index?.end(offset, offset + 1, outcome === Outcome.DEAD);
     this.uniqueIds?.end(offset, offset + 1);
@@ -788,10 +788,10 @@ export class DeliveryGroup {
       });
       this.#observer.deadLetters(entryOffset, 1);
     }
-    this.takenBack = withTakeBack(this.takenBack, entry.dead, this);
+    this.takeBackOutcome = withTakeBack(this.takeBackOutcome, entry.dead, this);
   }
 
-  #removeLive({ count, bytes }: Amount, entryOffset: number): void {
+  #removeLive({ count, bytes }: MessageAmount, entryOffset: number): void {
     const counted = this.live - count;
     if (counted === 0 && hasLiveMessage(this)) {
       this.miscountedAt ||= entryOffset;
@@ -829,7 +829,7 @@ export class DeliveryGroup {
     return this.live > 0 ? this.settled.gaps(this.cursor, this.nextMatchFrom) : [];
   }
 
-  #removeDead(offset: number): Exception {
+  #removeDead(offset: number): StateRow {
     const removed = this.#sets.remove('dead', offset);
     this.#observer.deadLetters(removed.at, -1);
     return removed;

@@ -91,7 +91,7 @@ function nextPriority(
 }
 
 /** A message chosen for delivery. */
-export interface Choice extends Pick<OrderedMessage, 'offset' | 'from'> {
+export interface ChosenMessage extends Pick<OrderedMessage, 'offset' | 'from'> {
   readonly turn?: RoundRobinPosition;
   /** Whether the message may be delivered although a worker holds its group or key. */
   readonly passesHolds?: boolean;
@@ -101,7 +101,7 @@ export interface Choice extends Pick<OrderedMessage, 'offset' | 'from'> {
  * The leader's state that is needed to choose messages by key and priority, such as which ones are
  * leased.
  */
-export interface Chooser {
+export interface ChoiceContext {
   /** Only messages below this offset may be chosen for delivery. */
   readonly below: number;
   /** Whether a message is leased, or is about to expire or be dropped. */
@@ -112,7 +112,7 @@ export interface Chooser {
   capacityOf(key: number): number;
   /** Whether the ordinary backlog, which has priority 0, has a message to deliver. */
   hasPlain(): boolean;
-  takePlain(): Choice;
+  takePlain(): ChosenMessage;
 }
 
 /** Whether a group delivers by message key: in order per key, or round robin among keys. */
@@ -185,7 +185,7 @@ export class DeliveryLane {
    * Picks up to `wanted` messages by priority and key. The caller must report each as delivered, or
    * put it back.
    */
-  choose(wanted: number, chooser: Chooser): Choice[] {
+  choose(wanted: number, chooser: ChoiceContext): ChosenMessage[] {
     const isPlain = (priority: number) => priority === 0 && !usesKeys(this.#options);
     const hasMore = (priority: number) =>
       isPlain(priority) ? chooser.hasPlain() : Boolean(this.#deliverable.get(priority)?.count);
@@ -195,7 +195,7 @@ export class DeliveryLane {
     // turn.
     const lastKeys = [...this.#lastKeys];
     let share = this.#share;
-    const choices: Choice[] = [];
+    const choices: ChosenMessage[] = [];
     const chosenOfKey = new Map<number, number>();
     const isAllowed = (key: number, offset: number) =>
       offset < chooser.below && chooser.capacityOf(key) > (chosenOfKey.get(key) ?? 0);
@@ -227,7 +227,7 @@ export class DeliveryLane {
   }
 
   /** Whether the lane has a message that is not taken, and whose key has capacity. */
-  hasChoice({ isTaken, capacityOf }: Pick<Chooser, 'isTaken' | 'capacityOf'>): boolean {
+  hasChoice({ isTaken, capacityOf }: Pick<ChoiceContext, 'isTaken' | 'capacityOf'>): boolean {
     for (const table of this.#deliverable.values()) {
       let row = table.first([0]);
       while (row !== undefined) {
@@ -314,7 +314,7 @@ export class DeliveryLane {
   /**
    * Advances the round robin among priorities and keys, once a picked message has been delivered.
    */
-  delivered({ turn }: Choice): void {
+  delivered({ turn }: ChosenMessage): void {
     this.#share = turn?.share ?? noShare;
     if (turn !== undefined) {
       this.#lastKeys[turn.priority] = turn.key;
@@ -328,7 +328,7 @@ export class DeliveryLane {
   #take(
     priority: number,
     lastKey: number,
-    { isTaken, passesOver }: Chooser,
+    { isTaken, passesOver }: ChoiceContext,
     isAllowed: (key: number, offset: number) => boolean,
   ): OrderedMessage | undefined {
     const table = this.#deliverable.get(priority)!;

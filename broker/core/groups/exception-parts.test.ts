@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../test/simulation/random.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
-import { isExceptionPart } from './exception-parts.ts';
+import { isStateTablePart } from './exception-parts.ts';
 import { DataPartitionState } from './group-fold.ts';
 
-function allowSmallBlocks({ state: { exceptionParts } }: OneQueueLeader): void {
-  exceptionParts.isAllowed = () => true;
-  exceptionParts.sizes = { splitFrom: 6, rowsMax: 4 };
+function allowSmallBlocks({ state: { stateTableBlocks } }: OneQueueLeader): void {
+  stateTableBlocks.isAllowed = () => true;
+  stateTableBlocks.sizes = { splitFrom: 6, rowsMax: 4 };
 }
 
 const remindersOf = ({ now }: OneQueueLeader, delays: readonly number[]) =>
@@ -21,7 +21,7 @@ function withReminders(): OneQueueLeader {
 }
 
 const writtenBlocks = ({ state }: OneQueueLeader) =>
-  state.takeDirtyParts().filter(({ group, state }) => state && isExceptionPart(group));
+  state.takeDirtyParts().filter(({ group, state }) => state && isStateTablePart(group));
 
 test('an ack writes no block of reminders, and a reminder that is due writes only its own', () => {
   const leader = withReminders();

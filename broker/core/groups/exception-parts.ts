@@ -3,15 +3,16 @@ import { PartState } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { StatePart } from '../log/fold.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
-import { ExceptionSet } from './exception-set.ts';
-import { type ExceptionKind, exceptionKinds } from './group-sets.ts';
+import { MessageStateTable } from './exception-set.ts';
+import { type StateTableKind, stateTableKinds } from './group-sets.ts';
 
 /** The keys of these parts begin here. Other kinds of parts have higher or much lower keys. */
 const firstPart = 2 ** 48;
 
-export const isExceptionPart = (part: number): boolean => part >= firstPart && part < 2 * firstPart;
+export const isStateTablePart = (part: number): boolean =>
+  part >= firstPart && part < 2 * firstPart;
 
-type StoredSet = DeliveryGroup[ExceptionKind];
+type StoredSet = DeliveryGroup[StateTableKind];
 
 /** A part of a checkpoint, with the rows of a set from offset `from` up to the next block. */
 interface Block {
@@ -28,12 +29,12 @@ interface Block {
  * checkpoint writes only the changed ones. The blocks are no part of the replicated state: each
  * replica cuts its own.
  */
-export class ExceptionParts {
+export class StateTableBlocks {
   /** Returns whether every node of the cluster can read blocks. */
   isAllowed: () => boolean = () => false;
   /** A set gets blocks from `splitFrom` rows on, and each has at most `rowsMax`. */
   sizes = { splitFrom: 4_096, rowsMax: 2_048 };
-  readonly #byGroup = new Map<number, Partial<Record<ExceptionKind, Block[]>>>();
+  readonly #byGroup = new Map<number, Partial<Record<StateTableKind, Block[]>>>();
   readonly #byPart = new Map<number, Block>();
   /**
    * The loaded parts of each group. Its first checkpoint replaces them all, because an interrupted
@@ -62,7 +63,7 @@ export class ExceptionParts {
       this.#loaded.delete(id);
       const before = this.#byGroup.get(id);
       this.#byGroup.delete(id);
-      for (const kind of exceptionKinds) {
+      for (const kind of stateTableKinds) {
         const blocks = this.#renew(groups.get(id)?.[kind], before?.[kind] ?? []);
         if (blocks.length > 0) {
           this.#byGroup.set(id, { ...this.#byGroup.get(id), [kind]: blocks });
@@ -72,7 +73,7 @@ export class ExceptionParts {
   }
 
   /** The keys of the parts that hold a set. Empty if the group's own part holds it. */
-  partsOf(group: number, kind: ExceptionKind): number[] {
+  partsOf(group: number, kind: StateTableKind): number[] {
     return this.#byGroup.get(group)?.[kind]?.map(({ part }) => part) ?? [];
   }
 
@@ -104,7 +105,7 @@ export class ExceptionParts {
   }
 
   /** Decodes a set of a group from its loaded parts. */
-  take(group: number, parts: readonly number[]): ExceptionSet {
+  take(group: number, parts: readonly number[]): MessageStateTable {
     this.#loaded.set(group, [...(this.#loaded.get(group) ?? []), ...parts]);
     const blocks = parts.map((part) => {
       const rows = this.#untaken.get(part);
@@ -112,7 +113,7 @@ export class ExceptionParts {
       this.#untaken.delete(part);
       return rows;
     });
-    return ExceptionSet.decode(...blocks);
+    return MessageStateTable.decode(...blocks);
   }
 
   /** Ends the loading. The next checkpoint deletes the parts that no group names. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Exception, ExceptionSet } from './exception-set.ts';
+import { MessageStateTable, type StateRow } from './exception-set.ts';
 
 const details = fc.record({
   attempts: fc.nat(0x7fff),
@@ -26,29 +26,29 @@ const steps = fc.array(
 
 /** The model: a plain array of records, sorted anew after each step. */
 class Naive {
-  list: Exception[] = [];
+  list: StateRow[] = [];
 
-  add(exception: Exception): void {
-    this.list = [...this.list, exception].sort((a, b) => a.offset - b.offset);
+  add(stateRow: StateRow): void {
+    this.list = [...this.list, stateRow].sort((a, b) => a.offset - b.offset);
   }
 
-  remove(offset: number): Exception | undefined {
+  remove(offset: number): StateRow | undefined {
     const found = this.list.find((one) => one.offset === offset);
     this.list = this.list.filter((one) => one !== found);
     return found;
   }
 }
 
-function applyAdd(set: ExceptionSet, naive: Naive, exception: Exception): void {
-  if (naive.list.some((one) => one.offset === exception.offset)) {
-    assert.throws(() => set.add(exception.offset, exception), /is in the set already/);
+function applyAdd(set: MessageStateTable, naive: Naive, stateRow: StateRow): void {
+  if (naive.list.some((one) => one.offset === stateRow.offset)) {
+    assert.throws(() => set.add(stateRow.offset, stateRow), /is in the set already/);
     return;
   }
-  set.add(exception.offset, exception);
-  naive.add(exception);
+  set.add(stateRow.offset, stateRow);
+  naive.add(stateRow);
 }
 
-function applyRemove(set: ExceptionSet, naive: Naive, offset: number): void {
+function applyRemove(set: MessageStateTable, naive: Naive, offset: number): void {
   const expected = naive.remove(offset);
   if (expected === undefined) {
     assert.throws(() => set.remove(offset), /is not in the set/);
@@ -57,7 +57,7 @@ function applyRemove(set: ExceptionSet, naive: Naive, offset: number): void {
   }
 }
 
-function assertSame(set: ExceptionSet, naive: Naive): void {
+function assertSame(set: MessageStateTable, naive: Naive): void {
   assert.equal([...set], naive.list);
   assert.is(set.count, naive.list.length);
   assert.is(set.isEmpty, naive.list.length === 0);
@@ -71,7 +71,7 @@ function assertSame(set: ExceptionSet, naive: Naive): void {
 test('the set behaves like a sorted array of records', () => {
   fc.assert(
     fc.property(steps, fc.constantFrom(0, 2 ** 52), (sequence, base) => {
-      const set = new ExceptionSet();
+      const set = new MessageStateTable();
       const naive = new Naive();
       for (const step of sequence) {
         if (step.kind === 'add') {
@@ -98,7 +98,7 @@ test('bulk additions and removals equal single ones', () => {
     .map((some) => some.sort((a, b) => a - b));
   fc.assert(
     fc.property(offsets, offsets, offsets, details, (first, more, removed, value) => {
-      const set = new ExceptionSet();
+      const set = new MessageStateTable();
       const naive = new Naive();
       for (const offset of first) {
         applyAdd(set, naive, { offset, ...value });
@@ -107,8 +107,8 @@ test('bulk additions and removals equal single ones', () => {
         .filter((offset) => !first.includes(offset))
         .map((offset) => ({ offset, ...value }));
       set.addAll(added);
-      for (const exception of added) {
-        naive.add(exception);
+      for (const stateRow of added) {
+        naive.add(stateRow);
       }
       assertSame(set, naive);
       const there = removed.filter((offset) => set.has(offset));
@@ -124,7 +124,7 @@ test('bulk additions and removals equal single ones', () => {
 test('look-ups by offset and by index agree with the array', () => {
   fc.assert(
     fc.property(fc.uniqueArray(fc.nat(100), { maxLength: 60 }), (offsets) => {
-      const set = new ExceptionSet();
+      const set = new MessageStateTable();
       for (const offset of offsets) {
         set.add(offset, { attempts: 1, size: offset, at: offset * 2 });
       }
@@ -151,15 +151,15 @@ test('look-ups by offset and by index agree with the array', () => {
 test('encoding and decoding gives an equal set, whatever the order of insertion', () => {
   fc.assert(
     fc.property(fc.uniqueArray(fc.maxSafeNat(), { maxLength: 40 }), details, (offsets, value) => {
-      const set = new ExceptionSet();
-      const reversed = new ExceptionSet();
+      const set = new MessageStateTable();
+      const reversed = new MessageStateTable();
       for (const offset of offsets) {
         set.add(offset, value);
       }
       for (const offset of offsets.toReversed()) {
         reversed.add(offset, value);
       }
-      const decoded = ExceptionSet.decode(set.encode());
+      const decoded = MessageStateTable.decode(set.encode());
       assert.equal([...decoded], [...set]);
       assert.is(decoded.bytes, set.bytes);
       assert.equal(reversed.encode(), set.encode());
@@ -168,7 +168,7 @@ test('encoding and decoding gives an equal set, whatever the order of insertion'
 });
 
 test('numbers that do not fit their column are refused', () => {
-  const set = new ExceptionSet();
+  const set = new MessageStateTable();
   assert.throws(() => set.add(-1, { attempts: 1, size: 1, at: 0 }), /no offset/);
   assert.throws(() => set.add(1, { attempts: 32_768, size: 1, at: 0 }), /out of range/);
   assert.throws(() => set.add(1, { attempts: 1, size: 2 ** 25, at: 0 }), /out of range/);
@@ -177,7 +177,7 @@ test('numbers that do not fit their column are refused', () => {
 });
 
 test('a window that moves through a million offsets stays small', () => {
-  const set = new ExceptionSet();
+  const set = new MessageStateTable();
   for (let offset = 0; offset < 1_000_000; offset++) {
     set.add(offset, { attempts: 1, size: 1, at: 0 });
     if (offset >= 100) {

@@ -3,7 +3,7 @@ import { PackedRows } from '../packed/packed-rows.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
 import { VarintReader } from '../packed/varint.ts';
 
-export interface ExceptionDetails {
+export interface StateRowDetails {
   /** The number of failed deliveries. */
   readonly attempts: number;
   /** Bytes of the message. */
@@ -19,7 +19,7 @@ export interface ExceptionDetails {
   readonly ruleId?: number;
 }
 
-export interface Exception extends ExceptionDetails {
+export interface StateRow extends StateRowDetails {
   readonly offset: number;
 }
 
@@ -48,7 +48,7 @@ const sizeEnd = 2 ** sizeBits;
 const ruleIdMax = 127;
 
 /** The requeued, scheduled or dead messages of a group, sorted by offset. Each takes 22 bytes. */
-export class ExceptionSet extends PackedRows<Columns> {
+export class MessageStateTable extends PackedRows<Columns> {
   /** The total size of the requeued, scheduled or dead messages in this set. */
   bytes = 0;
   /** The number of postponed messages in this set. */
@@ -85,27 +85,27 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.#onChange = onChange;
   }
 
-  add(offset: number, details: ExceptionDetails): void {
+  add(offset: number, details: StateRowDetails): void {
     const index = this.#insertionIndexOf(offset, details);
     this.insertRow(index);
     this.#set(index, offset, details);
   }
 
   /**
-   * Inserts requeued, scheduled or dead messages ("exceptions") into this sorted set. Their offsets
+   * Inserts requeued, scheduled or dead messages (state rows) into this sorted set. Their offsets
    * must ascend.
    */
-  addAll(exceptions: readonly Exception[]): void {
-    const indexes = exceptions.map((exception, i) => {
+  addAll(stateRows: readonly StateRow[]): void {
+    const indexes = stateRows.map((stateRow, i) => {
       assert(
-        i === 0 || exception.offset > exceptions[i - 1]!.offset,
+        i === 0 || stateRow.offset > stateRows[i - 1]!.offset,
         'exceptions that do not ascend',
       );
-      return this.#insertionIndexOf(exception.offset, exception);
+      return this.#insertionIndexOf(stateRow.offset, stateRow);
     });
     this.insertEach(indexes);
-    exceptions.forEach((exception, i) => {
-      this.#set(indexes[i]! + i, exception.offset, exception);
+    stateRows.forEach((stateRow, i) => {
+      this.#set(indexes[i]! + i, stateRow.offset, stateRow);
     });
   }
 
@@ -113,7 +113,7 @@ export class ExceptionSet extends PackedRows<Columns> {
    * Removes a requeued, scheduled or dead message from this set, which must contain it, and returns
    * it.
    */
-  remove(offset: number): Exception {
+  remove(offset: number): StateRow {
     const index = this.indexFrom(offset);
     assert(this.isAt(index, offset), `offset ${offset} is not in the set`);
     const removed = this.at(index);
@@ -126,20 +126,20 @@ export class ExceptionSet extends PackedRows<Columns> {
    * Removes and returns requeued, scheduled or dead messages. The offsets must ascend and be in
    * this set.
    */
-  removeAll(offsets: readonly number[]): Exception[] {
+  removeAll(offsets: readonly number[]): StateRow[] {
     const indexes = offsets.map((offset) => this.indexFrom(offset));
     const removed = indexes.map((index, i) => {
       assert(this.isAt(index, offsets[i]!), `offset ${offsets[i]} is not in the set`);
       return this.at(index);
     });
     this.removeEach(indexes);
-    for (const exception of removed) {
-      this.#uncount(exception);
+    for (const stateRow of removed) {
+      this.#uncount(stateRow);
     }
     return removed;
   }
 
-  #uncount({ offset, size, isPostponed, ruleId = 0 }: Exception): void {
+  #uncount({ offset, size, isPostponed, ruleId = 0 }: StateRow): void {
     this.bytes -= size;
     if (isPostponed) {
       this.#countPostponed(ruleId, -1);
@@ -147,7 +147,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.#onChange?.(offset);
   }
 
-  get(offset: number): Exception | undefined {
+  get(offset: number): StateRow | undefined {
     const index = this.indexFrom(offset);
     return this.isAt(index, offset) ? this.at(index) : undefined;
   }
@@ -171,7 +171,7 @@ export class ExceptionSet extends PackedRows<Columns> {
   /**
    * The requeued, scheduled or dead message at this position in the set, which is sorted by offset.
    */
-  at(index: number): Exception {
+  at(index: number): StateRow {
     const row = this.head + index;
     assert(index >= 0 && index < this.count, `no element ${index} of ${this.count}`);
     const [offset, attempts, size, at] = this.columns;
@@ -223,7 +223,7 @@ export class ExceptionSet extends PackedRows<Columns> {
   }
 
   /** The message with the latest entry `at`. The set must not be empty. */
-  newest(): Exception {
+  newest(): StateRow {
     const at = this.columns[3];
     const end = this.head + this.count;
     let newest = end - 1;
@@ -261,8 +261,8 @@ export class ExceptionSet extends PackedRows<Columns> {
    * A copy of the rows at the indices [from, to), only for encoding. Copying is much faster than
    * encoding.
    */
-  copyOfRows(from: number, to: number): Pick<ExceptionSet, 'encode'> {
-    const copy = new ExceptionSet();
+  copyOfRows(from: number, to: number): Pick<MessageStateTable, 'encode'> {
+    const copy = new MessageStateTable();
     copy.columns = this.columns.map((column) =>
       column.slice(this.head + from, this.head + to),
     ) as unknown as Columns;
@@ -278,15 +278,15 @@ export class ExceptionSet extends PackedRows<Columns> {
    * Iterates over this set's requeued, scheduled or dead messages by offset. The set must not
    * change meanwhile.
    */
-  *[Symbol.iterator](): Generator<Exception> {
+  *[Symbol.iterator](): Generator<StateRow> {
     for (let index = 0; index < this.count; index++) {
       yield this.at(index);
     }
   }
 
   /** Decodes a set from one or more encoded ranges of its rows. */
-  static decode(...ranges: readonly Uint8Array[]): ExceptionSet {
-    const set = new ExceptionSet();
+  static decode(...ranges: readonly Uint8Array[]): MessageStateTable {
+    const set = new MessageStateTable();
     for (const bytes of ranges) {
       const reader = new VarintReader(bytes);
       let offset = 0;
@@ -302,7 +302,7 @@ export class ExceptionSet extends PackedRows<Columns> {
    * The index at which to insert a message into this sorted set. Asserts that it is new and its
    * fields are in range.
    */
-  #insertionIndexOf(offset: number, { attempts, size, at, ruleId = 0 }: ExceptionDetails): number {
+  #insertionIndexOf(offset: number, { attempts, size, at, ruleId = 0 }: StateRowDetails): number {
     assert(Number.isSafeInteger(offset) && offset >= 0, `no offset: ${offset}`);
     assert(
       isInteger(attempts, postponedBit - 1) && isInteger(size, sizeEnd - 1),
@@ -315,7 +315,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     return index;
   }
 
-  #set(index: number, offset: number, details: ExceptionDetails): void {
+  #set(index: number, offset: number, details: StateRowDetails): void {
     const { attempts, size, at, isPostponed, ruleId = 0 } = details;
     const row = this.head + index;
     this.columns[0][row] = offset;
@@ -331,7 +331,7 @@ export class ExceptionSet extends PackedRows<Columns> {
 }
 
 /** Unpacks the four numbers of a row. */
-function fromRow(offset: number, attempts: number, size: number, at: number): Exception {
+function fromRow(offset: number, attempts: number, size: number, at: number): StateRow {
   if (attempts < postponedBit && size < sizeEnd) {
     return { offset, attempts, size, at };
   }

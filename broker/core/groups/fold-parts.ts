@@ -6,8 +6,8 @@ import type { RetainedIndex } from '../mqtt/retained-addresses.ts';
 import type { ScheduleTable } from '../schedules/schedule-table.ts';
 import type { TopicStream } from '../topics/topic-stream.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
-import type { ExceptionParts } from './exception-parts.ts';
-import type { GroupBlocks } from './group-blocks.ts';
+import type { StateTableBlocks } from './exception-parts.ts';
+import type { CheckpointBlocks } from './group-blocks.ts';
 import { encodeGroupState } from './group-state.ts';
 
 /** The members of a `GroupFold` that a checkpoint stores in parts. */
@@ -17,18 +17,18 @@ interface Parts {
   readonly inboxes: Inboxes;
   readonly schedules: ScheduleTable;
   readonly retained: RetainedIndex;
-  readonly orderIndexes: GroupBlocks;
-  readonly uniqueIds: GroupBlocks;
-  readonly keptIds: GroupBlocks;
-  readonly exceptionParts: ExceptionParts;
+  readonly orderIndexes: CheckpointBlocks;
+  readonly uniqueIds: CheckpointBlocks;
+  readonly keptIds: CheckpointBlocks;
+  readonly stateTableBlocks: StateTableBlocks;
   readonly packedIds: PackedDedupIds | undefined;
   /** Whether the cluster's feature level has `TopicState.time_order`. The runtime sets it. */
   readonly storesTimeOrder?: () => boolean;
 }
 
 /**
- * Encodes the part of a checkpoint that has this key, unless it is a block of exceptions. Undefined
- * if the part is gone.
+ * Encodes the part of a checkpoint that has this key, unless it is a block of a state table.
+ * Undefined if the part is gone.
  */
 export function encodePart(
   parts: Parts,
@@ -39,7 +39,7 @@ export function encodePart(
   const group = parts.groups.get(id);
   if (group) {
     return PartState.encode({
-      group: encodeGroupState(group, storedUntil, isHashed, parts.exceptionParts),
+      group: encodeGroupState(group, storedUntil, isHashed, parts.stateTableBlocks),
     }).finish();
   }
   const inbox = parts.inboxes.bySession.get(id);
@@ -95,7 +95,7 @@ export function restoreTablePart(
   } else if (keptIds) {
     parts.keptIds.restore(id, keptIds);
   } else if (exceptions?.length) {
-    parts.exceptionParts.restore(id, exceptions);
+    parts.stateTableBlocks.restore(id, exceptions);
   } else if (dedup?.length) {
     parts.packedIds!.restorePart(id, dedup);
   } else {

@@ -13,7 +13,7 @@ export interface StateSize {
   senders: number;
   /**
    * Bytes of the typed arrays that track offset ranges, expiry times, senders, dedup ids and
-   * exceptions.
+   * state rows.
    */
   packedBytes: number;
 }

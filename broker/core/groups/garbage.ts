@@ -2,7 +2,7 @@ import { IntervalSet } from '../packed/interval-set.ts';
 import { ReleasedRanges } from './released-ranges.ts';
 
 /** Learns which log entries a group no longer needs, so that they can be deleted from the store. */
-export interface EndObserver {
+export interface MessageEndObserver {
   /** Reports that a group no longer needs any of its messages in the offset range [from, to). */
   intervalEnded(group: number, from: number, to: number): void;
   messageEnded(offset: number): void;
@@ -23,7 +23,7 @@ export interface EndObserver {
  * The log entries and indexes that one round of garbage collection deletes. Later garbage waits for
  * the next.
  */
-export interface GarbageRound {
+export interface PruneBatch {
   readonly offsets: readonly number[];
   readonly intervals: readonly {
     readonly group: number;
@@ -50,7 +50,7 @@ export interface RemovedGroup {
  * own floor. Everything collected before a checkpoint is deleted before that checkpoint completes,
  * so a restart loses nothing.
  */
-export class Garbage implements EndObserver {
+export class PrunableEntries implements MessageEndObserver {
   /** Log entries below this offset are kept only while they are needed. */
   floor = 0;
   /** The checkpoints to write until no stored one has the erased findings of an incident. */
@@ -86,7 +86,7 @@ export class Garbage implements EndObserver {
    * Counts the messages that subscriptions release. They cannot be deleted yet, because others may
    * share them.
    */
-  readonly shared: EndObserver = {
+  readonly shared: MessageEndObserver = {
     intervalEnded: (_group, from, to) => this.sharedRangeEnded(from, to),
     messageEnded: (offset) => this.sharedRangeEnded(offset, offset + 1),
     movedToExceptions: (from, to) => this.sharedRangeEnded(from, to),
@@ -173,7 +173,7 @@ export class Garbage implements EndObserver {
   }
 
   /** Returns the log entries and indexes marked for deletion so far, and clears the marks. */
-  take(): GarbageRound {
+  take(): PruneBatch {
     const intervals = [...this.#intervals].flatMap(([group, set]) =>
       [...set].map(([from, to]) => ({ group, from, to })),
     );

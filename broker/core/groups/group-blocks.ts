@@ -5,7 +5,7 @@ import { type BlockObserver, TableBlock } from '../packed/sorted-table.ts';
  * The blocks of one kind of table that a partition's groups have. A checkpoint writes only the
  * changed ones.
  */
-export class GroupBlocks {
+export class CheckpointBlocks {
   /** The number of blocks ever created. It gives each block a unique key in checkpoints. */
   created = 0;
   readonly parts = new Map<number, { readonly group: number; readonly block: TableBlock }>();

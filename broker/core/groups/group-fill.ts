@@ -2,16 +2,16 @@ import type { IFilled } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 import type { OrderIndexes } from './indexed-messages.ts';
-import type { KnownOffsets } from './known-offsets.ts';
+import type { OffsetIndex } from './known-offsets.ts';
 
 interface Indexes {
-  readonly knownOffsets: KnownOffsets;
+  readonly offsetIndex: OffsetIndex;
   readonly orderIndexes: OrderIndexes;
 }
 
 /** Applies one step of a backfill, which gives a new subscription its earlier messages. */
-export function fillGroup(
-  { knownOffsets, orderIndexes }: Indexes,
+export function applyBackfill(
+  { offsetIndex, orderIndexes }: Indexes,
   group: DeliveryGroup,
   { messages, until, done }: IFilled,
   entryOffset: number,
@@ -22,7 +22,7 @@ export function fillGroup(
     const { size, dueAt, publishedAt } = message;
     const filled = message.offset ?? 0;
     group.start = Math.min(group.start, filled);
-    knownOffsets.add(group.id, group.nextMatchFrom, filled);
+    offsetIndex.add(group.id, group.nextMatchFrom, filled);
     orderIndexes.add(group, message, group.nextMatchFrom);
     group.accept(filled, size ?? 0, dueAt ?? 0, message, publishedAt ?? 0);
   }

@@ -411,8 +411,8 @@ class NaiveStore {
     for (const block of this.#blocks.get(group) ?? []) {
       add(block);
     }
-    for (let next = Math.max(from, state.knownOffsets.storedUntil(group)); ; ) {
-      const run = state.knownOffsets.after(group, next, 2);
+    for (let next = Math.max(from, state.offsetIndex.storedUntil(group)); ; ) {
+      const run = state.offsetIndex.after(group, next, 2);
       if (run === undefined || run === 'stored') {
         return found;
       }
@@ -589,10 +589,10 @@ test('an entry that settles more than there is counts nothing, and one about an 
   };
   const { live, acked, miscountedAt } = replay([...leader.log, ack, ack]).groups.get(1)!;
   assert.equal([live, acked, miscountedAt], [0, 1, end + 1]);
-  const exception = {
+  const stateRow = {
     settled: { group: 1, outcome: Outcome.ACKED, exceptions: [end - 1], count: 1, bytes: 3 },
   };
-  assert.throws(() => replay([...leader.log, exception]), /is not scheduled/);
+  assert.throws(() => replay([...leader.log, stateRow]), /is not scheduled/);
   assert.throws(() => replay([...leader.log, { message: { stream: 77 } }]), /does not have/);
   assert.throws(
     () => replay([...leader.log, { purged: { group: 77, scope: PurgeScope.PURGE_ALL } }]),

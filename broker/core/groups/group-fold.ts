@@ -31,16 +31,16 @@ import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
 import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
 import { DeliveryGroup } from './delivery-group.ts';
-import { ExceptionParts, isExceptionPart } from './exception-parts.ts';
+import { isStateTablePart, StateTableBlocks } from './exception-parts.ts';
 import { encodePart, hashParts, restoreTablePart } from './fold-parts.ts';
-import { type EndObserver, Garbage } from './garbage.ts';
+import { type MessageEndObserver, PrunableEntries } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
-import { fillGroup } from './group-fill.ts';
+import { applyBackfill } from './group-fill.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState } from './group-state.ts';
 import { IncidentTable } from './incident-table.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
-import { KnownOffsets, type OffsetBlock } from './known-offsets.ts';
+import { type OffsetBlock, OffsetIndex } from './known-offsets.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
 import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
 
@@ -90,13 +90,13 @@ export class DataPartitionState implements StateMachine {
   readonly senders = new SenderTables();
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   packedIds: PackedDedupIds | undefined; // replaces `dedup` once a log entry has switched it on
-  readonly garbage = new Garbage();
+  readonly garbage = new PrunableEntries();
   readonly retained = new RetainedIndex({
     changed: (part) => this.#dirty.add(part),
     released: (offset) => this.garbage.sharedRangeEnded(offset, offset + 1),
   });
   /** The index of which log offsets belong to each queue, subscription and topic. */
-  readonly knownOffsets = new KnownOffsets();
+  readonly offsetIndex = new OffsetIndex();
   /** The partition has applied all its catalog changes up to and including this catalog offset. */
   catalogApplied = 0;
   /**
@@ -111,7 +111,7 @@ export class DataPartitionState implements StateMachine {
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);
   readonly keptIds = new KeptIds(this.#dirty);
-  readonly exceptionParts = new ExceptionParts(this.#dirty);
+  readonly stateTableBlocks = new StateTableBlocks(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
   readonly incidents = new IncidentTable(this.garbage, this.#dirty);
@@ -318,7 +318,7 @@ export class DataPartitionState implements StateMachine {
    * consumed. They stay readable until `endFlush`.
    */
   beginFlush(): OffsetBlock[] {
-    return this.knownOffsets.beginFlush((id) =>
+    return this.offsetIndex.beginFlush((id) =>
       this.groups.get(id)?.live === 0 ? undefined : this.firstNeeded(id),
     );
   }
@@ -327,7 +327,7 @@ export class DataPartitionState implements StateMachine {
    * Frees the in-memory copy of message index blocks. Call it once a checkpoint has stored them.
    */
   endFlush(blocks: readonly OffsetBlock[]): void {
-    this.knownOffsets.endFlush(blocks.filter(({ group }) => this.firstNeeded(group) !== undefined));
+    this.offsetIndex.endFlush(blocks.filter(({ group }) => this.firstNeeded(group) !== undefined));
   }
 
   markDirty(parts: Iterable<number>): void {
@@ -337,13 +337,13 @@ export class DataPartitionState implements StateMachine {
   }
 
   takeDirtyParts(storedUntil: ReadonlyMap<number, number> = new Map()): StatePart[] {
-    this.exceptionParts.prepare(this.groups);
+    this.stateTableBlocks.prepare(this.groups);
     const parts = [...this.#dirty].map((id) => {
-      const block = this.exceptionParts.partOf(id);
+      const block = this.stateTableBlocks.partOf(id);
       if (block) {
         return block;
       }
-      const until = storedUntil.get(id) ?? this.knownOffsets.storedUntil(id);
+      const until = storedUntil.get(id) ?? this.offsetIndex.storedUntil(id);
       return { group: id, state: encodePart(this, id, until) };
     });
     this.#dirty.clear();
@@ -394,13 +394,13 @@ export class DataPartitionState implements StateMachine {
     this.inboxes.qos0Rule = state.qos0Rule;
 
     const { blocks = [], others = [] } = Object.groupBy(parts, (one) =>
-      isExceptionPart(one.group) ? 'blocks' : 'others',
+      isStateTablePart(one.group) ? 'blocks' : 'others',
     );
     for (const part of [...blocks, ...others]) {
       this.#restorePart(part.group, part.state);
     }
 
-    this.exceptionParts.endRestore();
+    this.stateTableBlocks.endRestore();
     this.orderIndexes.attach(this.groups);
     this.uniqueIds.attach(this.groups);
     this.keptIds.attach();
@@ -416,14 +416,14 @@ export class DataPartitionState implements StateMachine {
     const { topic, group } = part;
     const decoded = topic
       ? TopicStream.decode(topic)
-      : decodeGroupState(group ?? new Uint8Array(), this.#observerOf, this.exceptionParts);
+      : decodeGroupState(group ?? new Uint8Array(), this.#observerOf, this.stateTableBlocks);
     if ('topic' in decoded) {
       this.topics.set(decoded.topic.id, decoded.topic);
     } else {
       this.#add(decoded.group);
     }
     if (decoded.storedUntil > 0) {
-      this.knownOffsets.setStored(id, decoded.storedUntil);
+      this.offsetIndex.setStored(id, decoded.storedUntil);
     }
   }
 
@@ -431,14 +431,14 @@ export class DataPartitionState implements StateMachine {
     return hashParts(this, hashBytes(this.header()));
   }
 
-  readonly #observerOf = ({ filter }: GroupDefinition): EndObserver =>
+  readonly #observerOf = ({ filter }: GroupDefinition): MessageEndObserver =>
     filter ? this.garbage.shared : this.garbage;
 
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
     this.incidents.classify(group);
     this.#classify(group);
-    if (group.handOver.hasLeases) {
+    if (group.leaseHandover.hasLeases) {
       this.leasing.add(group);
     }
     this.#subscriptions.add(group);
@@ -467,7 +467,7 @@ export class DataPartitionState implements StateMachine {
     const dueAt = message.dueAt ?? 0;
     for (const group of this.reached) {
       this.#dirty.add(group.id);
-      this.knownOffsets.add(group.id, group.nextMatchFrom, offset);
+      this.offsetIndex.add(group.id, group.nextMatchFrom, offset);
       if (isIndexed(group.definition, message)) {
         const fields = orderFieldsOf(group.definition, message);
         this.orderIndexes.add(group, { offset, size, dueAt, ...fields }, group.nextMatchFrom);
@@ -523,7 +523,7 @@ export class DataPartitionState implements StateMachine {
     }
 
     this.#dirty.add(topic.id);
-    this.knownOffsets.add(topic.id, topic.nextMatchFrom, offset);
+    this.offsetIndex.add(topic.id, topic.nextMatchFrom, offset);
     topic.accept(offset, size, timestamp);
 
     const reached = this.subscriptionsOf(address ?? '');
@@ -539,15 +539,15 @@ export class DataPartitionState implements StateMachine {
 
   #handOver(leases: ILeases): void {
     const group = this.#group(leases.group);
-    group.handOver.record(leases);
+    group.leaseHandover.record(leases);
     this.leasing.add(group);
   }
 
   #takeOverLeases(): void {
     for (const group of this.leasing) {
       this.#dirty.add(group.id);
-      group.handOver.adopt();
-      if (!group.handOver.hasLeases) {
+      group.leaseHandover.adopt();
+      if (!group.leaseHandover.hasLeases) {
         this.leasing.delete(group);
       }
     }
@@ -622,7 +622,7 @@ export class DataPartitionState implements StateMachine {
 
   #fill(offset: number, filled: IFilled): void {
     const group = this.#group(filled.group);
-    fillGroup(this, group, filled, offset);
+    applyBackfill(this, group, filled, offset);
     this.#classify(group);
   }
 
@@ -701,7 +701,7 @@ export class DataPartitionState implements StateMachine {
     this.garbage.removed({ group: id, hasRows: group?.isSubscription === false });
     const owners = group ? this.groups : this.topics;
     owners.delete(id);
-    this.knownOffsets.remove(id);
+    this.offsetIndex.remove(id);
     this.retained.clear(id);
     this.#dirty.add(id);
   }

@@ -4,7 +4,7 @@ import type { ILeaseState, ILeases, IRuleWindow } from '../../../proto/log/log-m
  * The leases and recent deliveries of one group, as a leader logs them before a planned leader
  * change.
  */
-export class GroupHandOver {
+export class HandedOverLeases {
   /**
    * Leases that the current leader logged for its successor. Some may have been acked or have
    * expired since.

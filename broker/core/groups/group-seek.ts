@@ -18,7 +18,7 @@ export function beginSeek(
 ): void {
   const begin = from ?? 0;
   group.movedAt = entryOffset;
-  group.handOver.withdrawAll();
+  group.leaseHandover.withdrawAll();
   if (begin >= entryOffset) {
     group.dropWaiting(Outcome.DROPPED_SEEK);
     return;

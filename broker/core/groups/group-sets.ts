@@ -1,37 +1,37 @@
 import { assert } from '../assert.ts';
 import { EndedIntervals } from '../packed/interval-set.ts';
-import { type Exception, type ExceptionDetails, ExceptionSet } from './exception-set.ts';
+import { MessageStateTable, type StateRow, type StateRowDetails } from './exception-set.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
 import type { StateSize } from './fold-size.ts';
-import { type LifetimeKind, Lifetimes } from './lifetimes.ts';
+import { type LifetimeKind, MessageLifetimes } from './lifetimes.ts';
 
-export const exceptionKinds = ['returned', 'scheduled', 'retrying', 'dead'] as const;
-export type ExceptionKind = (typeof exceptionKinds)[number];
+export const stateTableKinds = ['returned', 'scheduled', 'retrying', 'dead'] as const;
+export type StateTableKind = (typeof stateTableKinds)[number];
 
 /**
  * The per-message state of a group: requeued, scheduled, dead, expired and dropped messages, and
  * expiry times. Each set exists only while it has members, so an idle queue stays small.
  */
-export class GroupSets {
-  returned: ExceptionSet | undefined;
-  scheduled: ExceptionSet | undefined;
-  retrying: ExceptionSet | undefined;
-  dead: ExceptionSet | undefined;
+export class GroupStateTables {
+  returned: MessageStateTable | undefined;
+  scheduled: MessageStateTable | undefined;
+  retrying: MessageStateTable | undefined;
+  dead: MessageStateTable | undefined;
   ended: EndedIntervals | undefined;
-  expiries: Lifetimes | undefined;
+  expiries: MessageLifetimes | undefined;
 
   /**
    * Adds a message. `failedAt` is the offset of the entry that returned it, if a delivery failed.
    */
-  add(kind: ExceptionKind, offset: number, details: ExceptionDetails, failedAt?: number): void {
-    this[kind] ??= new ExceptionSet();
+  add(kind: StateTableKind, offset: number, details: StateRowDetails, failedAt?: number): void {
+    this[kind] ??= new MessageStateTable();
     this[kind].add(offset, details);
     if (kind === 'scheduled' && failedAt) {
       this.add('retrying', offset, { ...details, at: failedAt });
     }
   }
 
-  remove(kind: ExceptionKind, offset: number): Exception {
+  remove(kind: StateTableKind, offset: number): StateRow {
     const set = this[kind];
     assert(set !== undefined, `offset ${offset} is not ${kind}`);
     const removed = set.remove(offset);
@@ -45,16 +45,16 @@ export class GroupSets {
   }
 
   /** Adds messages whose offsets ascend. In a large set, this is much faster than adding each. */
-  addAll(kind: ExceptionKind, exceptions: readonly Exception[]): void {
-    if (exceptions.length === 0) {
+  addAll(kind: StateTableKind, stateRows: readonly StateRow[]): void {
+    if (stateRows.length === 0) {
       return;
     }
-    this[kind] ??= new ExceptionSet();
-    this[kind].addAll(exceptions);
+    this[kind] ??= new MessageStateTable();
+    this[kind].addAll(stateRows);
   }
 
   /** Removes those of the ascending offsets that are in the set, and returns their messages. */
-  removeAll(kind: ExceptionKind, offsets: readonly number[]): Exception[] {
+  removeAll(kind: StateTableKind, offsets: readonly number[]): StateRow[] {
     const set = this[kind];
     if (set === undefined) {
       return [];
@@ -86,7 +86,7 @@ export class GroupSets {
     this.addAll('returned', this.#takeAll('scheduled', offsets));
   }
 
-  #takeAll(kind: ExceptionKind, offsets: readonly number[]): Exception[] {
+  #takeAll(kind: StateTableKind, offsets: readonly number[]): StateRow[] {
     const taken = this.removeAll(kind, offsets);
     assert(taken.length === offsets.length, `an offset from ${offsets[0]} on is not ${kind}`);
     return taken;
@@ -112,7 +112,7 @@ export class GroupSets {
   }
 
   setTime(kind: LifetimeKind, row: ExpiringMessage): void {
-    this.expiries ??= new Lifetimes();
+    this.expiries ??= new MessageLifetimes();
     this.expiries.add(kind, row);
   }
 

@@ -2,13 +2,13 @@ import { GroupState } from '../../../proto/log/log-messages.ts';
 import { keptIdsCutOf } from '../dedup/kept-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
-import type { ExceptionParts } from './exception-parts.ts';
-import { ExceptionSet } from './exception-set.ts';
-import type { EndObserver } from './garbage.ts';
+import type { StateTableBlocks } from './exception-parts.ts';
+import { MessageStateTable } from './exception-set.ts';
+import type { MessageEndObserver } from './garbage.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
-import { type ExceptionKind, exceptionKinds, GroupSets } from './group-sets.ts';
+import { GroupStateTables, type StateTableKind, stateTableKinds } from './group-sets.ts';
 import { decodeIncident } from './incident-records.ts';
-import { Lifetimes } from './lifetimes.ts';
+import { MessageLifetimes } from './lifetimes.ts';
 import { decodePostponeRule, encodePostponeRule } from './postpone-rule.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
@@ -16,11 +16,11 @@ export function encodeGroupState(
   group: DeliveryGroup,
   storedUntil: number,
   isHashed = false,
-  blocks?: ExceptionParts,
+  blocks?: StateTableBlocks,
 ): Uint8Array {
-  const partsOf = (kind: ExceptionKind) =>
+  const partsOf = (kind: StateTableKind) =>
     (isHashed ? undefined : blocks?.partsOf(group.id, kind)) ?? [];
-  const rowsOf = (kind: ExceptionKind) => (partsOf(kind).length > 0 ? null : group[kind].encode());
+  const rowsOf = (kind: StateTableKind) => (partsOf(kind).length > 0 ? null : group[kind].encode());
   return GroupState.encode({
     definition: encodeDefinition(group.definition),
     ...plainFields(group),
@@ -41,11 +41,11 @@ export function encodeGroupState(
     seekTime: group.seek?.time ?? 0,
     seekNext: group.seek === undefined ? 0 : group.seek.next + 1,
     seekUntil: group.movedAt,
-    handedOver: [...group.handOver.handedOver],
-    adopted: [...group.handOver.adopted],
-    recentDeliveries: [...group.handOver.recentDeliveries],
-    ruleWindows: [...group.handOver.ruleWindows],
-    takenBack: [...group.takenBack],
+    handedOver: [...group.leaseHandover.handedOver],
+    adopted: [...group.leaseHandover.adopted],
+    recentDeliveries: [...group.leaseHandover.recentDeliveries],
+    ruleWindows: [...group.leaseHandover.ruleWindows],
+    takenBack: [...group.takeBackOutcome],
     incidents: [...group.incidents],
     miscountedAt: group.miscountedAt || null,
     postponeRule: group.postponeRule ? encodePostponeRule(group.postponeRule) : null,
@@ -58,8 +58,8 @@ export function encodeGroupState(
 
 export function decodeGroupState(
   bytes: Uint8Array,
-  observerOf: (definition: GroupDefinition) => EndObserver,
-  blocks?: ExceptionParts,
+  observerOf: (definition: GroupDefinition) => MessageEndObserver,
+  blocks?: StateTableBlocks,
 ): { group: DeliveryGroup; storedUntil: number } {
   const state = GroupState.decode(bytes);
   const definition = decodeDefinition(state.definition ?? {});
@@ -83,15 +83,15 @@ export function decodeGroupState(
   }
   group.miscountedAt = state.miscountedAt;
   if (state.takenBack.length > 0) {
-    group.takenBack = state.takenBack;
+    group.takeBackOutcome = state.takenBack;
   }
   if (state.incidents.length > 0) {
     group.incidents = state.incidents.map(decodeIncident);
   }
-  group.handOver.handedOver = state.handedOver;
-  group.handOver.adopted = state.adopted;
-  group.handOver.recentDeliveries = state.recentDeliveries;
-  group.handOver.ruleWindows = state.ruleWindows;
+  group.leaseHandover.handedOver = state.handedOver;
+  group.leaseHandover.adopted = state.adopted;
+  group.leaseHandover.recentDeliveries = state.recentDeliveries;
+  group.leaseHandover.ruleWindows = state.ruleWindows;
   if (state.sealDefinedAt > 0) {
     group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
   }
@@ -128,15 +128,18 @@ function plainFields(source: DeliveryGroup | State) {
   };
 }
 
-function setsOf(state: State, fromParts: (parts: readonly number[]) => ExceptionSet): GroupSets {
+function setsOf(
+  state: State,
+  fromParts: (parts: readonly number[]) => MessageStateTable,
+): GroupStateTables {
   const { ended } = state;
-  const sets = new GroupSets();
-  for (const kind of exceptionKinds) {
+  const sets = new GroupStateTables();
+  for (const kind of stateTableKinds) {
     const parts = state[`${kind}Parts`];
     if (parts.length > 0) {
       sets[kind] = fromParts(parts);
     } else if (state[kind].length > 0) {
-      sets[kind] = ExceptionSet.decode(state[kind]);
+      sets[kind] = MessageStateTable.decode(state[kind]);
     }
   }
   // In the checkpoint of an older release, only the attempts show a failure.
@@ -150,7 +153,7 @@ function setsOf(state: State, fromParts: (parts: readonly number[]) => Exception
   if (ended.length > 0) {
     sets.ended = EndedIntervals.decode(ended);
   }
-  sets.expiries = Lifetimes.decode(state);
+  sets.expiries = MessageLifetimes.decode(state);
   return sets;
 }
 

@@ -48,7 +48,7 @@ export const decodeIncident = (stored: IIncident): StoredIncident => ({
 });
 
 /** Removes all values and error texts. No later inspection can add any to this incident. */
-export const erased = (incident: StoredIncident): StoredIncident => ({
+export const withoutFindings = (incident: StoredIncident): StoredIncident => ({
   ...incident,
   findings: '',
   isErased: true,
@@ -60,7 +60,7 @@ export const isSameIncident = (one: Identity, other: Identity): boolean =>
   one.kind === other.kind && one.since === other.since;
 
 /** Applies a change to the incidents of its group. They stay in the order of their creation. */
-export function withChange(
+export function withIncidentChange(
   incidents: readonly StoredIncident[],
   change: IIncident,
 ): readonly StoredIncident[] {
@@ -75,7 +75,7 @@ export function withChange(
 
   const { findings, examinedAt, historyMs } = given.findings ? given : known;
   const merged = { ...given, findings, examinedAt, historyMs };
-  const changed = known.isErased || given.isErased ? erased(merged) : merged;
+  const changed = known.isErased || given.isErased ? withoutFindings(merged) : merged;
   return incidents.map((incident) => (incident === known ? changed : incident));
 }
 

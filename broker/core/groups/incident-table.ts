@@ -1,8 +1,13 @@
 import type { IIncident } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
-import type { Garbage } from './garbage.ts';
-import { erased, noIncidents, type StoredIncident, withChange } from './incident-records.ts';
+import type { PrunableEntries } from './garbage.ts';
+import {
+  noIncidents,
+  type StoredIncident,
+  withIncidentChange,
+  withoutFindings,
+} from './incident-records.ts';
 
 const countExamined = (incidents: readonly StoredIncident[]): number =>
   incidents.filter(({ findings }) => findings !== '').length;
@@ -11,10 +16,10 @@ const countExamined = (incidents: readonly StoredIncident[]): number =>
 export class IncidentTable {
   /** The groups that have incidents. */
   readonly groups = new Set<DeliveryGroup>();
-  readonly #garbage: Garbage;
+  readonly #garbage: PrunableEntries;
   readonly #dirty: Set<number>;
 
-  constructor(garbage: Garbage, dirty: Set<number>) {
+  constructor(garbage: PrunableEntries, dirty: Set<number>) {
     this.#garbage = garbage;
     this.#dirty = dirty;
   }
@@ -31,12 +36,12 @@ export class IncidentTable {
   change(changes: readonly IIncident[], groupOf: (id: number) => DeliveryGroup): void {
     for (const change of changes) {
       const group = groupOf(change.group ?? 0);
-      this.#set(group, withChange(group.incidents, change));
+      this.#set(group, withIncidentChange(group.incidents, change));
     }
   }
 
   erase(group: DeliveryGroup): void {
-    this.#set(group, group.incidents.map(erased));
+    this.#set(group, group.incidents.map(withoutFindings));
   }
 
   /** Erases the findings of the subscriptions whose filter names this topic. */

@@ -9,8 +9,8 @@ import {
 } from '../packed/sorted-table.ts';
 import { indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 import { DeliveryOrder } from './delivery-order.ts';
-import type { Exception, ExceptionSet } from './exception-set.ts';
-import { GroupBlocks } from './group-blocks.ts';
+import type { MessageStateTable, StateRow } from './exception-set.ts';
+import { CheckpointBlocks } from './group-blocks.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import type { GroupOptions } from './group-options.ts';
 
@@ -187,7 +187,7 @@ export class OrderIndex {
   }
 
   /** Marks scheduled messages as ready. They join their keys in the order of their due times. */
-  makeDue(messages: readonly Exception[]): void {
+  makeDue(messages: readonly StateRow[]): void {
     for (const { offset } of messages.toSorted((a, b) => a.at - b.at)) {
       this.setState([offset], 'ready');
     }
@@ -198,7 +198,7 @@ export class OrderIndex {
    * their keys. Consumers cannot get them until the seek continues. To stay cheap, it checks only
    * the first and the last.
    */
-  waitsForSeek(returned: Pick<ExceptionSet, 'at' | 'indexFrom'>, next: number): boolean {
+  waitsForSeek(returned: Pick<MessageStateTable, 'at' | 'indexFrom'>, next: number): boolean {
     return [0, returned.indexFrom(next) - 1].every((position) => {
       const message = this.get(returned.at(position).offset);
       return message !== undefined && (this.order.blockerOf(message) ?? 0) >= next;
@@ -274,7 +274,7 @@ interface IndexOwner {
  * Manages the indexes of message keys and priorities for a partition's groups. A checkpoint stores
  * them in blocks, and writes only the changed ones.
  */
-export class OrderIndexes extends GroupBlocks {
+export class OrderIndexes extends CheckpointBlocks {
   constructor(dirty: Set<number>) {
     super(firstPart, rowWidth, dirty);
   }

@@ -35,7 +35,7 @@ export interface OffsetBlock {
  * A partition's message index: the offsets that belong to each queue, subscription and topic. The
  * newest offsets are in memory, and each checkpoint stores them in packed blocks.
  */
-export class KnownOffsets {
+export class OffsetIndex {
   /**
    * Message offsets since the last checkpoint, by queue, subscription or topic. A restart rebuilds
    * them by replay.

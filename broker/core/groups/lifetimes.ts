@@ -19,7 +19,7 @@ const never = Number.POSITIVE_INFINITY;
  * group's present one, which the methods take as `ttlMs`. Most messages need no row here, because
  * they only follow the group from their send.
  */
-export class Lifetimes {
+export class MessageLifetimes {
   readonly #sets: Partial<Record<LifetimeKind, ExpirySet>> = {};
 
   /** The number of messages with a deadline of their own. */
@@ -130,8 +130,8 @@ export class Lifetimes {
   }
 
   /** Reads the fields of a checkpoint. Undefined if they have no rows. */
-  static decode(state: Readonly<Record<LifetimeKind, Uint8Array>>): Lifetimes | undefined {
-    const lifetimes = new Lifetimes();
+  static decode(state: Readonly<Record<LifetimeKind, Uint8Array>>): MessageLifetimes | undefined {
+    const lifetimes = new MessageLifetimes();
     for (const kind of kinds) {
       if (state[kind].length > 0) {
         lifetimes.#sets[kind] = ExpirySet.decode(state[kind]);

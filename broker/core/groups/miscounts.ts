@@ -7,28 +7,28 @@
 // no message is left.
 import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import type { IntervalSet } from '../packed/interval-set.ts';
-import type { ExceptionSet } from './exception-set.ts';
+import type { MessageStateTable } from './exception-set.ts';
 import type { OrderIndex } from './indexed-messages.ts';
 
 /** The parts of a `DeliveryGroup` that an entry must fit. */
 interface Group
   extends Readonly<Record<'live' | 'liveBytes' | 'cursor' | 'nextMatchFrom', number>> {
-  readonly returned: Pick<ExceptionSet, 'count'>;
-  readonly scheduled: Pick<ExceptionSet, 'count'>;
-  readonly dead: Pick<ExceptionSet, 'get'>;
+  readonly returned: Pick<MessageStateTable, 'count'>;
+  readonly scheduled: Pick<MessageStateTable, 'count'>;
+  readonly dead: Pick<MessageStateTable, 'get'>;
   readonly settled: IntervalSet;
   readonly index: OrderIndex | undefined;
   isWaitingInOrder(offset: number): boolean;
 }
 
 /** A number of messages, and their total size. */
-export interface Amount {
+export interface MessageAmount {
   readonly count: number;
   readonly bytes: number;
 }
 
 /** The live messages among those that an entry ends. The others are dead letters. */
-export function liveAmountOf({ dead }: Group, entry: ISettled): Amount {
+export function liveAmountOf({ dead }: Group, entry: ISettled): MessageAmount {
   let count = entry.count ?? 0;
   let bytes = entry.bytes ?? 0;
   for (const offset of entry.exceptions ?? []) {
@@ -45,7 +45,7 @@ export function liveAmountOf({ dead }: Group, entry: ISettled): Amount {
 /**
  * Whether the group can lose these live messages, and have bytes left only if it has messages left.
  */
-export function fitsCounts({ live, liveBytes }: Group, { count, bytes }: Amount): boolean {
+export function fitsCounts({ live, liveBytes }: Group, { count, bytes }: MessageAmount): boolean {
   return count < live ? bytes <= liveBytes : count === live && bytes === liveBytes;
 }
 

@@ -9,14 +9,14 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
  * - `turns`: at times that are handed out in advance. The rule was set below feature level 9, and
  *   its search matches as in 0.5.0.
  */
-type RuleKind = 'timed' | 'conditions' | 'undo' | 'turns';
+type PostponeRuleKind = 'timed' | 'conditions' | 'undo' | 'turns';
 
 /**
- * A group's order to postpone the messages that match a search. `partition/postponing.ts` explains
+ * A group's rule to postpone the messages that match a search. `partition/postponing.ts` explains
  * how it works.
  */
 export interface PostponeRule {
-  readonly kind: RuleKind;
+  readonly kind: PostponeRuleKind;
   /**
    * The number that marks the rule's messages. It is used again once they have left. All rules from
    * below feature level 10 have the id 0.
@@ -64,7 +64,7 @@ export function asEarlierRule({ or: _or, ...rule }: PostponeRule): PostponeRule 
   return { ...rule, search: '' };
 }
 
-function kindOf(stored: IPostponeRule): RuleKind {
+function kindOf(stored: IPostponeRule): PostponeRuleKind {
   if (!stored.isCorrected) {
     return 'turns';
   }

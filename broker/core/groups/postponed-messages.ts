@@ -2,11 +2,11 @@
 // *staged*: they are marked in `returned`, so that the leader can lease them without an entry. To
 // users, a staged message is scheduled and postponed like the others, until it is leased.
 import type { DeliveryGroup } from './delivery-group.ts';
-import type { Exception } from './exception-set.ts';
+import type { StateRow } from './exception-set.ts';
 import type { PostponeRule } from './postpone-rule.ts';
 
 /** A leader's leases of one group. */
-export interface Leased {
+export interface LeasedOffsets {
   readonly size: number;
   /** The leased matches of rules of postponement: offset → id of the rule. */
   readonly matches: ReadonlyMap<number, number>;
@@ -20,11 +20,11 @@ export const isScheduled = (group: DeliveryGroup, offset: number): boolean =>
   group.scheduled.has(offset) || isStaged(group, offset);
 
 /** The message at this offset, if it counts as scheduled. A staged one may be leased. */
-export const scheduledAt = (group: DeliveryGroup, offset: number): Exception | undefined =>
+export const scheduledAt = (group: DeliveryGroup, offset: number): StateRow | undefined =>
   group.scheduled.get(offset) ?? postponedAt(group, offset);
 
 /** The message at this offset, if it is postponed. A staged one may be leased. */
-export function postponedAt(group: DeliveryGroup, offset: number): Exception | undefined {
+export function postponedAt(group: DeliveryGroup, offset: number): StateRow | undefined {
   const message = group.scheduled.get(offset) ?? group.returned.get(offset);
   return message?.isPostponed ? message : undefined;
 }
@@ -55,7 +55,11 @@ export function waitedUnder(group: DeliveryGroup, offset: number): PostponeRule 
 }
 
 /** The number of staged messages that are leased: of one rule, or of all. */
-function leasedCount(group: DeliveryGroup, leases: Leased | undefined, ruleId?: number): number {
+function leasedCount(
+  group: DeliveryGroup,
+  leases: LeasedOffsets | undefined,
+  ruleId?: number,
+): number {
   if (group.returned.postponed === 0 || leases === undefined) {
     return 0;
   }
@@ -71,30 +75,30 @@ function leasedCount(group: DeliveryGroup, leases: Leased | undefined, ruleId?: 
 }
 
 /** The number of staged messages that are not leased. */
-export const stagedCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+export const stagedCount = (group: DeliveryGroup, leases: LeasedOffsets | undefined): number =>
   group.returned.postponed - leasedCount(group, leases);
 
 /** The number of unleased messages that one rule postpones. */
 export const waitingUnder = (
   group: DeliveryGroup,
-  leases: Leased | undefined,
+  leases: LeasedOffsets | undefined,
   ruleId: number,
 ): number => group.countOfRule(ruleId) - leasedCount(group, leases, ruleId);
 
-export const postponedCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+export const postponedCount = (group: DeliveryGroup, leases: LeasedOffsets | undefined): number =>
   group.scheduled.postponed + stagedCount(group, leases);
 
 /** The number of unleased messages that wait under another rule than the group's present one. */
-export function earlierCount(group: DeliveryGroup, leases: Leased | undefined): number {
+export function earlierCount(group: DeliveryGroup, leases: LeasedOffsets | undefined): number {
   const rule = group.postponeRule;
   return rule ? postponedCount(group, leases) - waitingUnder(group, leases, rule.id) : 0;
 }
 
 /** The number of messages that are delayed, wait for a retry or are postponed. */
-export const scheduledCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+export const scheduledCount = (group: DeliveryGroup, leases: LeasedOffsets | undefined): number =>
   group.scheduled.count + stagedCount(group, leases);
 
-export const readyCount = (group: DeliveryGroup, leases: Leased | undefined): number =>
+export const readyCount = (group: DeliveryGroup, leases: LeasedOffsets | undefined): number =>
   group.live - scheduledCount(group, leases) - (leases?.size ?? 0);
 
 /** Whether a group's oldest requeued message has failed, and is ready again. */

@@ -7,4 +7,5 @@ interface TrimmedLog {
  * The offset from which the log's history is complete: no later entry was pruned or left out of a
  * snapshot.
  */
-export const firstKept = ({ floor, state }: TrimmedLog): number => Math.max(floor, state.trimmed);
+export const historyStartOf = ({ floor, state }: TrimmedLog): number =>
+  Math.max(floor, state.trimmed);

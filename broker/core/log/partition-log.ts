@@ -5,7 +5,7 @@ import { assert, fail } from '../assert.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
 import type { StateMachine } from './fold.ts';
 import { LogHistory } from './log-history.ts';
-import { endOf, type RowBatch } from './row-batch.ts';
+import { batchEndOf, type RowBatch } from './row-batch.ts';
 
 /** A leader's new entries, encoded. The runtime adds the checksums. */
 export type AppendedEntries = Omit<RowBatch, 'crcs'>;
@@ -21,7 +21,7 @@ export interface StoredLog {
 }
 
 /** A change to the log on disk: storing a higher leader epoch, appending entries, or truncating. */
-export type Write =
+export type LogWrite =
   | { readonly type: 'raise'; readonly leaderEpoch: number }
   | { readonly type: 'append'; readonly leaderEpoch: number; readonly batches: readonly RowBatch[] }
   | { readonly type: 'truncate'; readonly end: number };
@@ -185,7 +185,7 @@ export class PartitionLog<F extends StateMachine = StateMachine> {
       .map((entry, i) => ({ offset: first + i, entry: decoded(entry!) }));
   }
 
-  // Writing. Each returned `Write` is pending until `written` or `notWritten`.
+  // Writing. Each returned `LogWrite` is pending until `written` or `notWritten`.
 
   /** The end of the entries that are synced to disk. */
   get durableEnd(): number {
@@ -229,7 +229,7 @@ export class PartitionLog<F extends StateMachine = StateMachine> {
     return { lastEpoch: this.epochs.at(this.writeEnd - 1), end: this.writeEnd };
   }
 
-  raiseEpoch(leaderEpoch: number): Write {
+  raiseEpoch(leaderEpoch: number): LogWrite {
     assert(leaderEpoch > this.leaderEpoch, `leader epoch ${leaderEpoch} after ${this.leaderEpoch}`);
     this.leaderEpoch = leaderEpoch;
     return this.#pending({ type: 'raise', leaderEpoch });
@@ -239,7 +239,7 @@ export class PartitionLog<F extends StateMachine = StateMachine> {
    * Repeats a failed write of the leader epoch. Returns undefined if the epoch is stored or writes
    * are pending.
    */
-  retryEpoch(): Write | undefined {
+  retryEpoch(): LogWrite | undefined {
     if (this.isEpochDurable || this.#pendingWrites.length > 0) {
       return undefined;
     }
@@ -249,7 +249,7 @@ export class PartitionLog<F extends StateMachine = StateMachine> {
   /**
    * Adds batches of entries to the log, and returns the disk write that the caller must perform.
    */
-  write(batches: readonly RowBatch[]): Write {
+  write(batches: readonly RowBatch[]): LogWrite {
     for (const batch of batches) {
       assert(
         batch.baseOffset === this.writeEnd,
@@ -261,14 +261,14 @@ export class PartitionLog<F extends StateMachine = StateMachine> {
         this.#receive(batch);
       }
       this.epochs.append(batch.leaderEpoch, batch.baseOffset);
-      this.writeEnd = endOf(batch);
+      this.writeEnd = batchEndOf(batch);
     }
 
     return this.#pending({ type: 'append', leaderEpoch: this.leaderEpoch, batches });
   }
 
   /** Truncates the log at offset `end` in memory, and returns the disk write that does the same. */
-  writeTruncation(end: number): Write {
+  writeTruncation(end: number): LogWrite {
     assert(
       end <= this.writeEnd && end >= this.floor,
       `truncated to ${end} of [${this.floor}, ${this.writeEnd})`,
@@ -425,7 +425,7 @@ export class PartitionLog<F extends StateMachine = StateMachine> {
     this.logEnd = Math.max(this.logEnd, offset);
   }
 
-  #pending(write: Write): Write {
+  #pending(write: LogWrite): LogWrite {
     const isTruncation = write.type === 'truncate';
     const before = this.#pendingWrites.at(-1) ?? this.#disk;
     // The store keeps its leader epoch when it truncates.

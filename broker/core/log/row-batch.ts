@@ -13,11 +13,11 @@ export interface RowBatch {
 }
 
 /** The offset after the last entry. */
-export function endOf({ baseOffset, entries }: RowBatch): number {
+export function batchEndOf({ baseOffset, entries }: RowBatch): number {
   return baseOffset + entries.length;
 }
 
-export function bytesOf({ entries }: RowBatch): number {
+export function batchBytesOf({ entries }: RowBatch): number {
   let bytes = 0;
   for (const { length } of entries) {
     bytes += length;
@@ -35,7 +35,7 @@ export function rowsFrom(batch: RowBatch, from: number): RowBatch | undefined {
 
 /** The part of a batch before offset `end`, or undefined if that part is empty. */
 export function rowsBefore(batch: RowBatch, end: number): RowBatch | undefined {
-  return end >= endOf(batch) ? batch : slice(batch, 0, end - batch.baseOffset);
+  return end >= batchEndOf(batch) ? batch : slice(batch, 0, end - batch.baseOffset);
 }
 
 function slice(batch: RowBatch, start: number, end: number): RowBatch | undefined {

@@ -2,11 +2,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { CatalogState } from '../catalog/catalog-fold.ts';
-import { Budget, Tally } from './budget.ts';
-import { growthOf } from './catalog-bytes.ts';
+import { ByteTally, MemoryBudget } from './budget.ts';
+import { memoryGrowthOf } from './catalog-bytes.ts';
 
 test('a user gets three quarters of the bytes that the others leave, and the refusal names the budget', () => {
-  const budget = new Budget('connections', 1_600);
+  const budget = new MemoryBudget('connections', 1_600);
   const ana = budget.hold('ana', 1_200);
   assert.throws(() => ana.take(1), /memory budget "connections"/);
   assert.equal(
@@ -18,7 +18,7 @@ test('a user gets three quarters of the bytes that the others leave, and the ref
 });
 
 test('a holding is given back once, and counts nothing afterwards', () => {
-  const budget = new Budget('queued', 1_000);
+  const budget = new MemoryBudget('queued', 1_000);
   const holding = budget.hold('ana', 100);
   holding[Symbol.dispose]();
   holding.add(-100);
@@ -27,8 +27,8 @@ test('a holding is given back once, and counts nothing afterwards', () => {
 });
 
 test('stored bytes count, and a user over the share may still do what needs no more', () => {
-  const stored = new Tally();
-  const budget = new Budget('definitions', 1_000, () => stored);
+  const stored = new ByteTally();
+  const budget = new MemoryBudget('definitions', 1_000, () => stored);
   stored.set(1, 'ana', 900);
   assert.throws(() => budget.hold('ana', 1));
   budget.hold('ana', 0);
@@ -81,14 +81,14 @@ test('filters and wills count as memory until they are gone', () => {
 test('a definition needs as many bytes as it then counts, and a change needs only its growth', () => {
   const { catalog, apply } = catalogOf8();
   const groupDefined = { name: 'all', owner: 'ana', filter: '#/a' };
-  const needed = growthOf(catalog, { groupDefined });
+  const needed = memoryGrowthOf(catalog, { groupDefined });
   const { id, bytes } = apply({ groupDefined });
   assert.equal(needed, ['ana', bytes]);
   const longer = {
     groupDefined: { id, name: 'all', filter: '#/a', options: { description: 'x'.repeat(100) } },
   };
-  assert.equal(growthOf(catalog, longer), ['ana', apply(longer).bytes]);
-  assert.equal(growthOf(catalog, { groupDefined: { ...groupDefined, id } }), ['ana', 0]);
+  assert.equal(memoryGrowthOf(catalog, longer), ['ana', apply(longer).bytes]);
+  assert.equal(memoryGrowthOf(catalog, { groupDefined: { ...groupDefined, id } }), ['ana', 0]);
   apply({ groupRemoved: { id } });
   assert.is(catalog.bytes.total, 0);
 });

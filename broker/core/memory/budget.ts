@@ -9,7 +9,7 @@ import { BrokerError } from '../broker-error.ts';
 const userShare = 0.75;
 
 /** A sum of bytes, in total and for each user. */
-export class Tally {
+export class ByteTally {
   total = 0;
   readonly #byUser = new Map<string, number>();
   readonly #items = new Map<number, readonly [user: string, bytes: number]>();
@@ -56,21 +56,21 @@ export class Tally {
 }
 
 /** A user who had no capacity for these bytes. */
-export interface Refused {
+export interface BudgetRefusal {
   readonly user: string;
   readonly bytes: number;
 }
 
 /** The memory that a node gives to one kind of thing. docs/rules/memory.md lists the budgets. */
-export class Budget extends Tally {
+export class MemoryBudget extends ByteTally {
   readonly name: string;
   readonly bytesMax: number;
   /** The last refusal, until the node has recorded it. */
-  refused: Refused | undefined;
-  readonly #stored: (() => Tally) | undefined;
+  refused: BudgetRefusal | undefined;
+  readonly #stored: (() => ByteTally) | undefined;
 
   /** `stored` returns bytes that count too, and that are summed elsewhere. */
-  constructor(name: string, bytesMax: number, stored?: () => Tally) {
+  constructor(name: string, bytesMax: number, stored?: () => ByteTally) {
     super();
     this.name = name;
     this.bytesMax = bytesMax;
@@ -109,8 +109,8 @@ export class Budget extends Tally {
    * Takes bytes until the result is disposed. @throws BrokerError with this `code` if the user has
    * no capacity.
    */
-  hold(user: string, bytes: number, code?: ErrorCode): Holding {
-    const holding = new Holding(this, user);
+  hold(user: string, bytes: number, code?: ErrorCode): BudgetReservation {
+    const holding = new BudgetReservation(this, user);
     holding.take(bytes, code);
     return holding;
   }
@@ -120,12 +120,12 @@ export class Budget extends Tally {
  * The bytes that one request or connection has in a budget. Disposing gives them all back, and ends
  * the counting.
  */
-export class Holding implements Disposable {
-  readonly #budget: Budget;
+export class BudgetReservation implements Disposable {
+  readonly #budget: MemoryBudget;
   readonly #user: string;
   #bytes: number | undefined = 0;
 
-  constructor(budget: Budget, user: string) {
+  constructor(budget: MemoryBudget, user: string) {
     this.#budget = budget;
     this.#user = user;
   }

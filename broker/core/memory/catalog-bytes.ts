@@ -6,10 +6,10 @@ import { sumOf } from '../../../proto/sum.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
-  groupOf,
+  groupRecordOf,
   payerOf,
   type TopicRecord,
-  topicOf,
+  topicRecordOf,
 } from '../catalog/catalog-record.ts';
 import type { ClientRecord, SessionFilter } from '../mqtt/client-record.ts';
 import { partitionsOfRoute } from '../mqtt/client-records.ts';
@@ -65,7 +65,10 @@ const addFilter = (sum: number, filter: string) => sum + filterBytes(filter);
  * The user that a record counts for, and its bytes. Records of which a user has only a few count
  * nothing.
  */
-export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string, bytes: number] {
+export function memoryChargeOf(
+  catalog: Catalog,
+  record: CatalogRecord,
+): [user: string, bytes: number] {
   if (record.kind === 'client') {
     return [record.user, sessionBytes(catalog, record)];
   }
@@ -91,21 +94,24 @@ export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string
 }
 
 /** The user for whom an entry creates or changes a definition, and the bytes that it adds. */
-export function growthOf(catalog: Catalog, entry: IEntry): [user: string, bytes: number] {
+export function memoryGrowthOf(catalog: Catalog, entry: IEntry): [user: string, bytes: number] {
   const { groupDefined, topicDefined, scheduleDefined } = entry;
   if (scheduleDefined && !scheduleDefined.id) {
     return [scheduleDefined.owner ?? '', sizes.schedule];
   }
   const record = groupDefined
-    ? groupOf(groupDefined, 0, 0)
-    : topicDefined && topicOf(topicDefined, 0, 0);
+    ? groupRecordOf(groupDefined, 0, 0)
+    : topicDefined && topicRecordOf(topicDefined, 0, 0);
   if (!record) {
     return ['', 0];
   }
   const known = catalog.definitionById((groupDefined ?? topicDefined)?.id ?? 0);
   if (known === undefined) {
-    return chargeOf(catalog, record);
+    return memoryChargeOf(catalog, record);
   }
-  const [user, bytes] = chargeOf(catalog, { ...known, options: record.options } as CatalogRecord);
-  return [user, Math.max(0, bytes - chargeOf(catalog, known)[1])];
+  const [user, bytes] = memoryChargeOf(catalog, {
+    ...known,
+    options: record.options,
+  } as CatalogRecord);
+  return [user, Math.max(0, bytes - memoryChargeOf(catalog, known)[1])];
 }

@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import {
-  attached,
+  afterConnect,
+  afterDisconnect,
   type ClientRecord,
   changedFilters,
-  clientOf,
+  clientRecordOf,
   clientState,
-  detached,
   filterOf,
   hasExpired,
   owesWill,
@@ -28,16 +28,16 @@ const filter = (text: string, qos = 1) => filterOf({ filter: text, qos, routes: 
 
 /** A session with one filter. Its client connected at offset 10 and time 0. */
 function online(changes: Connection = {}): ClientRecord {
-  const record = attached(undefined, { ...connection, ...changes }, 10, 0);
+  const record = afterConnect(undefined, { ...connection, ...changes }, 10, 0);
   return { ...record, filters: [filter('t/#')], version: 11, partitions: [3] };
 }
 
 /** The same session after its connection broke at time 100. */
-const offline = (changes: Connection = {}) => detached(online(changes), {}, 100)!;
+const offline = (changes: Connection = {}) => afterDisconnect(online(changes), {}, 100)!;
 
 /** Connects through another node, at offset 20. */
 const reconnect = (known: ClientRecord, now: number, changes: Connection = {}) =>
-  attached(known, { ...connection, node: 'n2', process: 'p2', ...changes }, 20, now);
+  afterConnect(known, { ...connection, node: 'n2', process: 'p2', ...changes }, 20, now);
 
 const stateOf = ({ id, epoch, isConnected, isWillDue }: ClientRecord) => ({
   id,
@@ -50,7 +50,7 @@ const renewed = { ...resumed, id: 20 };
 const waitsForWill = { id: 10, epoch: 10, isConnected: false, isWillDue: true };
 
 test('a session belongs to a user and a client id, and the offset of its first connect is its id and epoch', () => {
-  const record = attached(undefined, connection, 10, 0);
+  const record = afterConnect(undefined, connection, 10, 0);
   assert.equal([record.name, stateOf(record)], ['ana/lamp', { ...resumed, epoch: 10 }]);
 });
 
@@ -92,32 +92,32 @@ test('a client that returns after the expiry gets a new session', () => {
 });
 
 test('a session without an expiry ends with its connection', () => {
-  assert.is(detached(online({ expiryMs: 0 }), {}, 100), undefined);
-  assert.is(detached(online(), { setsExpiry: true, expiryMs: 0 }, 100), undefined);
+  assert.is(afterDisconnect(online({ expiryMs: 0 }), {}, 100), undefined);
+  assert.is(afterDisconnect(online(), { setsExpiry: true, expiryMs: 0 }, 100), undefined);
 });
 
 test('a disconnect may lengthen the expiry, and a late one may only shorten it', () => {
   const expiryAfter = (known: ClientRecord, expiryMs: number) =>
-    detached(known, { setsExpiry: true, expiryMs }, 200)?.expiryMs;
+    afterDisconnect(known, { setsExpiry: true, expiryMs }, 200)?.expiryMs;
   assert.is(expiryAfter(online(), 9_000), 9_000);
   assert.equal([expiryAfter(offline(), 9_000), expiryAfter(offline(), 500)], [1_000, 500]);
 });
 
 test('a disconnect that is logged again keeps its time, and ends the session once it has expired', () => {
-  assert.equal(detached(offline(), {}, 1_099), offline());
-  assert.is(detached(offline(), {}, 1_100), undefined);
+  assert.equal(afterDisconnect(offline(), {}, 1_099), offline());
+  assert.is(afterDisconnect(offline(), {}, 1_100), undefined);
 });
 
 test('a broken connection makes its will due, and an orderly disconnect drops it', () => {
   assert.not.ok(owesWill(online({ will }), 100));
   assert.equal(stateOf(offline({ will })), waitsForWill);
-  const left = detached(online({ will }), { dropsWill: true }, 100)!;
+  const left = afterDisconnect(online({ will }), { dropsWill: true }, 100)!;
   assert.equal([left.will, left.isWillDue], [undefined, false]);
 });
 
 test('a delayed will is due when its delay has passed or its session has expired, whichever comes first', () => {
   const isDue = (delayMs: number, now: number) =>
-    detached(offline({ will: { ...will, delayMs } }), {}, now)?.isWillDue;
+    afterDisconnect(offline({ will: { ...will, delayMs } }), {}, now)?.isWillDue;
   assert.equal([isDue(500, 599), isDue(500, 600)], [false, true]);
   assert.equal([isDue(9_000, 1_099), isDue(9_000, 1_100)], [false, true]);
 });
@@ -125,7 +125,7 @@ test('a delayed will is due when its delay has passed or its session has expired
 test('an expired session is kept until its will is published', () => {
   const expired = offline({ will, expiryMs: 0 });
   assert.equal(stateOf(expired), waitsForWill);
-  assert.is(detached(expired, { dropsWill: true }, 200), undefined);
+  assert.is(afterDisconnect(expired, { dropsWill: true }, 200), undefined);
 });
 
 test('a reconnect within the delay cancels the will, but a clean start makes it due', () => {
@@ -174,7 +174,7 @@ test('a checkpoint keeps a session with its filters and its will', () => {
     offline({ will }),
   ]) {
     const stored = Entry.decode(Entry.encode({ clientState: clientState(record) }).finish());
-    assert.equal(clientOf(stored.clientState!, record.id), record);
+    assert.equal(clientRecordOf(stored.clientState!, record.id), record);
   }
 });
 

@@ -80,7 +80,7 @@ export function splitName(name: string): [user: string, client: string] {
   return [name.slice(0, slash), name.slice(slash + 1)];
 }
 
-export function clientOf(state: Fields<'clientState'>, id: number): ClientRecord {
+export function clientRecordOf(state: Fields<'clientState'>, id: number): ClientRecord {
   return {
     kind: 'client',
     id,
@@ -187,13 +187,13 @@ export function owesWill(record: ClientRecord, now: number): boolean {
  * must be published first, it only ends that connection. The node then publishes the will and logs
  * the connect again.
  */
-export function attached(
+export function afterConnect(
   known: ClientRecord | undefined,
   entry: Fields<'clientAttached'>,
   offset: number,
   now: number,
 ): ClientRecord {
-  const fresh = clientOf(
+  const fresh = clientRecordOf(
     { connection: entry, epoch: offset, isConnected: true, changedAt: now },
     offset,
   );
@@ -219,7 +219,7 @@ export function attached(
  * Computes an MQTT session's state after a disconnect, or undefined if the session ends too. The
  * disconnect may be logged again later, to make a delayed will due or to end an expired session.
  */
-export function detached(
+export function afterDisconnect(
   known: ClientRecord,
   entry: Fields<'clientDetached'>,
   now: number,

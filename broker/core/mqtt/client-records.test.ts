@@ -2,8 +2,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
-import { type ClientRecord, clientOf, filterOf } from './client-record.ts';
-import { ClientRecords, collectsFrom, partitionsOfRoute, placed } from './client-records.ts';
+import { type ClientRecord, clientRecordOf, filterOf } from './client-record.ts';
+import {
+  ClientRecords,
+  collectsFrom,
+  partitionsOfRoute,
+  withNeededPartitions,
+} from './client-records.ts';
 
 const filters = (...routes: string[]) =>
   routes.map((route) => filterOf({ filter: route, qos: 1, routes: [route] }));
@@ -11,7 +16,7 @@ const atQos0 = [filterOf({ filter: '#' })];
 const topology = { cluster: { partitions: 8 }, topics: new Map([['wide', { partitions: 3 }]]) };
 
 function session(client: string, ...routes: string[]): ClientRecord {
-  return clientOf({ connection: { user: 'ana', client }, filters: filters(...routes) }, 1);
+  return clientRecordOf({ connection: { user: 'ana', client }, filters: filters(...routes) }, 1);
 }
 
 function withWildcardSessions(count: number): ClientRecords {
@@ -76,12 +81,20 @@ test('a filter with a leading wildcard covers all partitions', () => {
 });
 
 test('a session lists each partition once, and keeps it after an unsubscription', () => {
-  const subscribed = placed(topology, session('lamp'), filters('wide/a', 'wide/b'), 5);
+  const subscribed = withNeededPartitions(
+    topology,
+    session('lamp'),
+    filters('wide/a', 'wide/b'),
+    5,
+  );
   assert.equal(
     [subscribed.version, subscribed.partitions],
     [5, partitionsOfRoute(topology, 'wide')],
   );
-  assert.equal(placed(topology, subscribed, atQos0, 6), { ...subscribed, version: 6 });
+  assert.equal(withNeededPartitions(topology, subscribed, atQos0, 6), {
+    ...subscribed,
+    version: 6,
+  });
 });
 
 test.run();

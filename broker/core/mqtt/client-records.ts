@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 import { NamedRecords } from '../catalog/named-records.ts';
-import { Tally } from '../memory/budget.ts';
+import { ByteTally } from '../memory/budget.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { ClientRecord, SessionFilter } from './client-record.ts';
 
@@ -11,12 +11,12 @@ import type { ClientRecord, SessionFilter } from './client-record.ts';
  */
 export class ClientRecords extends NamedRecords<ClientRecord> {
   /** The number of each user's sessions. */
-  #all = new Tally();
+  #all = new ByteTally();
   /**
    * The number of MQTT sessions that queue messages for a filter with a leading wildcard, which
    * covers all topics.
    */
-  #wildcards = new Tally();
+  #wildcards = new ByteTally();
 
   /** Whether the user's share of the cluster's sessions has capacity for another. */
   hasCapacityFor(user: string): boolean {
@@ -52,8 +52,8 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
 
   override clear(): void {
     super.clear();
-    this.#all = new Tally();
-    this.#wildcards = new Tally();
+    this.#all = new ByteTally();
+    this.#wildcards = new ByteTally();
   }
 
   #count(record: ClientRecord | undefined, sign: 1 | -1): void {
@@ -80,7 +80,7 @@ export function collectsFrom(
   return filters.some(({ routes }) => routes.some((route) => topicOfRoute(route) === topic));
 }
 
-export interface Topology {
+export interface TopicTopology {
   readonly topics: { get(name: string): { readonly partitions: number } | undefined };
   readonly cluster: { readonly partitions: number } | undefined;
 }
@@ -89,7 +89,7 @@ export interface Topology {
  * The partitions that can hold messages for the topic filter `route`. For a topic that does not
  * exist yet, this is its future first partition, which follows from its name.
  */
-export function partitionsOfRoute({ topics, cluster }: Topology, route: string): number[] {
+export function partitionsOfRoute({ topics, cluster }: TopicTopology, route: string): number[] {
   const all = cluster?.partitions ?? 0;
   const topic = topicOfRoute(route);
   return partitionsOfTopic(
@@ -103,7 +103,11 @@ export function partitionsOfRoute({ topics, cluster }: Topology, route: string):
  * Whether a partition is among the partitions of a route. It is quick for a route that covers all
  * partitions.
  */
-export function isPartitionOfRoute(topology: Topology, route: string, partition: number): boolean {
+export function isPartitionOfRoute(
+  topology: TopicTopology,
+  route: string,
+  partition: number,
+): boolean {
   return (
     topicOfRoute(route) === undefined || partitionsOfRoute(topology, route).includes(partition)
   );
@@ -113,8 +117,8 @@ export function isPartitionOfRoute(topology: Topology, route: string, partition:
  * Copies an MQTT session's record with a new version, and adds the partitions that new
  * subscriptions need.
  */
-export function placed(
-  topology: Topology,
+export function withNeededPartitions(
+  topology: TopicTopology,
   record: ClientRecord,
   filters: readonly SessionFilter[],
   version: number,

@@ -2,14 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { type IInboxChange, type IMessage, PartState } from '../../../proto/log/log-messages.ts';
-import { Garbage } from '../groups/garbage.ts';
+import { PrunableEntries } from '../groups/garbage.ts';
 import { Inboxes, incomingOf, qos0Rules } from './inboxes.ts';
 
 const half = limits.inboxBytesMax / 2;
 
 /** The inboxes of one partition. Messages get the offsets from 0 on. */
 class Partition {
-  readonly garbage = new Garbage();
+  readonly garbage = new PrunableEntries();
   readonly dirty = new Set<number>();
   readonly inboxes = new Inboxes(this.garbage, this.dirty);
   #offset = 0;

@@ -6,7 +6,7 @@ import type {
   IMessage,
 } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import type { Garbage } from '../groups/garbage.ts';
+import type { PrunableEntries } from '../groups/garbage.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';
 import { Inbox, type ReceivedQos2 } from './inbox.ts';
@@ -43,14 +43,14 @@ export class Inboxes {
   readonly #holders = new Map<number, number>();
   /** The number of unacknowledged messages, summed over the partition's MQTT sessions. */
   #total = 0;
-  readonly #garbage: Garbage;
+  readonly #garbage: PrunableEntries;
   readonly #dirty: Set<number>;
 
   /**
    * `garbage` learns of messages that no MQTT session needs any more. `dirty` collects the ids of
    * changed sessions, for the next checkpoint.
    */
-  constructor(garbage: Garbage, dirty: Set<number>) {
+  constructor(garbage: PrunableEntries, dirty: Set<number>) {
     this.#garbage = garbage;
     this.#dirty = dirty;
   }

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { DataPartitionState } from '../groups/group-fold.ts';
-import { addressTest } from '../routing/address-test.ts';
+import { addressMatcher } from '../routing/address-test.ts';
 import { parseFilter } from '../routing/filter.ts';
 
 const topic = 1;
@@ -139,7 +139,7 @@ test('a search by filter misses no address that matches', () => {
     const all = [...new Set(addresses)].sort();
     for (let round = 0; round < 40; round++) {
       const filter = ['t', ...path([...own, '+', '+', '+', '#'])].join('/');
-      const matches = addressTest(filter)!;
+      const matches = addressMatcher(filter)!;
       assert.equal(search(filter).filter(matches), all.filter(matches), `${seed}: ${filter}`);
     }
   }

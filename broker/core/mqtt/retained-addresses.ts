@@ -5,7 +5,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { anyLevels, type Levels, oneLevel, withoutPrivatePrefix } from '../routing/filter.ts';
 
 /** The retained message of one address. */
-export interface Retained {
+export interface RetainedMessage {
   readonly address: string;
   readonly offset: number;
   /** When the message expires, in ms since 1970, or 0 for never. */
@@ -81,7 +81,7 @@ class Block {
     return this.addresses.length + (this.prefix.length - 1) * this.offsets.length;
   }
 
-  get(address: string): Retained | undefined {
+  get(address: string): RetainedMessage | undefined {
     if (!address.startsWith(this.prefix)) {
       return undefined;
     }
@@ -93,7 +93,7 @@ class Block {
    * Sets the retained message of an address, or with `undefined` removes it. Returns the previous
    * one's offset.
    */
-  set(address: string, retained: Retained | undefined): number | undefined {
+  set(address: string, retained: RetainedMessage | undefined): number | undefined {
     if (!address.startsWith(this.prefix)) {
       this.pack(this.unpack(), commonPrefix(this.prefix, address));
     }
@@ -115,7 +115,7 @@ class Block {
     return previous;
   }
 
-  unpack(): Retained[] {
+  unpack(): RetainedMessage[] {
     return this.addresses
       .split('\n', this.offsets.length)
       .map((rest, index) => this.#at(index, this.prefix + rest));
@@ -125,7 +125,7 @@ class Block {
    * The first retained message, and the others that fit a filter up to its first `#`. Most blocks
    * are ruled out by their prefix or by one search of their text, without unpacking an address.
    */
-  candidates(filter: Levels): Retained[] {
+  candidates(filter: Levels): RetainedMessage[] {
     const first = this.#at(0, this.first);
     const pattern = this.#patternOf(filter);
     if (pattern === undefined || !pattern.test(this.addresses)) {
@@ -167,7 +167,7 @@ class Block {
    * stored once.
    */
   pack(
-    all: readonly Retained[],
+    all: readonly RetainedMessage[],
     prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? ''),
   ): void {
     this.prefix = prefix;
@@ -180,7 +180,7 @@ class Block {
     this.nextExpiry = earliest(this.expiries);
   }
 
-  #at(index: number, address: string): Retained {
+  #at(index: number, address: string): RetainedMessage {
     return { address, offset: this.offsets[index]!, expiresAt: this.expiries[index] ?? 0 };
   }
 
@@ -305,7 +305,7 @@ export class RetainedIndex {
     return this.#topics.get(topic)?.nextExpiry ?? never;
   }
 
-  get(topic: number, loggedAddress: string): Retained | undefined {
+  get(topic: number, loggedAddress: string): RetainedMessage | undefined {
     const address = withoutPrivatePrefix(loggedAddress);
     const blocks = this.#topics.get(topic)?.blocks;
     return blocks?.[blockIndexOf(blocks, address)]?.get(address);
@@ -373,7 +373,7 @@ export class RetainedIndex {
       return;
     }
     for (const block of index.blocks.filter(({ nextExpiry }) => nextExpiry <= now)) {
-      const byState = ({ expiresAt }: Retained) =>
+      const byState = ({ expiresAt }: RetainedMessage) =>
         (expiresAt || never) <= now ? 'expired' : 'kept';
       const { expired = [], kept = [] } = Object.groupBy(block.unpack(), byState);
       for (const { offset } of expired) {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sicknessesOf } from '../../../proto/diagnosis/node-problems.ts';
-import { type Heartbeat, OutageWatch } from './outage-watch.ts';
+import { type Heartbeat, OutageDetector } from './outage-watch.ts';
 
 const checkMs = 100;
 const silentMs = 1_800;
@@ -24,7 +24,7 @@ class World {
   isServing = true;
   /** Whether the nodes are short of CPU during their stalls, and not frozen. */
   isBusy = false;
-  readonly watches = new Map(names.map((name) => [name, new OutageWatch(name, checkMs, 0)]));
+  readonly watches = new Map(names.map((name) => [name, new OutageDetector(name, checkMs, 0)]));
   /** All sicknesses that any node has ever known. */
   readonly accused = new Set<string>();
   readonly #heartbeats = new Map(names.map((name) => [name, new Map<string, Heartbeat>()]));
@@ -43,7 +43,7 @@ class World {
   }
 
   restart(name: string): void {
-    this.watches.set(name, new OutageWatch(name, checkMs, this.now));
+    this.watches.set(name, new OutageDetector(name, checkMs, this.now));
   }
 
   sicknessesAt(name: string): string[] {

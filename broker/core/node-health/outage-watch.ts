@@ -1,5 +1,10 @@
 import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
-import { explainedMs, outageMsMin, RepeatedOutages, type Series } from './repeated-outages.ts';
+import {
+  explainedMs,
+  type OutageSeries,
+  outageMsMin,
+  RepeatedOutages,
+} from './repeated-outages.ts';
 
 /**
  * A link may still fail this long after a stall, because the peer has given the connection up
@@ -49,7 +54,7 @@ interface Peer extends Heartbeat {
  * outage is judged when it is over. The link is at fault only if the processes at both ends ran all
  * the time, which their heartbeats show.
  */
-export class OutageWatch {
+export class OutageDetector {
   readonly #self: string;
   readonly #checkMs: number;
   readonly #stalls = new RepeatedOutages();
@@ -140,7 +145,11 @@ export class OutageWatch {
     const ofPeer = problems.filter(
       ({ kind, peer: end }) => kind === 'node_pauses' || end === this.#self,
     );
-    const all = [this.#stalls.seriesAt(now), peer.outages.seriesAt(now), ...(ofPeer as Series[])];
+    const all = [
+      this.#stalls.seriesAt(now),
+      peer.outages.seriesAt(now),
+      ...(ofPeer as OutageSeries[]),
+    ];
     return all.some((series) => series !== undefined && now - peer.heardAt < explainedMs(series));
   }
 

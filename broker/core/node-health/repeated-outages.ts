@@ -16,14 +16,14 @@ const reconnectMs = 5_000;
  * The latest outages of a series: their number, their total time, and the time from the first to
  * the last.
  */
-export type Series = {
+export type OutageSeries = {
   readonly outages: number;
   readonly lostMs: number;
   readonly withinMs: number;
 };
 
 /** The silence that a series explains. A longer one is a new failure. */
-export const explainedMs = ({ outages, lostMs }: Series): number =>
+export const explainedMs = ({ outages, lostMs }: OutageSeries): number =>
   (2 * lostMs) / outages + reconnectMs;
 
 /**
@@ -32,7 +32,7 @@ export const explainedMs = ({ outages, lostMs }: Series): number =>
  */
 export class RepeatedOutages {
   #outages: { readonly from: number; readonly to: number }[] = [];
-  #series: Series | undefined;
+  #series: OutageSeries | undefined;
   #endsAt = Number.NEGATIVE_INFINITY;
 
   /** Records an outage that has just ended. */
@@ -57,12 +57,12 @@ export class RepeatedOutages {
   }
 
   /** The series that goes on at this time, if there is one. */
-  seriesAt(now: number): Series | undefined {
+  seriesAt(now: number): OutageSeries | undefined {
     return now <= this.#endsAt ? this.#series : undefined;
   }
 
   /** Finds the fewest latest outages that make a series. */
-  #latestSeries(end: number): Series | undefined {
+  #latestSeries(end: number): OutageSeries | undefined {
     let outages = 0;
     let lostMs = 0;
     for (const { from, to } of this.#outages.toReversed()) {

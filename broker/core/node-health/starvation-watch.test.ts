@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StarvationWatch } from './starvation-watch.ts';
+import { CpuStarvationDetector } from './starvation-watch.ts';
 
 /** Returns a function that lets equal ticks pass, and returns the timer factor after them. */
 function startWatch() {
-  const watch = new StarvationWatch(50);
+  const watch = new CpuStarvationDetector(50);
   let now = 0;
   let totalCpuMs = 0;
   watch.tick(totalCpuMs, now);

@@ -17,7 +17,7 @@ const scores = { perTick: 10, starved: 200, max: 600 };
  * The sign is a timer that keeps firing late although the process hardly ran. A busy node on a
  * healthy machine is late too, but has used the time. A freeze delays only one tick.
  */
-export class StarvationWatch {
+export class CpuStarvationDetector {
   isStarved = false;
   readonly #tickMs: number;
   #last: { readonly at: number; readonly cpuMs: number } | undefined;

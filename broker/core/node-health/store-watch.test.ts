@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type StoreState, StoreWatch } from './store-watch.ts';
+import { StoreMonitor, type StoreState } from './store-watch.ts';
 
 const fast: StoreState = {
   waitedMs: 0,
@@ -16,7 +16,7 @@ const slowWrite = { ms: 250, idleMs: 240, bytes: 100 };
  * their first second.
  */
 function findings(seconds: number, stateAt: (second: number) => Partial<StoreState>): string[] {
-  const watch = new StoreWatch();
+  const watch = new StoreMonitor();
   const found: string[] = [];
   let last = 'none';
   for (let second = 0; second < seconds; second++) {
@@ -42,7 +42,7 @@ test('a store hangs after five seconds, and is not called slow afterwards', () =
 });
 
 test('a write that spans a pause of the process does not make a hung store', () => {
-  assert.is(new StoreWatch().check({ ...fast, waitedMs: 20_000 }, 100, 60_000), undefined);
+  assert.is(new StoreMonitor().check({ ...fast, waitedMs: 20_000 }, 100, 60_000), undefined);
 });
 
 test('a store is slow without a comparison if its writes are slow for 15 s, and until one is fast', () => {
@@ -82,7 +82,7 @@ test('a store that stalls for less than a tenth of the time is not slow', () => 
 });
 
 test('writes that span the pauses of the process are no stalls of the store', () => {
-  const watch = new StoreWatch();
+  const watch = new StoreMonitor();
   for (let second = 0; second < 200; second++) {
     const state = { ...fast, ...stalling(2_200, 13, 200)(second) };
     assert.is(watch.check(state, (second % 13) * 1_000, 60_000 + second * 1_000), undefined);
@@ -99,7 +99,7 @@ test('a store whose every write stalls is no longer slow as soon as it is repair
 
 test('a store that is much slower than the others is slow at once, with the numbers of the comparison', () => {
   const compared = { syncMs: 80.4, othersMs: 2, forMs: 0, returnsInMs: undefined };
-  assert.equal(new StoreWatch().check({ ...fast, compared }, 60_000, 60_000), {
+  assert.equal(new StoreMonitor().check({ ...fast, compared }, 60_000, 60_000), {
     kind: 'store_slow',
     writeMs: 80,
     othersMs: 2,

@@ -1,5 +1,10 @@
 import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
-import { type FinishedSync, type SlowStore, type Sync, storeMsOf } from '../replica/store-pace.ts';
+import {
+  type FinishedSync,
+  type SlowStore,
+  storeMsOf,
+  type TimedSync,
+} from '../replica/store-pace.ts';
 import { outageMsMin, RepeatedOutages } from './repeated-outages.ts';
 
 /** A store hangs if a write takes this long, while the process runs. */
@@ -17,7 +22,7 @@ export interface StoreState {
   /** The time for which the store has not responded, or 0. */
   readonly waitedMs: number;
   /** A typical recent write, and the time since the last one. */
-  readonly typical: Sync | undefined;
+  readonly typical: TimedSync | undefined;
   readonly restedMs: number;
   /** The last finished write during which the store stalled. */
   readonly lastStall: FinishedSync | undefined;
@@ -31,7 +36,7 @@ export interface StoreState {
  * be slow. So there is also a fixed limit. A store that is mostly fast, but stalls again and again,
  * is found by the rule for repeated outages.
  */
-export class StoreWatch {
+export class StoreMonitor {
   #slowForMs = 0;
   #checkedAt: number | undefined;
   #stalls = new RepeatedOutages();
@@ -93,9 +98,9 @@ export class StoreWatch {
 }
 
 /** Whether a write took so long that the store has stalled. */
-export const isStall = (sync: Sync): boolean => storeMsOf(sync) >= outageMsMin;
+export const isStall = (sync: TimedSync): boolean => storeMsOf(sync) >= outageMsMin;
 
-function isSlow(sync: Sync): boolean {
+function isSlow(sync: TimedSync): boolean {
   return sync.ms >= slow.writeMs && storeMsOf(sync) >= slow.idleMs;
 }
 

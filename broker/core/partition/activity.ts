@@ -1,8 +1,8 @@
 import type { RecentLoss } from '../../../proto/diagnosis/health.ts';
 import { lossRememberedMs } from '../../../proto/diagnosis/lost-messages.ts';
 import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
-import { FailureShare } from '../diagnosis/failure-share.ts';
-import { AckTimes } from '../dispatch/ack-times.ts';
+import { FailureRatio } from '../diagnosis/failure-share.ts';
+import { AckLatencyHistogram } from '../dispatch/ack-times.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -26,29 +26,31 @@ const mayBeStop = ({ reason, error, attempts }: Failure) =>
   reason === 'nacked' && error === sqsGivenBack && attempts === 1;
 
 /** Whether a message returned or became a dead letter because an attempt failed. */
-export const isFailedTry = (one: Failure): boolean =>
+export const isFailedAttempt = (one: Failure): boolean =>
   Boolean(one.reason) && one.reason !== 'expired' && one.reason !== 'resumed' && !mayBeStop(one);
 
 /** The failed tries among the returned or dead messages of an entry. */
-export const failedTries = (messages: readonly Failure[] | null | undefined): Failure[] =>
-  messages?.filter(isFailedTry) ?? [];
+export const failedAttemptsOf = (messages: readonly Failure[] | null | undefined): Failure[] =>
+  messages?.filter(isFailedAttempt) ?? [];
 
-export interface Meters {
+export interface TrafficMeters {
   readonly in: RateMeter;
   readonly out: RateMeter;
   /** The number of messages that became dead letters. */
   died: number;
   /** Counts failed deliveries. Absent until the first one. */
   failed?: RateMeter;
-  share?: FailureShare;
-  /** Counts the sends that were ignored because of their dedup ids, from `Activity.since` on. */
+  share?: FailureRatio;
+  /**
+   * Counts the sends that were ignored because of their dedup ids, from `TrafficStats.since` on.
+   */
   duplicates?: RateMeter | undefined;
   /** The latest failed attempt whose message was returned for a retry. */
   lastRetry?: { readonly at: number; readonly error: string };
   lost?: RecentLoss;
   /** When a waiting message last expired or was dropped. */
   lostAt?: number;
-  ackTimes?: AckTimes;
+  ackLatencyHistogram?: AckLatencyHistogram;
   /**
    * Whether the queue, subscription or topic is already listed as active. This saves a set lookup
    * per message.
@@ -56,20 +58,20 @@ export interface Meters {
   isActive?: boolean;
 }
 
-const lastUseOf = (meters: Meters): number =>
+const lastUseOf = (meters: TrafficMeters): number =>
   Math.max(meters.in.lastAt, meters.out.lastAt, meters.lostAt ?? 0, meters.lastRetry?.at ?? 0);
 
 /**
  * A partition leader's traffic statistics, for rates, health reports and events. Delivery never
  * uses them.
  */
-export class Activity {
+export class TrafficStats {
   /** When this leader began, or when the clock last jumped, in ms since 1970. */
   since = 0;
   lacksReplicasSince: number | undefined;
   diskFullSince: number | undefined;
   /** The meters of the queues, subscriptions and topics that had traffic, by id. */
-  readonly meters = new Map<number, Meters>();
+  readonly meters = new Map<number, TrafficMeters>();
   /**
    * Queue or subscription id → its number of new dead letters, until the check for bursts collects
    * them.
@@ -109,7 +111,7 @@ export class Activity {
     return this.#active;
   }
 
-  of(id: number): Meters {
+  of(id: number): TrafficMeters {
     let meters = this.meters.get(id);
     if (meters === undefined) {
       meters = { in: new RateMeter(), out: new RateMeter(), died: 0, isActive: false };
@@ -140,9 +142,9 @@ export class Activity {
     }
   }
 
-  #shareOf(id: number, now: number): FailureShare {
+  #shareOf(id: number, now: number): FailureRatio {
     const meters = this.of(id);
-    meters.share ??= new FailureShare(meters.out.total, meters.out.rate(now), now);
+    meters.share ??= new FailureRatio(meters.out.total, meters.out.rate(now), now);
     return meters.share;
   }
 
@@ -155,7 +157,7 @@ export class Activity {
   addReturned(id: number, messages: readonly Failure[], now: number): void {
     this.addFailures(id, messages, now);
 
-    const { error, reason } = messages.findLast(isFailedTry) ?? {};
+    const { error, reason } = messages.findLast(isFailedAttempt) ?? {};
     if (reason) {
       this.of(id).lastRetry = { at: now, error: error || reason };
     }
@@ -164,7 +166,7 @@ export class Activity {
   addFailures(id: number, messages: readonly Failure[], now: number): void {
     this.addUndelivered(id, messages.filter(({ reason }) => reason === 'expired').length, now);
 
-    const failures = failedTries(messages);
+    const failures = failedAttemptsOf(messages);
     if (failures.length === 0) {
       return;
     }
@@ -195,8 +197,8 @@ export class Activity {
         continue;
       }
       const meters = this.of(lease.group);
-      meters.ackTimes ??= new AckTimes();
-      meters.ackTimes.add(now - lease.publishedAt, stride, now);
+      meters.ackLatencyHistogram ??= new AckLatencyHistogram();
+      meters.ackLatencyHistogram.add(now - lease.publishedAt, stride, now);
     }
   }
 

@@ -1,16 +1,16 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Producer, PublishOutcome } from './partition-input.ts';
+import type { ProducerIdentity, PublishOutcome } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
-const producer: Producer = { id: 'p', oneShot: false, fingerprint: 0 };
-const oneShot: Producer = { id: 'ada/key', oneShot: true, fingerprint: 7 };
+const producer: ProducerIdentity = { id: 'p', oneShot: false, fingerprint: 0 };
+const oneShot: ProducerIdentity = { id: 'ada/key', oneShot: true, fingerprint: 7 };
 
 /** Asks to publish messages with these numbers. */
 function publish(
   leader: OneQueueLeader,
-  by: Producer | undefined,
+  by: ProducerIdentity | undefined,
   numbers: readonly number[],
   dedupId = '',
 ): void {
@@ -33,7 +33,7 @@ const offsets = (leader: OneQueueLeader) =>
   outcomesOf(leader).map((one) => ('offset' in one ? one.offset : one.refused));
 const duplicates = (leader: OneQueueLeader) =>
   outcomesOf(leader).map((one) => 'offset' in one && one.duplicate);
-const ways: readonly (readonly [string, Producer | undefined, string])[] = [
+const ways: readonly (readonly [string, ProducerIdentity | undefined, string])[] = [
   ['a producer', producer, ''],
   ['an Idempotency-Key', oneShot, ''],
   ['a dedup id', undefined, 'd'],

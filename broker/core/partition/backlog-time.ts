@@ -1,14 +1,14 @@
 import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
-import { meanAgeOf, safety } from './overdue-matches.ts';
+import type { LeaderContext } from './leader-state.ts';
+import { meanAgeOf, safetyFactor } from './overdue-matches.ts';
 
 /**
  * Estimates the time in which the workers would finish the backlog of a held group. They have at
  * least `slotsMin` slots. The messages at the offsets `sample` show which keys are long.
  */
-export function backlogTimeMs(
-  leader: LeaderState,
+export function backlogDrainMs(
+  leader: LeaderContext,
   group: DeliveryGroup,
   slotsMin: number,
   sample: readonly number[],
@@ -32,7 +32,7 @@ export function backlogTimeMs(
   const limit = parseRate(rate ?? '');
   const beyondRate = count - leader.rateLimits.leftOfRate(group, now);
   const byRate = limit ? Math.ceil(beyondRate / limit.count) * limit.periodMs : 0;
-  return Math.ceil(Math.max(byWorkers, byRate) * safety);
+  return Math.ceil(Math.max(byWorkers, byRate) * safetyFactor);
 }
 
 /** The number of a key's jobs that must run one after another. */

@@ -2,7 +2,7 @@ import { Outcome } from '../../../proto/log/log-messages.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
 
@@ -15,15 +15,18 @@ const notOwn =
 const isRunning =
   'A worker has the job with this dedup id. Cancelling it needs the admin permission, or a queue with sendersCancel.';
 
-/** Builds the test whether a user may cancel a job. `ownFrom` limits the user to their own jobs. */
-export function ownershipTest({ by, ownFrom }: Pick<Cancel, 'by' | 'ownFrom'>) {
+/**
+ * Builds the predicate for whether a user may cancel a job. `ownFrom` limits the user to their own
+ * jobs.
+ */
+export function ownershipPredicate({ by, ownFrom }: Pick<Cancel, 'by' | 'ownFrom'>) {
   const user = senderOf({ publishedBy: by });
   return ({ sender, offset }: UniqueIdHolder): boolean =>
     ownFrom === undefined || (sender === user && offset >= ownFrom);
 }
 
 /** Drops all unfinished jobs with a unique id in one entry. */
-export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
+export function cancelUniqueJob(leader: LeaderContext, input: InputOf<'cancel'>): void {
   const group = queueOrRefuse(leader, input);
   if (group === undefined) {
     return;
@@ -41,7 +44,7 @@ export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
     return;
   }
 
-  const areOwn = holders.every(ownershipTest(input));
+  const areOwn = holders.every(ownershipPredicate(input));
   const mayEndLease = input.ownFrom === undefined || group.definition.sendersCancel;
   const isLeased = holders.some(({ offset }) => dispatcher.leases.has(offset));
   if (!areOwn || (isLeased && !mayEndLease)) {
@@ -57,7 +60,7 @@ export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
  * Drops the unfinished jobs with any of several unique ids. It skips jobs that an uncommitted entry
  * may change, because busy workers always have some. The reply then says `more`.
  */
-export function cancelMany(leader: LeaderState, input: InputOf<'cancelMany'>): void {
+export function cancelUniqueJobs(leader: LeaderContext, input: InputOf<'cancelMany'>): void {
   const group = queueOrRefuse(leader, input);
   if (group === undefined) {
     return;
@@ -66,7 +69,7 @@ export function cancelMany(leader: LeaderState, input: InputOf<'cancelMany'>): v
   const holders = [...new Set(input.dedupIds)]
     .flatMap((dedupId) => group.uniqueIds?.holdersOf(dedupId) ?? [])
     .filter(({ offset }) => offset < input.below)
-    .filter(ownershipTest(input));
+    .filter(ownershipPredicate(input));
   if (holders.length === 0) {
     confirmNone(leader, input);
     return;
@@ -82,7 +85,7 @@ export function cancelMany(leader: LeaderState, input: InputOf<'cancelMany'>): v
   drop(leader, dispatcher, input, decided, decided.length < holders.length);
 }
 
-function queueOrRefuse(leader: LeaderState, input: Cancel): DeliveryGroup | undefined {
+function queueOrRefuse(leader: LeaderContext, input: Cancel): DeliveryGroup | undefined {
   const group = leader.liveGroup(input.group);
   if (group === undefined) {
     leader.refuse(input.id, 'queue_not_found');
@@ -99,13 +102,13 @@ function queueOrRefuse(leader: LeaderState, input: Cancel): DeliveryGroup | unde
  * Responds that no job was found. A deposed leader may not know the job, so a commit first proves
  * that this one still leads.
  */
-function confirmNone(leader: LeaderState, { id }: Cancel): void {
+function confirmNone(leader: LeaderContext, { id }: Cancel): void {
   const proof = leader.append({ leaderConfirmed: {} });
   leader.afterCommit(id, proof, () => leader.reply(id, { type: 'cancelled', jobs: [] }));
 }
 
 function drop(
-  leader: LeaderState,
+  leader: LeaderContext,
   dispatcher: GroupDispatcher,
   { id, by }: Cancel,
   holders: readonly UniqueIdHolder[],

@@ -11,7 +11,7 @@ import type {
   ISettled,
 } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 
 /** The events of committed entries. */
 export abstract class CommitListener {
@@ -45,12 +45,12 @@ type Handlers = { [Name in EventName]: readonly ((...args: EventArguments[Name])
 type GroupId = number | null | undefined;
 
 export class CommitEvents {
-  readonly #leader: LeaderState;
+  readonly #leader: LeaderContext;
   readonly #listeners: readonly CommitListener[];
   /** The bound methods for each event that has occurred. A lookup for each message is slower. */
   readonly #handlers: Partial<Handlers> = {};
 
-  constructor(leader: LeaderState, listeners: readonly CommitListener[]) {
+  constructor(leader: LeaderContext, listeners: readonly CommitListener[]) {
     this.#leader = leader;
     this.#listeners = listeners;
   }

@@ -2,10 +2,10 @@
 // names that original in `replaces`, and gives its publish time as `ttlFrom`. Like a deletion, a
 // correction locks its queue until it is committed.
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import type { LeaderState } from './leader-state.ts';
-import type { PublishMessage, Refused } from './partition-input.ts';
+import type { LeaderContext } from './leader-state.ts';
+import type { PublishMessage, RefusedOutcome } from './partition-input.ts';
 
-const gone = (fact: string): Refused => ({
+const gone = (fact: string): RefusedOutcome => ({
   refused: 'message_gone',
   detail: `The message ${fact}. Nothing was sent.`,
 });
@@ -15,7 +15,7 @@ const gone = (fact: string): Refused => ({
  * original.
  */
 export function mustCorrectLater(
-  { dispatchers, locks }: LeaderState,
+  { dispatchers, locks }: LeaderContext,
   messages: readonly PublishMessage[],
 ): boolean {
   // A correction is the only message of its request.
@@ -32,9 +32,9 @@ export function mustCorrectLater(
  * original's lifetime.
  */
 export function decideCorrection(
-  leader: LeaderState,
+  leader: LeaderContext,
   item: PublishMessage,
-): PublishMessage | Refused {
+): PublishMessage | RefusedOutcome {
   const { message } = item;
   const queue = leader.liveGroup(message.stream ?? 0);
   if (queue === undefined) {
@@ -69,7 +69,7 @@ export function decideCorrection(
  * decided.
  */
 export function lockOriginal(
-  leader: LeaderState,
+  leader: LeaderContext,
   { stream, replaces }: IMessage,
   entryOffset: number,
 ): void {

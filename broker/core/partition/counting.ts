@@ -7,11 +7,11 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { Activity } from './activity.ts';
-import type { DeadExpiry } from './dead-expiry.ts';
-import type { Holding } from './holding.ts';
-import type { LeaderState } from './leader-state.ts';
-import { PartitionPart } from './partition-part.ts';
+import { TrafficStats } from './activity.ts';
+import type { DeadLetterExpiry } from './dead-expiry.ts';
+import type { HoldManager } from './holding.ts';
+import type { LeaderContext } from './leader-state.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /**
  * Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and
@@ -20,7 +20,7 @@ import { PartitionPart } from './partition-part.ts';
 type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 
 /** Counts the committed messages, acks and failures, for metrics and health reports. */
-export class Counting extends PartitionPart {
+export class TrafficCounter extends LeaderPart {
   /** Message rates and failure counts, summed over the partition's groups. */
   readonly totals = {
     in: new RateMeter(),
@@ -30,14 +30,14 @@ export class Counting extends PartitionPart {
     forgottenIds: 0,
     duplicates: 0,
   };
-  readonly activity = new Activity();
-  readonly #holding: Holding;
-  readonly #deadExpiry: DeadExpiry;
+  readonly activity = new TrafficStats();
+  readonly #holding: HoldManager;
+  readonly #deadLetterExpiry: DeadLetterExpiry;
 
-  constructor(leader: LeaderState, holding: Holding, deadExpiry: DeadExpiry) {
+  constructor(leader: LeaderContext, holding: HoldManager, deadLetterExpiry: DeadLetterExpiry) {
     super(leader);
     this.#holding = holding;
-    this.#deadExpiry = deadExpiry;
+    this.#deadLetterExpiry = deadLetterExpiry;
   }
 
   /** Counts a send to a queue or topic that was ignored because of its dedup id. */
@@ -114,7 +114,7 @@ export class Counting extends PartitionPart {
     if (kind === 'dead') {
       this.activity.addDeadLetters(group, count);
     } else if (kind === 'expired') {
-      const wereDead = this.#deadExpiry.uncommitted.delete(group);
+      const wereDead = this.#deadLetterExpiry.uncommitted.delete(group);
       this.activity.addLoss(group, kind, count, now);
       this.activity.addUndelivered(group, wereDead ? 0 : count, now);
     } else if (outcome === Outcome.DROPPED_OVERFLOW) {

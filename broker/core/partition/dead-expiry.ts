@@ -1,8 +1,8 @@
 import { Outcome } from '../../../proto/log/log-messages.ts';
 import { deadKeptMs } from '../groups/deleting-options.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Exception } from '../groups/exception-set.ts';
-import { PartitionPart } from './partition-part.ts';
+import type { StateRow } from '../groups/exception-set.ts';
+import { LeaderPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /**
@@ -32,7 +32,7 @@ interface Watch {
  * death but not its time, so the leader reads the entries of the oldest deaths. A clock that went
  * back makes letters expire late, and never early.
  */
-export class DeadExpiry extends PartitionPart {
+export class DeadLetterExpiry extends LeaderPart {
   /** The groups whose next entry of expiry is about dead letters. The entry does not say so. */
   readonly uncommitted = new Set<number>();
   readonly #watches = new Map<DeliveryGroup, Watch>();
@@ -116,7 +116,7 @@ export class DeadExpiry extends PartitionPart {
   }
 
   /** The next letters to check, in the order of their deaths. The group must have a dead letter. */
-  #oldestLetters(group: DeliveryGroup, watch: Watch): Exception[] {
+  #oldestLetters(group: DeliveryGroup, watch: Watch): StateRow[] {
     const listed = (offset: number) => {
       const letter = group.dead.get(offset);
       return letter !== undefined && letter.at < watch.listedAt ? letter : undefined;
@@ -136,7 +136,7 @@ export class DeadExpiry extends PartitionPart {
   #expire(
     group: DeliveryGroup,
     watch: Watch,
-    letters: readonly Exception[],
+    letters: readonly StateRow[],
     deaths: ReadonlyMap<number, number>,
   ) {
     const { leader } = this;
@@ -149,7 +149,7 @@ export class DeadExpiry extends PartitionPart {
     const present = letters.filter(
       ({ offset, at }) => group.dead.get(offset)?.at === at && deaths.has(at),
     );
-    const deadlineOf = ({ at }: Exception) => deaths.get(at)! + deadKeptMs(group.definition);
+    const deadlineOf = ({ at }: StateRow) => deaths.get(at)! + deadKeptMs(group.definition);
     const due = present.filter((letter) => deadlineOf(letter) <= leader.earliest);
     const nextAt = Math.max(
       now + recheckDelayMs,

@@ -2,9 +2,9 @@
 // deleted as empty.
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
-import type { ScheduleRuns } from '../schedules/schedule-runs.ts';
+import type { ScheduleRunner } from '../schedules/schedule-runs.ts';
 import { encodeTopicDefinition } from '../topics/topic-stream.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
 /**
@@ -13,8 +13,8 @@ import type { InputOf } from './partition-input.ts';
  * repeats the whole batch.
  */
 export function applyDefinitions(
-  leader: LeaderState,
-  runs: ScheduleRuns,
+  leader: LeaderContext,
+  runs: ScheduleRunner,
   input: InputOf<'applyDefinitions'>,
 ): void {
   // A removal waits until an uncommitted operation on its group has finished.
@@ -43,7 +43,7 @@ export function applyDefinitions(
   }
 }
 
-function changesSomething(leader: LeaderState, change: DefinitionChange): boolean {
+function changesSomething(leader: LeaderContext, change: DefinitionChange): boolean {
   const { state, locks } = leader;
   if (change.type === 'removeTopic') {
     return state.topics.has(change.topic) && !locks.isRemoving(change.topic);
@@ -68,8 +68,8 @@ function changesSomething(leader: LeaderState, change: DefinitionChange): boolea
 }
 
 function appendChange(
-  leader: LeaderState,
-  runs: ScheduleRuns,
+  leader: LeaderContext,
+  runs: ScheduleRunner,
   change: DefinitionChange,
   catalogApplied: number,
 ): void {
@@ -96,7 +96,7 @@ function appendChange(
 
 type Removal = Extract<DefinitionChange, { type: 'remove' | 'removeTopic' }>;
 
-function appendRemoval(leader: LeaderState, change: Removal, catalogApplied: number): void {
+function appendRemoval(leader: LeaderContext, change: Removal, catalogApplied: number): void {
   const id = change.type === 'remove' ? change.group : change.topic;
   const removed = { id, catalogOffset: change.catalogOffset, by: change.by, catalogApplied };
   const offset = leader.append(
@@ -116,7 +116,7 @@ function appendRemoval(leader: LeaderState, change: Removal, catalogApplied: num
  * Closes an empty queue to new messages before its deletion. `definedAt` is the version of the
  * queue that the caller saw. Succeeds if the queue is closed already.
  */
-export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
+export function sealQueue(leader: LeaderContext, { id, group, definedAt }: InputOf<'seal'>): void {
   // The seal is an entry because the next leader must know of it. Seal and removal both name the
   // definition that the caller saw. A newer definition cancels both, and the order of the catalog
   // decides which came first.
@@ -146,7 +146,7 @@ export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf
  * Closes an empty, auto-created topic to new messages, so that its deletion cannot lose a
  * concurrent publish.
  */
-export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
+export function sealTopic(leader: LeaderContext, { id, group, definedAt }: InputOf<'seal'>): void {
   const { state, log, locks } = leader;
   const hasMessages = state.topics.get(group)!.hasMessages || state.retained.count(group) > 0;
   if (locks.isRemoving(group)) {
@@ -162,12 +162,12 @@ export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf
  * Whether a queue has messages or dead letters. Uncommitted ones count, because their senders may
  * get a receipt.
  */
-function holdsMessages({ state, log }: LeaderState, id: number): boolean {
+function holdsMessages({ state, log }: LeaderContext, id: number): boolean {
   const { live, dead } = state.groups.get(id)!;
   return live + dead.count > 0 || log.suffix().some(({ entry }) => entry.message?.stream === id);
 }
 
-function appendSeal(leader: LeaderState, group: number, definedAt: number): number {
+function appendSeal(leader: LeaderContext, group: number, definedAt: number): number {
   const { sealing, pending } = leader;
   const offset = leader.append({ groupSealed: { group, definedAt } });
   sealing.set(group, { definedAt, offset });

@@ -3,15 +3,15 @@ import { type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { DispatchAction } from '../dispatch/dispatch-step.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { HeadCheck } from '../dispatch/head-check.ts';
-import type { Grant, Waiter } from '../dispatch/lease.ts';
+import type { ExpiryScan } from '../dispatch/head-check.ts';
+import type { LeaseGrant, WaitingConsumer } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** Wakes the dispatcher of a group when a commit may have given it something to deliver. */
-export class Delivering extends PartitionPart {
+export class DispatchRunner extends LeaderPart {
   override onArrived({ id }: DeliveryGroup, _offset: number, { dueAt }: IMessage): void {
     if (!dueAt) {
       this.#wakeGroup(id);
@@ -63,25 +63,28 @@ export class Delivering extends PartitionPart {
 }
 
 /** Lets a group deliver to its waiting consumers. */
-export function pump(leader: LeaderState, dispatcher: GroupDispatcher): void {
+export function runDispatcher(leader: LeaderContext, dispatcher: GroupDispatcher): void {
   finishStep(leader, dispatcher, dispatcher.pump(leader));
 }
 
-/** Lets each group deliver that `LeaderState.wake` has named. */
-export function pumpAwake(leader: LeaderState): void {
+/** Lets each group deliver that `LeaderContext.wake` has named. */
+export function runWokenDispatchers(leader: LeaderContext): void {
   for (const dispatcher of leader.takeAwake()) {
-    pump(leader, dispatcher);
+    runDispatcher(leader, dispatcher);
     leader.dropIfIdle(dispatcher);
   }
 }
 
 /** Starts a check of a group's oldest messages for expiry. */
-export function checkHead(leader: LeaderState, dispatcher: GroupDispatcher): void {
+export function startExpiryScan(leader: LeaderContext, dispatcher: GroupDispatcher): void {
   finishStep(leader, dispatcher, dispatcher.checkHead(leader));
 }
 
 /** Gives a dispatcher the result of its read. */
-export function takeRead(leader: LeaderState, input: InputOf<'scanned' | 'rowsRead'>): void {
+export function handleReadResult(
+  leader: LeaderContext,
+  input: InputOf<'scanned' | 'rowsRead'>,
+): void {
   const dispatcher = leader.dispatchers.get(input.group);
   if (dispatcher === undefined) {
     return;
@@ -95,7 +98,11 @@ export function takeRead(leader: LeaderState, input: InputOf<'scanned' | 'rowsRe
 }
 
 /** Ends the wait of a consumer that gets no message. */
-export function dismiss(leader: LeaderState, dispatcher: GroupDispatcher, waiter: Waiter): void {
+export function endEmptyReceive(
+  leader: LeaderContext,
+  dispatcher: GroupDispatcher,
+  waiter: WaitingConsumer,
+): void {
   if (dispatcher.waiters.delete(waiter.id)) {
     respond(leader, dispatcher, waiter, []);
     watchLimits(leader, dispatcher);
@@ -104,7 +111,7 @@ export function dismiss(leader: LeaderState, dispatcher: GroupDispatcher, waiter
 }
 
 function finishStep(
-  leader: LeaderState,
+  leader: LeaderContext,
   dispatcher: GroupDispatcher,
   actions: readonly DispatchAction[],
 ): void {
@@ -116,12 +123,12 @@ function finishStep(
   leader.backlogChanged(dispatcher.group.id);
 }
 
-function watchLimits(leader: LeaderState, dispatcher: GroupDispatcher): void {
+function watchLimits(leader: LeaderContext, dispatcher: GroupDispatcher): void {
   const areWaiting = dispatcher.waiters.size > 0 && !dispatcher.isReading;
-  leader.limitWatch.stepped(dispatcher, leader, areWaiting);
+  leader.bottleneckTracker.stepped(dispatcher, leader, areWaiting);
 }
 
-function perform(leader: LeaderState, dispatcher: GroupDispatcher, action: DispatchAction): void {
+function perform(leader: LeaderContext, dispatcher: GroupDispatcher, action: DispatchAction): void {
   const { id } = dispatcher.group;
   switch (action.type) {
     case 'scan':
@@ -151,10 +158,10 @@ function perform(leader: LeaderState, dispatcher: GroupDispatcher, action: Dispa
 }
 
 function respond(
-  leader: LeaderState,
+  leader: LeaderContext,
   dispatcher: GroupDispatcher,
-  waiter: Waiter,
-  grants: readonly Grant[],
+  waiter: WaitingConsumer,
+  grants: readonly LeaseGrant[],
 ): void {
   for (const { lease } of grants) {
     leader.leaseDeadlines.add(lease, lease.deadline);
@@ -164,7 +171,7 @@ function respond(
     timeGrants(leader, dispatcher, waiter, grants);
   }
   if (grants.length < waiter.max && waiter.deadline <= leader.now && !dispatcher.isReading) {
-    leader.limitWatch.turnedAway(dispatcher, leader);
+    leader.bottleneckTracker.turnedAway(dispatcher, leader);
   }
   leader.gates.get(waiter.group)?.throughput.responded(leader.now);
 
@@ -172,10 +179,10 @@ function respond(
 }
 
 function timeGrants(
-  leader: LeaderState,
+  leader: LeaderContext,
   { group, ready }: GroupDispatcher,
-  waiter: Waiter,
-  grants: readonly Grant[],
+  waiter: WaitingConsumer,
+  grants: readonly LeaseGrant[],
 ): void {
   const { now } = leader;
   const timings = leader.timings.leased(group.id, waiter, ready, now);
@@ -191,13 +198,13 @@ function timeGrants(
   }
 }
 
-function forgetPhantom(leader: LeaderState, dispatcher: GroupDispatcher, offset: number): void {
+function forgetPhantom(leader: LeaderContext, dispatcher: GroupDispatcher, offset: number): void {
   const group = dispatcher.group.id;
   const entry = { settled: { group, outcome: Outcome.DROPPED_DELETED, exceptions: [offset] } };
   leader.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
 }
 
-function headChecked(leader: LeaderState, dispatcher: GroupDispatcher, check: HeadCheck): void {
+function headChecked(leader: LeaderContext, dispatcher: GroupDispatcher, check: ExpiryScan): void {
   const { group } = dispatcher;
   if (Number.isFinite(check.deadline)) {
     leader.checkHeadAt(group, check.deadline);

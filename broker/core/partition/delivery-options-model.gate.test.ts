@@ -6,7 +6,7 @@ import { limits } from '../../../proto/limits.ts';
 import { NaivePartition } from '../../test/simulation/naive-partition.ts';
 import { countsOf, find, isBlocked, isLive } from '../../test/simulation/naive-queue.ts';
 import { Random } from '../../test/simulation/random.ts';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { SettleAction } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
@@ -41,7 +41,7 @@ class Run {
   readonly #model = new NaivePartition();
   readonly #random: Random;
   readonly #used: readonly Feature[];
-  readonly #held: Grant[] = [];
+  readonly #held: LeaseGrant[] = [];
   readonly #deliveredAt: number[] = [];
   /**
    * The number of deliveries before the last unplanned leader change. The rate may have forgotten

@@ -1,20 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const ack = { kind: 'ack' } as const;
 const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 const times = <T>(count: number, item: T): T[] => new Array(count).fill(item);
 /** The tests name a message by the size of its payload. */
-const sizesOf = (grants: readonly Grant[]) => grants.map(({ message }) => message.payload!.length);
-const prioritiesOf = (grants: readonly Grant[]) =>
+const sizesOf = (grants: readonly LeaseGrant[]) =>
+  grants.map(({ message }) => message.payload!.length);
+const prioritiesOf = (grants: readonly LeaseGrant[]) =>
   grants.map(({ message }) => message.lane).join('');
 
 /** Receives and acks one message at a time, until none is left. */
-function drain(leader: OneQueueLeader): Grant[] {
-  const all: Grant[] = [];
+function drain(leader: OneQueueLeader): LeaseGrant[] {
+  const all: LeaseGrant[] = [];
   for (let got = leader.receive(1); got.length > 0; got = leader.receive(1)) {
     all.push(...got);
     leader.settle(got, ack);

@@ -6,11 +6,11 @@ import type {
 } from '../../../proto/log/log-messages.ts';
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Exception } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/exception-set.ts';
 import { isScheduled, postponedFrom } from '../groups/postponed-messages.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /**
  * The delay before trying again to make due messages ready while an uncommitted operation blocks
@@ -44,18 +44,18 @@ class DueTimers {
   /** Due times that were corrected, mostly after a clock jump, by offset. */
   #moved = new Map<number, Moved>();
 
-  movedOf({ offset, at }: Exception): Moved | undefined {
+  movedOf({ offset, at }: StateRow): Moved | undefined {
     const moved = this.#moved.get(offset);
     return moved?.at === at ? moved : undefined;
   }
 
   /** When a scheduled message is due on the leader's clock. */
-  dueAtOf(message: Exception): number {
+  dueAtOf(message: StateRow): number {
     return this.movedOf(message)?.dueAt ?? message.at;
   }
 
   /** Gives a scheduled message another due time than the log has. */
-  move({ offset, at }: Exception, dueAt: number): void {
+  move({ offset, at }: StateRow, dueAt: number): void {
     this.#moved.set(offset, { at, dueAt });
   }
 
@@ -68,7 +68,7 @@ class DueTimers {
    * Sets all timers anew. `correct` returns the correction of a message's due time, if it needs
    * one.
    */
-  reset(scheduled: Iterable<Exception>, correct: (message: Exception) => Moved | undefined): void {
+  reset(scheduled: Iterable<StateRow>, correct: (message: StateRow) => Moved | undefined): void {
     const moved = new Map<number, Moved>();
     this.heap = new DueHeap();
     for (const message of scheduled) {
@@ -86,7 +86,7 @@ class DueTimers {
  * Makes messages ready when they are due: delayed messages, and failed messages that wait for a
  * retry. Both have the state `scheduled`. The groups share each batch equally.
  */
-export class DueMessages extends PartitionPart {
+export class DueMessages extends LeaderPart {
   override readonly isBackground = true;
   /** The timers of delayed messages by group, least recently served first. */
   readonly #groups = new Map<number, DueTimers>();
@@ -163,18 +163,18 @@ export class DueMessages extends PartitionPart {
   }
 
   /** Makes a scheduled message due now. */
-  bringForward(group: number, message: Exception): void {
+  bringForward(group: number, message: StateRow): void {
     this.#move(group, message, this.leader.now);
   }
 
   /** Makes a scheduled message due at `dueAt`, unless it is due sooner. */
-  makeDueBy(group: number, message: Exception, dueAt: number): void {
+  makeDueBy(group: number, message: StateRow, dueAt: number): void {
     if (dueAt < this.#timersOf(group).dueAtOf(message)) {
       this.#move(group, message, dueAt);
     }
   }
 
-  #move(group: number, message: Exception, dueAt: number): void {
+  #move(group: number, message: StateRow, dueAt: number): void {
     this.#add(dueAt, group, message.offset);
     this.#groups.get(group)!.move(message, dueAt);
   }
@@ -282,7 +282,7 @@ export class DueMessages extends PartitionPart {
   }
 
   #resetTimers(
-    correct: (group: number, message: Exception, moved: Moved | undefined) => Moved | undefined,
+    correct: (group: number, message: StateRow, moved: Moved | undefined) => Moved | undefined,
   ): void {
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const [id, timers] of this.#groups) {
@@ -296,8 +296,8 @@ export class DueMessages extends PartitionPart {
    * Whether a message waits for a retry. Its delay is a duration, while a first delivery waits for
    * a date.
    */
-  #isRetryDelay(group: number, { offset, attempts }: Exception): boolean {
-    return attempts > 0 || this.leader.lastEnds.wasTemporaryNack({ group, offset });
+  #isRetryDelay(group: number, { offset, attempts }: StateRow): boolean {
+    return attempts > 0 || this.leader.failureStreaks.wasTemporaryNack({ group, offset });
   }
 
   /** Appends the log entries that make scheduled messages deliverable once they are due. */
@@ -445,7 +445,7 @@ export class DueMessages extends PartitionPart {
    * Whether a message waits for a date that an unconfirmed clock shows, but that has not certainly
    * passed.
    */
-  #mayBeEarly(group: number, timers: DueTimers, message: Exception): boolean {
+  #mayBeEarly(group: number, timers: DueTimers, message: StateRow): boolean {
     const isDate = timers.movedOf(message) === undefined && !this.#isRetryDelay(group, message);
     return isDate && message.at > this.leader.earliest;
   }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry, type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
-import type { Grant, Lease } from '../dispatch/lease.ts';
+import type { Lease, LeaseGrant } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { SettleAction } from './partition-input.ts';
 import { deadEntry, returnedEntry, settledEntry } from './settle-entries.ts';
@@ -32,7 +32,7 @@ function settle(
     : [];
 }
 
-const leasesOf = (grants: readonly Grant[]) => grants.map(({ lease }) => lease);
+const leasesOf = (grants: readonly LeaseGrant[]) => grants.map(({ lease }) => lease);
 /** The lease as release 0.2.0 would have granted it. */
 const withoutStamp = (lease: Lease, index: number) => ({ ...lease, nonce: index + 1 });
 

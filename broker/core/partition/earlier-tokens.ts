@@ -34,12 +34,12 @@ import type { ReadRow } from '../dispatch/read-rows.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import { isRecoveryBetween } from '../recovery/timeline.ts';
-import { pump } from './delivering.ts';
+import { runDispatcher } from './delivering.ts';
 import type { GroupLocks } from './group-locks.ts';
 import { adoptLease } from './handing-over.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** The check of one request's tokens. */
 interface Check {
@@ -72,7 +72,7 @@ interface StoredFacts {
  * in time since, so each token is first compared with the group's index and with the stored
  * message. Delivery waits meanwhile.
  */
-export class EarlierTokens extends PartitionPart {
+export class LeaseAdoption extends LeaderPart {
   readonly #settle: (input: InputOf<'settle'>) => void;
   /** The running check of each group, and the requests that wait behind it. */
   readonly #groups = new Map<
@@ -81,7 +81,7 @@ export class EarlierTokens extends PartitionPart {
   >();
 
   /** `settle` handles a request once its leases are adopted, as far as their tokens allow. */
-  constructor(leader: LeaderState, settle: (input: InputOf<'settle'>) => void) {
+  constructor(leader: LeaderContext, settle: (input: InputOf<'settle'>) => void) {
     super(leader);
     this.#settle = settle;
   }
@@ -158,13 +158,13 @@ export class EarlierTokens extends PartitionPart {
   /** Starts the check's next read, or finishes it. */
   #continue(check: Check): void {
     const { group } = check.input;
-    const { knownOffsets } = this.leader.state;
+    const { offsetIndex } = this.leader.state;
 
     while (check.unlocated.length > 0) {
       const first = check.unlocated[0]!;
-      const run = knownOffsets.after(group, first, scanLimit);
+      const run = offsetIndex.after(group, first, scanLimit);
       if (run === 'stored') {
-        check.scanEnd = knownOffsets.storedUntil(group);
+        check.scanEnd = offsetIndex.storedUntil(group);
         this.leader.scan(group, first, scanLimit, 'tokens');
         return;
       }
@@ -207,7 +207,7 @@ export class EarlierTokens extends PartitionPart {
     if (this.leader.dispatchers.get(input.group) !== dispatcher) {
       return;
     }
-    pump(this.leader, dispatcher);
+    runDispatcher(this.leader, dispatcher);
     this.leader.dropIfIdle(dispatcher);
   }
 

@@ -1,7 +1,7 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { checkHead } from './delivering.ts';
-import { PartitionPart } from './partition-part.ts';
+import { startExpiryScan } from './delivering.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;
@@ -14,7 +14,7 @@ const blockedMs = 64;
  * expires only if it is requeued. After a clock jump or leader change, a message behind one with a
  * later timestamp expires late, but never early.
  */
-export class Expiry extends PartitionPart {
+export class MessageExpiry extends LeaderPart {
   override readonly isBackground = true;
   #sweptAt = Number.NEGATIVE_INFINITY;
   /** Groups that may have more messages whose own time to live is over. */
@@ -143,7 +143,7 @@ export class Expiry extends PartitionPart {
       this.leader.sweepBy(this.leader.now);
     } else {
       this.leader.headChecks.delete(group.id);
-      checkHead(this.leader, dispatcher);
+      startExpiryScan(this.leader, dispatcher);
     }
   }
 

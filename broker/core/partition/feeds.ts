@@ -1,9 +1,9 @@
 import type { IEntry, IMessage } from '../../../proto/log/log-messages.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** Reports committed messages to the live feeds that watch their queue, subscription or topic. */
-export class Feeds extends PartitionPart {
+export class FeedNotifier extends LeaderPart {
   /** The ids of the watched queues and subscriptions. `addresses` stands for all topics. */
   readonly #watched = new Set<number | 'addresses'>();
 

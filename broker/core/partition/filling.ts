@@ -2,9 +2,9 @@ import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log/log-
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { orderFieldsOf } from '../groups/indexed-messages.ts';
-import { olderMessages } from '../topics/older-messages.ts';
+import { skippableMessages } from '../topics/older-messages.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** The delay before a subscription's backfill is retried after a failed write. */
 const retryMs = 1_000;
@@ -15,7 +15,7 @@ const retryMs = 1_000;
  * log. New messages do not reach the subscription during the backfill. The last entry covers the
  * log up to itself, so no message is missed or counted twice.
  */
-export class Filling extends PartitionPart {
+export class Backfill extends LeaderPart {
   /**
    * Subscriptions for which a batch of backfilled messages is being read or waits to be committed.
    */
@@ -53,7 +53,7 @@ export class Filling extends PartitionPart {
     const { fill } = group.definition;
     const isFirstRead = group.fillFrom === fill?.from;
     const skip = isFirstRead
-      ? olderMessages(this.leader.state, group, fill.time, until)
+      ? skippableMessages(this.leader.state, group, fill.time, until)
       : undefined;
     this.leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until, skip });
   }

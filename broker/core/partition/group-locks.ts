@@ -50,8 +50,8 @@ interface Waiting {
   readonly publishes: InputOf<'publish'>[];
 }
 
-export type WaitingLine = keyof Waiting;
-export type WaitingRequest = Waiting[WaitingLine][number];
+export type LockQueueName = keyof Waiting;
+export type WaitingRequest = Waiting[LockQueueName][number];
 
 /** Owns the locks of a leader's groups, the reasons for them, and the requests that wait. */
 export class GroupLocks {
@@ -181,7 +181,7 @@ export class GroupLocks {
   }
 
   /** Removes the requests that wait in a line, and returns them in their order. */
-  takeWaiting(line: WaitingLine): WaitingRequest[] {
+  takeWaiting(line: LockQueueName): WaitingRequest[] {
     return this.#waiting[line].splice(0);
   }
 

@@ -5,17 +5,17 @@ import { jobOwnerOf } from '../dedup/unique-ids.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Exception } from '../groups/exception-set.ts';
-import { lastTakenBack } from '../groups/taken-back.ts';
+import type { StateRow } from '../groups/exception-set.ts';
+import { lastReclaimedAttempt } from '../groups/taken-back.ts';
 import { deleteMessages } from './delete-messages.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
-import type { Seeking } from './seeking.ts';
+import { LeaderPart } from './partition-part.ts';
+import type { SeekHandler } from './seeking.ts';
 import { settledEntry } from './settle-entries.ts';
-import type { UniqueSends } from './unique-sends.ts';
+import type { UniqueJobs } from './unique-sends.ts';
 
-type Exceptions = DeliveryGroup['returned'];
+type StateTable = DeliveryGroup['returned'];
 type Operation = InputOf<
   'purge' | 'redrive' | 'deleteMessage' | 'deleteMessages' | 'dropMoved' | 'seek'
 >;
@@ -36,9 +36,9 @@ interface Redrive {
  * deliveries and other operations wait, so the entry is still true when it is applied. Large
  * operations run in batches, one per commit.
  */
-export class GroupOperations extends PartitionPart {
-  readonly #seeking: Seeking;
-  readonly #unique: UniqueSends;
+export class GroupOperations extends LeaderPart {
+  readonly #seeking: SeekHandler;
+  readonly #unique: UniqueJobs;
   /**
    * The log's end when this leader began. An earlier leader may have copied the letters that died
    * before it.
@@ -52,7 +52,7 @@ export class GroupOperations extends PartitionPart {
   /** The groups whose dead letters are being copied right now, and will be deleted next. */
   readonly #copying = new WeakSet<DeliveryGroup>();
 
-  constructor(leader: LeaderState, seeking: Seeking, unique: UniqueSends) {
+  constructor(leader: LeaderContext, seeking: SeekHandler, unique: UniqueJobs) {
     super(leader);
     this.#unique = unique;
     this.#seeking = seeking;
@@ -102,7 +102,7 @@ export class GroupOperations extends PartitionPart {
     dispatcher: GroupDispatcher,
     outcome: number,
     dropped: number,
-    sets: readonly Exceptions[],
+    sets: readonly StateTable[],
   ): boolean {
     const sliceMax = this.leader.sliceMax;
     const set = sets.find(({ count }) => count > sliceMax);
@@ -330,7 +330,7 @@ export class GroupOperations extends PartitionPart {
    * Records that a dead letter is about to be copied to another queue. Returns false if it is being
    * deleted or acked.
    */
-  beginCopy(group: DeliveryGroup, { offset, at }: Exception): boolean {
+  beginCopy(group: DeliveryGroup, { offset, at }: StateRow): boolean {
     const dispatcher = this.leader.dispatchers.get(group.id);
     if (this.leader.locks.isDeleting(group.id, offset) || dispatcher?.ending.has(offset)) {
       return false;
@@ -351,7 +351,7 @@ export class GroupOperations extends PartitionPart {
     if (revivedAt !== undefined && revivedAt !== group.revivedAt(offset)) {
       return false;
     }
-    if (ackedAttempt <= lastTakenBack(group.takenBack, offset)) {
+    if (ackedAttempt <= lastReclaimedAttempt(group.takeBackOutcome, offset)) {
       return false;
     }
     const letter = group.dead.get(offset);
@@ -369,7 +369,7 @@ export class GroupOperations extends PartitionPart {
   }
 
   /** Whether a dead letter may have a copy in another queue. */
-  #mayBeCopied(group: DeliveryGroup, { at }: Exception): boolean {
+  #mayBeCopied(group: DeliveryGroup, { at }: StateRow): boolean {
     if (at < this.#firstOffset && group.definition.deadTo !== undefined) {
       return true;
     }

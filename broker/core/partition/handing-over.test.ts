@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import { DataPartitionState } from '../groups/group-fold.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
@@ -21,7 +21,7 @@ function saidBy(value: ReplyValue | undefined): string[] {
 /** Leases messages, begins a hand-over, runs `between` and starts the next leader. */
 function handedOver(
   leased: number,
-  between: (leader: OneQueueLeader, grants: readonly Grant[]) => void = () => {},
+  between: (leader: OneQueueLeader, grants: readonly LeaseGrant[]) => void = () => {},
 ) {
   const leader = new OneQueueLeader();
   const grants = leader.lease(leased);
@@ -159,7 +159,7 @@ test('a leader grants and extends again as soon as every planned change is given
   leader.input({ type: 'cancelHandOver', changes: [ofController] });
   assert.equal(saidBy(leader.settle(grants, extend)), ['extended']);
   assert.is(leader.receive(9).length, 1);
-  assert.equal(leader.group.handOver.handedOver, []);
+  assert.equal(leader.group.leaseHandover.handedOver, []);
 });
 
 test('a planned change that is given up leaves the leases of a stop in the log', () => {
@@ -203,11 +203,11 @@ test('leases of messages redriven after the hand-over are not adopted, and the o
 
 test('the leader after the next one has nothing to adopt, and the state says so', () => {
   const { leader } = handedOver(2);
-  assert.is(leader.group.handOver.adopted.length, 2);
+  assert.is(leader.group.leaseHandover.adopted.length, 2);
   leader.failOver();
-  const { handOver } = leader.group;
+  const { leaseHandover } = leader.group;
   assert.equal(
-    [handOver.adopted.length, handOver.handedOver.length, leader.state.leasing.size],
+    [leaseHandover.adopted.length, leaseHandover.handedOver.length, leader.state.leasing.size],
     [0, 0, 0],
   );
   assert.is(leader.receive(9).length, 2);
@@ -253,7 +253,7 @@ test('many leases are written in slices', () => {
   const grants = [400, 400, 400].flatMap((count) => leader.lease(count));
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: 1_200 });
   leader.failOver();
-  assert.is(leader.group.handOver.adopted.length, 1_200);
+  assert.is(leader.group.leaseHandover.adopted.length, 1_200);
   assert.is(leader.receive(9).length, 0);
   assert.is(leader.log.filter(({ leases }) => leases != null).length, 2);
   leader.settle(grants, ack);
@@ -288,7 +288,7 @@ test('a checkpoint preserves handed-over and adopted leases', () => {
       const restored = new DataPartitionState();
       restored.restore(state.header(), parts);
       assert.is(restored.hash(), state.hash());
-      const { handedOver, adopted } = leader.group.handOver;
+      const { handedOver, adopted } = leader.group.leaseHandover;
       assert.is(restored.leasing.size, handedOver.length + adopted.length > 0 ? 1 : 0);
       const { accepted, live, acked, droppedTotal, dead } = leader.group;
       assert.is(accepted, live + acked + droppedTotal + dead.count);

@@ -2,9 +2,9 @@ import { limits } from '../../../proto/limits.ts';
 import { leasesFeatureLevel, ruleWindowsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import type { LeaderState } from './leader-state.ts';
-import type { InputOf, PlannedChange } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import type { LeaderContext } from './leader-state.ts';
+import type { InputOf, PlannedLeaderChange } from './partition-input.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;
@@ -20,14 +20,14 @@ const handOverMs = 10_000;
  * The controller, an operator and a stop may ask for a hand-over at the same time. So deliveries
  * continue only when all of them have given up. A stop never does.
  */
-export class HandOver extends PartitionPart {
+export class LeaseHandover extends LeaderPart {
   readonly #resumeDelivery: () => void;
   /** Groups whose leases were logged for the next leader. */
   readonly #left = new Set<number>();
   /** The planned changes that wait for this hand-over. Undefined stands for a stop. */
-  #changes: (PlannedChange | undefined)[] = [];
+  #changes: (PlannedLeaderChange | undefined)[] = [];
 
-  constructor(leader: LeaderState, resumeDelivery: () => void) {
+  constructor(leader: LeaderContext, resumeDelivery: () => void) {
     super(leader);
     this.#resumeDelivery = resumeDelivery;
   }
@@ -105,8 +105,8 @@ export class HandOver extends PartitionPart {
   }
 
   /** The open planned changes that a node has asked for. */
-  changesOf(node: string): PlannedChange[] {
-    return this.#changes.filter((change): change is PlannedChange => change?.node === node);
+  changesOf(node: string): PlannedLeaderChange[] {
+    return this.#changes.filter((change): change is PlannedLeaderChange => change?.node === node);
   }
 
   /** Gives up planned changes, and continues the deliveries after the last one. */
@@ -139,7 +139,7 @@ export class HandOver extends PartitionPart {
   /** Adopts the previous leader's leases, unless they have ended since. */
   override restore(): void {
     for (const group of this.leader.state.leasing) {
-      for (const state of group.handOver.adopted) {
+      for (const state of group.leaseHandover.adopted) {
         // No field is missing, because protobuf decodes an absent one as 0 or ''.
         const stored = stateOf(state as Lease);
         const isReturned = group.returned.has(stored.offset);
@@ -157,7 +157,7 @@ export class HandOver extends PartitionPart {
       }
       // The leases of a stop stay in the log until a leader serves. From now on they would become
       // outdated.
-      if (group.handOver.handedOver.length > 0) {
+      if (group.leaseHandover.handedOver.length > 0) {
         this.#append(group.id, []);
       }
     }
@@ -179,7 +179,7 @@ export class HandOver extends PartitionPart {
 
 /** Puts a lease into force that was granted earlier, by this leader or another one. */
 export function adoptLease(
-  leader: LeaderState,
+  leader: LeaderContext,
   dispatcher: GroupDispatcher,
   fields: Omit<Lease, 'settling'>,
 ): Lease {

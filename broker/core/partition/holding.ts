@@ -8,15 +8,15 @@
 // The list has a limit. A hold that needs more is *overrun*, and ends at the first half life.
 import type { IMessage, IReturnedMessage } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
-import { endOf, type Hold, halfLifeOf } from '../dispatch/holds.ts';
+import { type Hold, halfLifeOf, holdEndOf } from '../dispatch/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { DueMessages } from './due-messages.ts';
 import { halfwayToExpiry } from './due-times.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
-import { type HeldMessage, PassingSearch, searchEveryMs } from './passing-search.ts';
+import { LeaderPart } from './partition-part.ts';
+import { type HeldMessage, HoldBypassScanner, searchEveryMs } from './passing-search.ts';
 
 /** The time until the next search, after a message has joined a hold. */
 const searchSoonMs = 100;
@@ -29,13 +29,13 @@ const retryMsMin = 1_000;
 
 const never = Number.POSITIVE_INFINITY;
 
-export class Holding extends PartitionPart {
+export class HoldManager extends LeaderPart {
   readonly #due: DueMessages;
-  #searches = new WeakMap<Hold, PassingSearch>();
+  #searches = new WeakMap<Hold, HoldBypassScanner>();
   /** The receivers of the running scans, by group id. */
   readonly #scans = new Map<number, (run: OffsetRun | undefined) => void>();
 
-  constructor(leader: LeaderState, due: DueMessages) {
+  constructor(leader: LeaderContext, due: DueMessages) {
     super(leader);
     this.#due = due;
   }
@@ -86,7 +86,7 @@ export class Holding extends PartitionPart {
     const halfLifeAt = halfLifeOf(group, offset, publishedAt);
     for (const hold of this.#holds.over(group, offset)) {
       hold.halfLifeAt = Math.min(hold.halfLifeAt, halfLifeAt);
-      this.#holds.next = Math.min(this.#holds.next, endOf(hold));
+      this.#holds.next = Math.min(this.#holds.next, holdEndOf(hold));
       if (halfLifeAt < this.leader.now + searchEveryMs) {
         this.#searchSoon(hold);
       }
@@ -152,7 +152,7 @@ export class Holding extends PartitionPart {
       return;
     }
 
-    if (endOf(hold) <= now) {
+    if (holdEndOf(hold) <= now) {
       // If the half life had passed before the hold, its jobs would fail again without any delay.
       this.#end(id, hold, hold.since < hold.halfLifeAt);
       // Otherwise each nack would start another search through all of these messages.
@@ -163,7 +163,7 @@ export class Holding extends PartitionPart {
     if (hold.searchAt <= now) {
       this.#search(group, hold, max);
     }
-    this.#holds.next = Math.min(this.#holds.next, hold.searchAt, endOf(hold));
+    this.#holds.next = Math.min(this.#holds.next, hold.searchAt, holdEndOf(hold));
   }
 
   /** Ends a hold. If it `isCutShort`, the delays of its nacked messages end too. */
@@ -181,7 +181,7 @@ export class Holding extends PartitionPart {
       }
     }
     if (group !== undefined) {
-      this.leader.limitWatch.forget(group);
+      this.leader.bottleneckTracker.forget(group);
       this.leader.heldJobs.forget(group, isCutShort ? hold.nacks.keys() : []);
     }
     this.leader.pumpAt(id, this.leader.now);
@@ -206,7 +206,7 @@ export class Holding extends PartitionPart {
     forgetEndedNacks(group, hold);
 
     const known = this.#searches.get(hold);
-    const search = known?.isCurrent ? known : new PassingSearch(leader, group, hold);
+    const search = known?.isCurrent ? known : new HoldBypassScanner(leader, group, hold);
     this.#searches.set(hold, search);
 
     const { messages = [], unread = [], needsScan } = search.run(max);

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../proto/holds.ts';
 import { wholeGroup } from '../dispatch/holds.ts';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { GroupOptions } from '../groups/group-options.ts';
 import type { SettleAction } from './partition-input.ts';
 import { fair, ordered, queueOf } from './test/hold-rig.ts';
@@ -17,7 +17,7 @@ const { constantFrom, record } = fc;
 
 class Run {
   readonly leader: OneQueueLeader;
-  #running: Grant[] = [];
+  #running: LeaseGrant[] = [];
   /** The offset of the last message that each key has delivered. */
   readonly #lastOfKey = new Map<string, number>();
 
@@ -59,7 +59,7 @@ class Run {
     assert.is(leader.group.miscountedAt, 0);
   }
 
-  #check({ lease: { offset, publishedAt }, message }: Grant): void {
+  #check({ lease: { offset, publishedAt }, message }: LeaseGrant): void {
     const { group, partition, now } = this.leader;
     assert.not.ok(this.#running.some(({ lease }) => lease.offset === offset));
 

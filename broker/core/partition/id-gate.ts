@@ -1,9 +1,9 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { hasCopyKey } from '../dedup/moved-jobs.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { PublishMessage } from './partition-input.ts';
-import { type Known, mayReplace, type UniqueSends } from './unique-sends.ts';
+import { type KnownHolder, mayReplace, type UniqueJobs } from './unique-sends.ts';
 
 /** The facts of a job that only its entry has. */
 interface EntryFacts {
@@ -19,7 +19,7 @@ const entriesMax = 20_000;
  * Whether a holder keeps a message from being stored. A correction is stored in any case, and must
  * end no other job.
  */
-function isStoppedBy(item: PublishMessage, holder: Known): boolean {
+function isStoppedBy(item: PublishMessage, holder: KnownHolder): boolean {
   if (item.message.replaces) {
     return false;
   }
@@ -30,13 +30,13 @@ function isStoppedBy(item: PublishMessage, holder: Known): boolean {
  * Makes a send wait until it is known whether a job that can still run holds its unique id
  * (unique-sends.ts).
  */
-export class IdGate {
-  readonly #leader: LeaderState;
-  readonly #unique: UniqueSends;
+export class UniqueIdGate {
+  readonly #leader: LeaderContext;
+  readonly #unique: UniqueJobs;
   /** The facts of jobs, by offset. Undefined while the entry is being read. */
   readonly #entries = new Map<number, EntryFacts | undefined>();
 
-  constructor(leader: LeaderState, unique: UniqueSends) {
+  constructor(leader: LeaderContext, unique: UniqueJobs) {
     this.#leader = leader;
     this.#unique = unique;
   }

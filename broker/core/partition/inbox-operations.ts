@@ -1,9 +1,9 @@
 import type { IInboxChange, IMessage } from '../../../proto/log/log-messages.ts';
 import type { Inbox, ReceivedQos2 } from '../mqtt/inbox.ts';
 import { incomingOf } from '../mqtt/inboxes.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { ChangedInbox, InputOf, PublishOutcome } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** The timeout of the long poll with which a node learns that MQTT sessions have new messages. */
 const pollMs = 5_000;
@@ -27,7 +27,7 @@ interface Uncommitted {
  * Serves persistent MQTT sessions on a partition's leader: logs their acks and packet ids, detects
  * repeated QoS 2 publishes, and reports to nodes which sessions have new messages.
  */
-export class InboxOperations extends PartitionPart {
+export class InboxOperations extends LeaderPart {
   readonly #uncommitted = new Map<number, Uncommitted>();
   /** The open long polls for new messages of MQTT sessions, oldest first. Each node has one. */
   readonly #polls: { readonly id: number; readonly from: number; deadline: number }[] = [];
@@ -40,7 +40,7 @@ export class InboxOperations extends PartitionPart {
   #arrivalCount = 0;
   #hasNews = false;
 
-  constructor(leader: LeaderState) {
+  constructor(leader: LeaderContext) {
     super(leader);
     this.#arrivalsFrom = leader.log.highWatermark;
   }

@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OrderedMessage } from '../groups/delivery-lane.ts';
-import type { Exception } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/exception-set.ts';
 import { postponedAt } from '../groups/postponed-messages.ts';
 import { SortedTable, type TableRow } from '../packed/sorted-table.ts';
 
@@ -39,7 +39,7 @@ export class KeyDeadlines {
    * Records when a message expires. Returns the postponed messages that block it, except those that
    * also block one that expires sooner.
    */
-  record(offset: number, deadline: number, now: number): Exception[] {
+  record(offset: number, deadline: number, now: number): StateRow[] {
     const message = this.#inLine(offset);
     if (message === undefined || deadline <= now) {
       return [];
@@ -53,7 +53,7 @@ export class KeyDeadlines {
     }
 
     const [, round, from] = this.#add(message, deadline) ?? [];
-    const blockers: Exception[] = [];
+    const blockers: StateRow[] = [];
     for (const other of this.#group.index!.order.lineOf(message.key, round, from)) {
       if (other === offset) {
         break;

@@ -21,7 +21,7 @@ const rememberedMax = 10_000;
  * Counts a message's lease expiries or temporary nacks in a row, and keeps the expired lease for a
  * late ack. Both are in the leader's memory only, so a new leader starts with nothing.
  */
-export class LastEnds {
+export class FailureStreaks {
   readonly #ends = new Map<
     string,
     { readonly end: End; readonly times: number; expired: Expired | undefined }

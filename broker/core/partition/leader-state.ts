@@ -9,27 +9,27 @@ import {
   type ISettled,
   Outcome,
 } from '../../../proto/log/log-messages.ts';
-import { AttemptRecord } from '../diagnosis/attempt-record.ts';
+import { AttemptHistory } from '../diagnosis/attempt-record.ts';
 import { HeldJobs } from '../diagnosis/held-jobs.ts';
-import { Timings } from '../diagnosis/timings.ts';
+import { PartitionTimings } from '../diagnosis/timings.ts';
 import type { LeaseSlot } from '../dispatch/cancelled-leases.ts';
-import { Deadlines } from '../dispatch/deadlines.ts';
+import { DeadlineBuckets } from '../dispatch/deadlines.ts';
 import type { DispatchContext } from '../dispatch/dispatch-step.ts';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { EndingMessage, Grant, Lease, Waiter } from '../dispatch/lease.ts';
+import type { EndingMessage, Lease, LeaseGrant, WaitingConsumer } from '../dispatch/lease.ts';
 import { LeaseCounter } from '../dispatch/lease-nonce.ts';
-import { LimitWatch } from '../dispatch/limit-watch.ts';
+import { BottleneckTracker } from '../dispatch/limit-watch.ts';
 import { RateLimits } from '../dispatch/rate-limits.ts';
-import type { RuleTest } from '../dispatch/rule-test.ts';
-import type { StagedGate } from '../dispatch/staged-gate.ts';
+import type { RuleMatchRequest } from '../dispatch/rule-test.ts';
+import type { AdmissionGate } from '../dispatch/staged-gate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DataPartitionState } from '../groups/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { GroupLocks } from './group-locks.ts';
-import { LastEnds } from './last-ends.ts';
-import { LimitedGroups } from './limited-groups.ts';
-import { LongestWaits } from './longest-waits.ts';
-import type { PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
+import { FailureStreaks } from './last-ends.ts';
+import { BacklogLimits } from './limited-groups.ts';
+import { DebounceDeadlines } from './longest-waits.ts';
+import type { PartitionEffect, ReadRequester, ReplyValue } from './partition-input.ts';
 import { PendingOperations } from './pending-operations.ts';
 import { RowReads } from './row-reads.ts';
 import {
@@ -40,7 +40,7 @@ import {
 } from './settle-entries.ts';
 
 /** The receives that wait at their own nodes until a partition has a backlog (backlog-watch.ts). */
-export interface Watchers {
+export interface BacklogWatchers {
   /** The ids of the watched groups. */
   groups(): Iterable<number>;
   has(group: number): boolean;
@@ -51,12 +51,12 @@ export interface Watchers {
 /** A lease ends up to this long after its deadline. */
 const leaseBucketMs = 256;
 
-const noWatchers: Watchers = { groups: () => [], has: () => false, workersOf: () => [] };
+const noWatchers: BacklogWatchers = { groups: () => [], has: () => false, workersOf: () => [] };
 
 /**
  * A partition's limits on dead letters and on the batch size of background work. Tests lower them.
  */
-export interface PartitionSizes {
+export interface PartitionLimits {
   /** The maximum number of dead letters per group. */
   readonly deadMax: number;
   /** The number of scheduled messages of a group from which no more are postponed. */
@@ -84,14 +84,14 @@ export interface PartitionSizes {
    * writes.
    */
   readonly featureLevel?: () => number;
-  readonly watchers?: Watchers | undefined;
+  readonly watchers?: BacklogWatchers | undefined;
 }
 
 /**
  * The state that all parts of a partition's leader share: the log, open requests, dispatchers and
  * the current step's effects.
  */
-export class LeaderState implements DispatchContext {
+export class LeaderContext implements DispatchContext {
   readonly log: PartitionLog<DataPartitionState>;
   /**
    * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
@@ -107,25 +107,25 @@ export class LeaderState implements DispatchContext {
    * commit. This lets client requests be served in between.
    */
   sliceBudget: number;
-  readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
-  readonly senderRule: PartitionSizes['senderRule'];
+  readonly dedupRule: NonNullable<PartitionLimits['dedupRule']>;
+  readonly senderRule: PartitionLimits['senderRule'];
   readonly drawTermNonce: () => number;
-  readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
+  readonly payloadBytesMax: PartitionLimits['payloadBytesMax'];
   readonly featureLevel: () => number;
-  readonly watchers: Watchers;
-  readonly limited: LimitedGroups;
+  readonly watchers: BacklogWatchers;
+  readonly limited: BacklogLimits;
   readonly rowReads = new RowReads((group, offsets) => this.rows(group, offsets, false, 'leader'));
-  readonly lastEnds = new LastEnds();
-  readonly longestWaits = new LongestWaits();
-  readonly attempts = new AttemptRecord();
+  readonly failureStreaks = new FailureStreaks();
+  readonly debounceDeadlines = new DebounceDeadlines();
+  readonly attempts = new AttemptHistory();
   readonly heldJobs = new HeldJobs();
-  readonly timings = new Timings();
+  readonly timings = new PartitionTimings();
   readonly rateLimits = new RateLimits();
-  readonly limitWatch = new LimitWatch();
+  readonly bottleneckTracker = new BottleneckTracker();
   readonly leaseCounter = new LeaseCounter();
-  readonly gates = new Map<number, StagedGate>();
-  readonly leaseDeadlines = new Deadlines<Lease>(leaseBucketMs);
-  readonly waiterDeadlines = new Deadlines<Waiter>(64);
+  readonly gates = new Map<number, AdmissionGate>();
+  readonly leaseDeadlines = new DeadlineBuckets<Lease>(leaseBucketMs);
+  readonly waiterDeadlines = new DeadlineBuckets<WaitingConsumer>(64);
   /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
   /**
@@ -154,7 +154,7 @@ export class LeaderState implements DispatchContext {
   /** The newest entry of this step that may wait to share a commit. */
   #mayWait: { readonly offset: number; readonly waitMs: number } | undefined;
 
-  constructor(log: PartitionLog<DataPartitionState>, sizes: PartitionSizes) {
+  constructor(log: PartitionLog<DataPartitionState>, sizes: PartitionLimits) {
     const {
       deadMax,
       sliceMax,
@@ -167,7 +167,7 @@ export class LeaderState implements DispatchContext {
     this.watchers = sizes.watchers ?? noWatchers;
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
-    this.limited = new LimitedGroups(log);
+    this.limited = new BacklogLimits(log);
     this.dedupRule = dedupRule;
     this.senderRule = senderRule;
     this.drawTermNonce = drawTermNonce;
@@ -206,7 +206,7 @@ export class LeaderState implements DispatchContext {
     return this.now - Math.max(this.earliest, this.log.writtenAt || this.now);
   }
 
-  scan(group: number, from: number, limit: number, reader: Reader = 'dispatcher'): void {
+  scan(group: number, from: number, limit: number, reader: ReadRequester = 'dispatcher'): void {
     this.#effects.push({ type: 'scan', group, from, limit, reader });
   }
 
@@ -214,14 +214,17 @@ export class LeaderState implements DispatchContext {
     group: number,
     offsets: readonly number[],
     inOrder: boolean,
-    reader: Reader = 'dispatcher',
-    test?: RuleTest,
+    reader: ReadRequester = 'dispatcher',
+    test?: RuleMatchRequest,
   ): void {
     const read = { type: 'rows', group, offsets, inOrder, reader } as const;
     this.#effects.push(test === undefined ? read : { ...read, test });
   }
 
-  endReceive(waiter: Waiter, response: { grants: readonly Grant[]; neededBytes?: number }): void {
+  endReceive(
+    waiter: WaitingConsumer,
+    response: { grants: readonly LeaseGrant[]; neededBytes?: number },
+  ): void {
     this.waiterDeadlines.remove(waiter, waiter.deadline);
     this.reply(waiter.id, { type: 'received', ...response });
   }
@@ -318,7 +321,7 @@ export class LeaderState implements DispatchContext {
     if (successor === undefined || dispatcher.isTaken(successor) || dispatcher.isTaken(offset)) {
       return;
     }
-    if (this.longestWaits.has(successor) && !this.hasFailed(group, offset)) {
+    if (this.debounceDeadlines.has(successor) && !this.hasFailed(group, offset)) {
       return;
     }
 
@@ -364,7 +367,7 @@ export class LeaderState implements DispatchContext {
   hasFailed(group: DeliveryGroup, offset: number): boolean {
     return (
       Boolean(group.attemptsOfLive(offset)) ||
-      this.lastEnds.wasTemporaryNack({ group: group.id, offset })
+      this.failureStreaks.wasTemporaryNack({ group: group.id, offset })
     );
   }
 

@@ -5,7 +5,7 @@ import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/lease-table.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 
 export interface LimitReport {
   readonly limit: Limit;
@@ -20,8 +20,12 @@ export interface LimitReport {
   readonly heldReady: number;
 }
 
-export function reportLimits(leader: LeaderState, group: DeliveryGroup, now: number): LimitReport {
-  const { limitWatch, locks, rateLimits } = leader;
+export function reportLimits(
+  leader: LeaderContext,
+  group: DeliveryGroup,
+  now: number,
+): LimitReport {
+  const { bottleneckTracker, locks, rateLimits } = leader;
   const limited = leader.dispatchers.get(group.id) ?? { group, leases: new LeaseTable(group) };
 
   const heldJobs = leader.heldJobs.waiting(group, now);
@@ -32,15 +36,16 @@ export function reportLimits(leader: LeaderState, group: DeliveryGroup, now: num
 
   const isOnHold = heldJobs.length > 0 || rateLimits.holds.byGroup.has(group.id);
   const waitsOnlyForHold = isOnHold && readyCount(group, limited.leases) === 0;
-  const limit = waitsOnlyForHold ? 'hold' : limitWatch.limitOf(limited, context);
+  const limit = waitsOnlyForHold ? 'hold' : bottleneckTracker.limitOf(limited, context);
 
   const overLimit = limit === 'maxLeasedPerKey' ? keysOverLimit(limited, context) : [];
   const [fullest] = overLimit.sort((a, b) => b.excess - a.excess);
-  const isAsked = leader.waitingFor(group.id).length > 0 || limitWatch.isBetweenPolls(group, now);
+  const isAsked =
+    leader.waitingFor(group.id).length > 0 || bottleneckTracker.isBetweenPolls(group, now);
 
   return {
     limit,
-    isPolled: limitWatch.isPolled(group, now),
+    isPolled: bottleneckTracker.isPolled(group, now),
     areConsumersBusy: limited.leases.size > 0 && !isAsked,
     fullKey: fullest?.key,
     heldJobs,

@@ -8,17 +8,17 @@ import { sumOf } from '../../../proto/sum.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { type DataPartitionState, messageSize } from '../groups/group-fold.ts';
-import type { Amount } from '../groups/miscounts.ts';
+import type { MessageAmount } from '../groups/miscounts.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { OldestFirst } from './oldest-first.ts';
+import { EvictionPicker } from './oldest-first.ts';
 
-const nothing: Amount = { count: 0, bytes: 0 };
+const nothing: MessageAmount = { count: 0, bytes: 0 };
 
 /**
  * The share of its queue's backlog that a message frees by replacing another. A dead letter has
  * none.
  */
-export function liveAmountReplacedBy({ replaces }: IMessage): Amount {
+export function liveAmountReplacedBy({ replaces }: IMessage): MessageAmount {
   return replaces && !replaces.wasDead ? { count: 1, bytes: replaces.size ?? 0 } : nothing;
 }
 
@@ -26,9 +26,9 @@ export function liveAmountReplacedBy({ replaces }: IMessage): Amount {
  * Tracks the backlog of a group that has `maxLength` or `maxBytes`. It counts uncommitted entries
  * too, so the limit is exact. Only the leader has this state, and can rebuild it from the log.
  */
-export class LimitedGroup {
+export class BacklogLimit {
   readonly group: DeliveryGroup;
-  readonly oldest: OldestFirst;
+  readonly oldest: EvictionPicker;
   #count: number;
   #bytes: number;
   /**
@@ -41,7 +41,7 @@ export class LimitedGroup {
 
   constructor(group: DeliveryGroup, log: { readonly highWatermark: number }) {
     this.group = group;
-    this.oldest = new OldestFirst(group, log);
+    this.oldest = new EvictionPicker(group, log);
     this.#count = group.live;
     this.#bytes = group.liveBytes;
     this.isFilling = group.fillFrom !== undefined;
@@ -60,7 +60,7 @@ export class LimitedGroup {
   }
 
   /** By how much a group would exceed its size limits with `more` added. Undefined if it fits. */
-  overBy(more: Amount): Amount | undefined {
+  overBy(more: MessageAmount): MessageAmount | undefined {
     const { maxLength, maxBytes } = this.group.definition;
     const count = maxLength === 0 ? 0 : Math.max(0, this.#count + more.count - maxLength);
     const bytesMax = Math.min(
@@ -172,26 +172,26 @@ export class LimitedGroup {
 }
 
 /** Tracks the backlog of a partition's size-limited groups as entries are appended. */
-export class LimitedGroups {
+export class BacklogLimits {
   /** True if no group in the partition has a size limit, so that limit checks can be skipped. */
   isEmpty = true;
   /** Groups that may exceed their size limit, and must drop messages after the current input. */
-  readonly due = new Set<LimitedGroup>();
+  readonly due = new Set<BacklogLimit>();
   readonly #log: PartitionLog<DataPartitionState>;
-  readonly #groups = new Map<number, LimitedGroup>();
+  readonly #groups = new Map<number, BacklogLimit>();
   /** Size-limited groups that have uncommitted log entries. */
-  readonly #touched = new Set<LimitedGroup>();
+  readonly #touched = new Set<BacklogLimit>();
   #subscriptions = 0;
 
   constructor(log: PartitionLog<DataPartitionState>) {
     this.#log = log;
   }
 
-  get(id: number): LimitedGroup | undefined {
+  get(id: number): BacklogLimit | undefined {
     return this.#groups.get(id);
   }
 
-  values(): Iterable<LimitedGroup> {
+  values(): Iterable<BacklogLimit> {
     return this.#groups.values();
   }
 
@@ -281,7 +281,7 @@ export class LimitedGroups {
   }
 
   /** The size-limited groups that would receive this message. */
-  reachedBy({ stream, address }: IMessage): readonly LimitedGroup[] {
+  reachedBy({ stream, address }: IMessage): readonly BacklogLimit[] {
     if (!address) {
       return this.#named(stream);
     }
@@ -300,19 +300,19 @@ export class LimitedGroups {
     filled,
     sought,
     seekBegun,
-  }: IEntry): readonly LimitedGroup[] {
+  }: IEntry): readonly BacklogLimit[] {
     if (message) {
       return this.reachedBy(message);
     }
     return this.#named((settled ?? redriven ?? purged ?? filled ?? sought ?? seekBegun)?.group);
   }
 
-  #named(id: number | null | undefined): readonly LimitedGroup[] {
+  #named(id: number | null | undefined): readonly BacklogLimit[] {
     const limited = this.#groups.get(id ?? 0);
     return limited === undefined ? [] : [limited];
   }
 
-  #apply(limited: LimitedGroup, offset: number, entry: IEntry): void {
+  #apply(limited: BacklogLimit, offset: number, entry: IEntry): void {
     const { message, settled, redriven, purged, filled, sought, seekBegun } = entry;
     if (message?.replaces) {
       limited.settled(liveAmountReplacedBy(message));
@@ -338,12 +338,12 @@ export class LimitedGroups {
     this.#markIfOver(limited);
   }
 
-  #add(group: DeliveryGroup): LimitedGroup | undefined {
+  #add(group: DeliveryGroup): BacklogLimit | undefined {
     const { maxLength, maxBytes } = group.definition;
     if (maxLength === 0 && maxBytes === 0) {
       return undefined;
     }
-    const limited = new LimitedGroup(group, this.#log);
+    const limited = new BacklogLimit(group, this.#log);
     this.#groups.set(group.id, limited);
     this.isEmpty = false;
     if (group.isSubscription) {
@@ -353,7 +353,7 @@ export class LimitedGroups {
     return limited;
   }
 
-  #markIfOver(limited: LimitedGroup): void {
+  #markIfOver(limited: BacklogLimit): void {
     if (limited.dropsOldest && limited.isOver) {
       this.due.add(limited);
     }

@@ -5,7 +5,7 @@ import { limits } from '../../../proto/limits.ts';
  * the leader's memory only. No message is due after its date, so its own due time can stand in for
  * a forgotten one: the job then runs early, and never late.
  */
-export class LongestWaits {
+export class DebounceDeadlines {
   readonly #waits = new Map<number, { readonly queue: number; readonly dueBy: number }>();
 
   has(offset: number): boolean {

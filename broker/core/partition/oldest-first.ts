@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Amount } from '../groups/miscounts.ts';
+import type { MessageAmount } from '../groups/miscounts.ts';
 import { postponedAt, postponedFrom } from '../groups/postponed-messages.ts';
 
 interface Prioritized extends EndingMessage {
@@ -22,7 +22,7 @@ const knownMax = 2_000;
  * newest, for a consumer that has leased the whole limit, unless a ready message of a higher
  * priority would go in its place.
  */
-export class OldestFirst {
+export class EvictionPicker {
   // All uncommitted messages are cached, and the committed ones that were read. So a small group
   // needs no reads, and a large one little memory.
 
@@ -172,7 +172,7 @@ export class OldestFirst {
    * Whether enough of the oldest messages are cached to drop this amount, or nothing is left to
    * read.
    */
-  knows({ count, bytes }: Amount, isFree: (offset: number) => boolean): boolean {
+  knows({ count, bytes }: MessageAmount, isFree: (offset: number) => boolean): boolean {
     if (this.unreadFrom === undefined) {
       return true;
     }

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { GroupOptions } from '../groups/group-options.ts';
 import type { OneQueueLeader } from './test/one-queue-leader.ts';
 import { drain, flood, postpone, queueWith } from './test/rule-rig.ts';
@@ -20,16 +20,16 @@ const shapes: Record<string, Shape> = {
 };
 
 const release = { kind: 'release' } as const;
-const idsOf = (grants: readonly Grant[]) => grants.map(({ message }) => message.dedupId);
+const idsOf = (grants: readonly LeaseGrant[]) => grants.map(({ message }) => message.dedupId);
 
 const cancel = (leader: OneQueueLeader) =>
   leader.ask({ type: 'cancel', group: 1, dedupId: 'job', by: 'u', ownFrom: undefined });
 
-function deleteRun(leader: OneQueueLeader, { lease: { offset, from, size } }: Grant) {
+function deleteRun(leader: OneQueueLeader, { lease: { offset, from, size } }: LeaseGrant) {
   leader.ask({ type: 'deleteMessage', group: 1, offset, from, size, by: 'u' });
 }
 
-const removals: Record<string, (leader: OneQueueLeader, run: Grant) => unknown> = {
+const removals: Record<string, (leader: OneQueueLeader, run: LeaseGrant) => unknown> = {
   'a cancel': cancel,
   'a cancel by prefix': (leader) =>
     leader.ask({

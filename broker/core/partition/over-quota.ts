@@ -2,7 +2,7 @@ import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { type DefinitionIdentity, shareOwner } from '../groups/group-definition.ts';
 import type { DataPartitionState } from '../groups/group-fold.ts';
-import type { OverQuota, Refused } from './partition-input.ts';
+import type { OverQuota, RefusedOutcome } from './partition-input.ts';
 
 /**
  * The owner's name, or the id of an automatic topic, a `$share` group or a session. The catalog
@@ -32,7 +32,7 @@ export function refuseOverQuota(
   full: OverQuota,
   state: DataPartitionState,
   message: IMessage,
-): Refused | undefined {
+): RefusedOutcome | undefined {
   if (full.size === 0) {
     return undefined;
   }

@@ -12,12 +12,12 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';
 import { postponedShare } from './due-times.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 
 /** The run time that is assumed until a job has ended. */
 const assumedRunMs = 1_000;
 /** The workers may be slower than measured by this factor. */
-export const safety = 1.2;
+export const safetyFactor = 1.2;
 /**
  * The workers get overdue messages for this time at once. Their throughput is then measured again.
  */
@@ -31,7 +31,7 @@ type IsFree = (offset: number) => boolean;
 
 /** The offsets of overdue messages for which `isFree` is true. Some may be listed twice. */
 export function overdueMatches(
-  leader: LeaderState,
+  leader: LeaderContext,
   group: DeliveryGroup,
   isFree: IsFree,
 ): number[] {
@@ -41,7 +41,7 @@ export function overdueMatches(
 }
 
 /** The messages that are due, although no timer says so. */
-function dueMatches({ earliest, sliceMax }: LeaderState, group: DeliveryGroup, isFree: IsFree) {
+function dueMatches({ earliest, sliceMax }: LeaderContext, group: DeliveryGroup, isFree: IsFree) {
   return group.rules.flatMap(({ id, kind, until }) => {
     // A timed rule without an id may have messages that it took over, with no new date yet.
     const isOver = id === 0 && kind === 'timed' && until <= earliest;
@@ -62,7 +62,7 @@ function visitExpiring(group: DeliveryGroup, visit: (offset: number, dueAt: numb
 }
 
 /** The messages that the workers must begin now, so that none expires. */
-function pressingMatches(leader: LeaderState, group: DeliveryGroup, isFree: IsFree): number[] {
+function pressingMatches(leader: LeaderContext, group: DeliveryGroup, isFree: IsFree): number[] {
   let rest = 0;
   visitExpiring(group, () => {
     rest += 1;
@@ -77,7 +77,7 @@ function pressingMatches(leader: LeaderState, group: DeliveryGroup, isFree: IsFr
   visitExpiring(group, (offset, dueAt) => {
     // The message lives at least this long.
     const lifeMs = (dueAt - leader.now) / postponedShare;
-    if (timeFor(rest) * safety >= lifeMs && pressing.length < headroom && isFree(offset)) {
+    if (timeFor(rest) * safetyFactor >= lifeMs && pressing.length < headroom && isFree(offset)) {
       pressing.push(offset);
     }
     rest -= 1;
@@ -97,7 +97,7 @@ interface Throughput {
  * Estimates the throughput of a group that has `expiring` matches. Idle workers show fewer slots
  * than they have, so this errs on the early side.
  */
-function throughputOf(leader: LeaderState, group: DeliveryGroup, expiring: number): Throughput {
+function throughputOf(leader: LeaderContext, group: DeliveryGroup, expiring: number): Throughput {
   const { now } = leader;
   const { throughput } = leader.gates.get(group.id)!;
   const leases = leader.dispatchers.get(group.id)?.leases;
@@ -129,7 +129,7 @@ function throughputOf(leader: LeaderState, group: DeliveryGroup, expiring: numbe
 
 /** Computes how long the group's own rate takes to allow a number of matches. */
 function timeByRate(
-  { rateLimits, now }: LeaderState,
+  { rateLimits, now }: LeaderContext,
   group: DeliveryGroup,
   overtakingPerMs: number,
 ): Throughput['timeFor'] {

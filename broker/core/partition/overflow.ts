@@ -1,13 +1,13 @@
 import { Entry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
-import type { Candidate } from '../dispatch/offset-window.ts';
+import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
-import type { Amount } from '../groups/miscounts.ts';
-import { type LimitedGroup, liveAmountReplacedBy } from './limited-groups.ts';
-import type { InputOf, OverQuota, PublishMessage, Refused } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import type { MessageAmount } from '../groups/miscounts.ts';
+import { type BacklogLimit, liveAmountReplacedBy } from './limited-groups.ts';
+import type { InputOf, OverQuota, PublishMessage, RefusedOutcome } from './partition-input.ts';
+import { LeaderPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /** The most messages read at a time to find the oldest ones of a full group. */
@@ -22,20 +22,20 @@ const sliceMax = 10_000;
 const passingBytes = 1024 * 1024;
 
 interface Reading {
-  readonly limited: LimitedGroup;
+  readonly limited: BacklogLimit;
   /**
    * The offset up to which a full queue's backlog was cached when this read began. Used to detect a
    * stale read.
    */
   readonly after: number | undefined;
-  readonly what: { readonly scanEnd: number } | readonly Candidate[];
+  readonly what: { readonly scanEnd: number } | readonly DeliveryCandidate[];
 }
 
 /**
  * Keeps drop-oldest groups within their size limits. A publish and the drops that it causes are
  * stored together. If the oldest messages must be read first, the publish waits.
  */
-export class Overflow extends PartitionPart {
+export class OverflowHandler extends LeaderPart {
   readonly #readings = new Map<number, Reading>();
 
   override restore(): void {
@@ -151,8 +151,8 @@ export class Overflow extends PartitionPart {
   }
 
   /** The messages and bytes that a publish would add to each drop-oldest group. */
-  #amounts(messages: readonly PublishMessage[]): Map<LimitedGroup, Amount> {
-    const amounts = new Map<LimitedGroup, Amount>();
+  #amounts(messages: readonly PublishMessage[]): Map<BacklogLimit, MessageAmount> {
+    const amounts = new Map<BacklogLimit, MessageAmount>();
     for (const { message } of messages) {
       for (const limited of this.leader.limited.reachedBy(message)) {
         if (!limited.dropsOldest || this.leader.locks.isRemoving(limited.group.id)) {
@@ -166,7 +166,7 @@ export class Overflow extends PartitionPart {
   }
 
   /** Drops up to `max` of the oldest messages of an overfull group, and returns how many. */
-  #dropOldest(limited: LimitedGroup, max: number): number {
+  #dropOldest(limited: BacklogLimit, max: number): number {
     if (!limited.dropsOldest || !limited.isOver) {
       return 0;
     }
@@ -190,7 +190,7 @@ export class Overflow extends PartitionPart {
    * Starts loading the next oldest messages, to drop them on overflow. Returns false if all are
    * loaded already.
    */
-  #read(limited: LimitedGroup): boolean {
+  #read(limited: BacklogLimit): boolean {
     const { group, oldest } = limited;
     if (!oldest.isReadable) {
       return true;
@@ -198,14 +198,14 @@ export class Overflow extends PartitionPart {
     while (!this.#readings.has(group.id)) {
       const after = Math.max(oldest.unreadFrom ?? 0, group.cursor);
       const from = group.settled.endOfIntervalAt(after) ?? after;
-      const run = this.leader.state.knownOffsets.after(group.id, from, readMax);
+      const run = this.leader.state.offsetIndex.after(group.id, from, readMax);
       if (run === undefined) {
         oldest.foundAll();
         this.leader.limited.due.add(limited);
         return false;
       }
       if (run === 'stored') {
-        const scanEnd = this.leader.state.knownOffsets.storedUntil(group.id);
+        const scanEnd = this.leader.state.offsetIndex.storedUntil(group.id);
         this.#readings.set(group.id, { limited, after: oldest.unreadFrom, what: { scanEnd } });
         this.leader.scan(group.id, from, readMax, 'overflow');
       } else {
@@ -219,7 +219,7 @@ export class Overflow extends PartitionPart {
    * Requests the log entries of the messages at these offsets that are still unacked. False if
    * there are none.
    */
-  #readRows(limited: LimitedGroup, { from, offsets }: OffsetRun): boolean {
+  #readRows(limited: BacklogLimit, { from, offsets }: OffsetRun): boolean {
     const { group, oldest } = limited;
     const candidates = offsets.map((offset, i) => ({
       offset,
@@ -260,7 +260,7 @@ export class Overflow extends PartitionPart {
     return undefined;
   }
 
-  #isFreeIn({ group }: LimitedGroup): (offset: number) => boolean {
+  #isFreeIn({ group }: BacklogLimit): (offset: number) => boolean {
     const dispatcher = this.leader.dispatchers.get(group.id);
     return (offset) =>
       !dispatcher?.isTaken(offset) && !this.leader.locks.isDeleting(group.id, offset);
@@ -268,7 +268,7 @@ export class Overflow extends PartitionPart {
 }
 
 /** The refusal for a message that exceeds its queue's limits, if it does. */
-export function limitRefusal(limited: LimitedGroup, message: IMessage): Refused | undefined {
+export function limitRefusal(limited: BacklogLimit, message: IMessage): RefusedOutcome | undefined {
   const size = messageSize(message);
   const replaced = liveAmountReplacedBy(message);
   const more = { count: 1 - replaced.count, bytes: size - replaced.bytes };

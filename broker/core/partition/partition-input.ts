@@ -7,24 +7,24 @@ import type {
   IMovedLetter,
 } from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
-import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';
+import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { ReadRow } from '../dispatch/read-rows.ts';
-import type { RuleResult, RuleTest } from '../dispatch/rule-test.ts';
+import type { RuleMatchRequest, RuleMatchResult } from '../dispatch/rule-test.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';
 import type { OffsetRun } from '../groups/known-offsets.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
 import type { SentMessage } from '../mqtt/inbox.ts';
 import type { RunPlan } from '../schedules/plan-run.ts';
-import type { OlderMessages } from '../topics/older-messages.ts';
+import type { SkippableMessages } from '../topics/older-messages.ts';
 
 /**
  * The users and automatic topics whose quota of bytes is full, each with the refusal for a new
  * message.
  */
-export type OverQuota = ReadonlyMap<string | number, Refused>;
+export type OverQuota = ReadonlyMap<string | number, RefusedOutcome>;
 
-export interface Producer {
+export interface ProducerIdentity {
   readonly id: string;
   /**
    * Whether the producer id is a single request's Idempotency-Key, scoped to its user, instead of a
@@ -106,12 +106,12 @@ export interface SettleItem {
   readonly action: SettleAction;
 }
 
-export interface Refused {
+export interface RefusedOutcome {
   readonly refused: ErrorCode;
   readonly detail?: string;
 }
 
-export interface Accepted {
+export interface AcceptedOutcome {
   readonly offset: number;
   readonly duplicate: boolean;
   /** The duplicate is this very message, which an earlier try of the request stored. */
@@ -121,14 +121,14 @@ export interface Accepted {
   readonly mark?: number;
 }
 
-export type PublishOutcome = Accepted | Refused;
+export type PublishOutcome = AcceptedOutcome | RefusedOutcome;
 export type SettleOutcome =
   | { readonly outcome: 'acked' | 'dead' | 'released' }
   /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
   | ({ readonly outcome: 'returned'; readonly delayMs?: number } & HoldResult)
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   /** `cancelled` and `acked` say whether a lease is stale because of a deletion, or of an ack. */
-  | (Refused & { readonly cancelled?: boolean; readonly acked?: true });
+  | (RefusedOutcome & { readonly cancelled?: boolean; readonly acked?: true });
 
 /**
  * One MQTT connection's progress in QoS 1 and 2 handshakes, for a partition to log. log.proto
@@ -173,10 +173,10 @@ export type UnleasedState = 'ready' | 'scheduled' | 'retrying' | 'postponed' | '
  * A message with the facts that its deletion needs. `from` is the offset after the group's previous
  * message.
  */
-export type Located = Readonly<Record<'offset' | 'from' | 'size', number>>;
+export type MessageLocation = Readonly<Record<'offset' | 'from' | 'size', number>>;
 
 /** The component that requested a read, and gets its result. */
-export type Reader =
+export type ReadRequester =
   | 'dispatcher'
   | 'overflow'
   | 'seek'
@@ -201,11 +201,11 @@ interface Requests {
    */
   publish: {
     messages: readonly PublishMessage[];
-    producer: Producer | undefined;
+    producer: ProducerIdentity | undefined;
     follows?: number;
   };
   /** Another node sends `bytesMax` instead of a `room`. */
-  receive: Omit<Waiter, 'id' | 'deadline'> & { waitMs: number; bytesMax?: number };
+  receive: Omit<WaitingConsumer, 'id' | 'deadline'> & { waitMs: number; bytesMax?: number };
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
   /**
@@ -245,7 +245,7 @@ interface Requests {
   handOver: {
     stop?: 'single' | 'member' | undefined;
     max?: number;
-    change?: PlannedChange | undefined;
+    change?: PlannedLeaderChange | undefined;
   };
   /** Logs the steps of MQTT sessions. They may wait `waitMs` to share a commit. */
   changeInboxes: { changes: InboxChange[]; waitMs?: number };
@@ -279,7 +279,12 @@ interface Requests {
   /** Ends the holds that a group's workers have asked for. */
   endHolds: { group: number };
   /** Deletes those of the messages that are in the state. */
-  deleteMessages: { group: number; state: UnleasedState; messages: readonly Located[]; by: string };
+  deleteMessages: {
+    group: number;
+    state: UnleasedState;
+    messages: readonly MessageLocation[];
+    by: string;
+  };
   /**
    * Moves a subscription to the first message that is at or after both the offset `from` and the
    * date `time`.
@@ -335,11 +340,16 @@ interface Notices {
   /** Ends the leases of a holder who lost the permission to settle them. No attempt is counted. */
   endLeases: LeaseHolder & { hasOtherToken?: boolean };
   /** Gives up these planned leader changes. Deliveries continue unless another one is open. */
-  cancelHandOver: { changes: readonly PlannedChange[] };
+  cancelHandOver: { changes: readonly PlannedLeaderChange[] };
   /** The requested message offsets of a group, read from its stored index. */
-  scanned: { group: number; run: OffsetRun | undefined; reader: Reader };
+  scanned: { group: number; run: OffsetRun | undefined; reader: ReadRequester };
   /** The log entries that were requested by offset, read from the store. */
-  rowsRead: { group: number; rows: readonly ReadRow[]; reader: Reader; tested?: RuleResult };
+  rowsRead: {
+    group: number;
+    rows: readonly ReadRow[];
+    reader: ReadRequester;
+    tested?: RuleMatchResult;
+  };
   /**
    * The log entries read for a backfill or seek: all stored ones from the requested offset up to
    * `next`.
@@ -377,7 +387,7 @@ export interface ClockSet {
 }
 
 /** A planned leader change: the node that proposes it, and the id of its proposal. */
-export interface PlannedChange {
+export interface PlannedLeaderChange {
   readonly node: string;
   readonly id: string;
 }
@@ -385,7 +395,7 @@ export interface PlannedChange {
 export type InputOf<T extends PartitionInput['type']> = Extract<PartitionInput, { type: T }>;
 
 /** The result of a seek: how many messages it skipped, and how many it delivers again. */
-interface Moved {
+interface SeekCounts {
   readonly dropped: number;
   readonly again: number;
   /** The seek is not finished. It continues as consumers settle messages. */
@@ -393,7 +403,7 @@ interface Moved {
 }
 
 /** The lease that a take-back has ended, and the state of its message afterwards. */
-export interface TakenBack {
+export interface TakeBackOutcome {
   readonly consumer: string;
   readonly attempt: number;
   readonly state: 'ready' | 'scheduled' | 'dead' | 'expired' | 'dropped';
@@ -412,7 +422,7 @@ export type ReplyValue =
    */
   | {
       readonly type: 'received';
-      readonly grants: readonly Grant[];
+      readonly grants: readonly LeaseGrant[];
       readonly neededBytes?: number;
       /** The due messages that are left without a lease. Only for a watched group of another node. */
       readonly backlog?: number;
@@ -422,15 +432,15 @@ export type ReplyValue =
   | { readonly type: 'arrivals'; readonly sessions: readonly number[]; readonly end: number }
   /** After a redrive, `withoutId` counts the unique jobs whose id another job holds. */
   | { readonly type: 'done'; readonly count: number; readonly withoutId?: number }
-  | ({ readonly type: 'takenBack' } & TakenBack)
+  | ({ readonly type: 'takenBack' } & TakeBackOutcome)
   | {
       readonly type: 'cancelled';
       readonly jobs: readonly { readonly offset: number; readonly wasLeased: boolean }[];
-      /** Whether `cancelMany` has skipped jobs, and must be repeated. */
+      /** Whether `cancelUniqueJobs` has skipped jobs, and must be repeated. */
       readonly more?: true;
     }
-  | ({ readonly type: 'sought' } & Moved)
-  | ({ readonly type: 'refused' } & Refused);
+  | ({ readonly type: 'sought' } & SeekCounts)
+  | ({ readonly type: 'refused' } & RefusedOutcome);
 
 /**
  * An action, such as a write, read or reply, that a partition's leader asks the runtime to perform
@@ -439,10 +449,10 @@ export type ReplyValue =
 export type PartitionEffect = Variants<{
   /** Stores and replicates entries. They may wait `waitMs` to share a commit with later ones. */
   append: { batch: AppendedEntries; waitMs?: number };
-  /** Reports that the backlog of a group with `Watchers` may have changed. */
+  /** Reports that the backlog of a group with `BacklogWatchers` may have changed. */
   backlogChanged: { group: number };
   /** Reads up to `limit` message offsets of a group from its stored index. */
-  scan: { group: number; from: number; limit: number; reader: Reader };
+  scan: { group: number; from: number; limit: number; reader: ReadRequester };
   /**
    * Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read
    * ahead.
@@ -451,11 +461,11 @@ export type PartitionEffect = Variants<{
     group: number;
     offsets: readonly number[];
     inOrder: boolean;
-    reader: Reader;
-    test?: RuleTest;
+    reader: ReadRequester;
+    test?: RuleMatchRequest;
   };
   /** Reads the first log entries in [from, until), for a subscription's backfill or seek. */
-  readLog: { group: number; from: number; until: number; skip?: OlderMessages | undefined };
+  readLog: { group: number; from: number; until: number; skip?: SkippableMessages | undefined };
   reply: { id: number; value: ReplyValue };
   /**
    * A request whose log entries were uncommitted when the leader stepped down. It carries a reply

@@ -1,21 +1,21 @@
 import { CommitListener } from './commit-events.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 
 /**
- * One job of a partition's leader. `QueuePartition` calls these members on every part. A part also
+ * One job of a partition's leader. `PartitionLeader` calls these members on every part. A part also
  * overrides the events of `CommitListener` that it needs.
  */
-export abstract class PartitionPart extends CommitListener {
+export abstract class LeaderPart extends CommitListener {
   /**
    * Whether `tick` does one batch of background work, within `leader.sliceBudget`. It then also
    * runs after commits.
    */
   readonly isBackground: boolean = false;
-  protected readonly leader: LeaderState;
+  protected readonly leader: LeaderContext;
   /** The timer of a part that needs only one. Other parts override `next` and `clockSet`. */
   protected tickAt = Number.POSITIVE_INFINITY;
 
-  constructor(leader: LeaderState) {
+  constructor(leader: LeaderContext) {
     super();
     this.leader = leader;
   }

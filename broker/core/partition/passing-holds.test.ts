@@ -2,13 +2,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import { expectWait, fair, holdKinds, keysOf, nack, ordered, queueOf } from './test/hold-rig.ts';
 import { type OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 import { postpone } from './test/rule-rig.ts';
 
 const longHolds = { maxHoldMs: 3_600_000 };
-const ack = (leader: OneQueueLeader, grants: readonly Grant[]) =>
+const ack = (leader: OneQueueLeader, grants: readonly LeaseGrant[]) =>
   leader.settle(grants, { kind: 'ack' });
 const many = (count: number, message: { key?: string; ttlMs?: number } = {}) =>
   Array.from({ length: count }, () => message);

@@ -5,13 +5,13 @@
 // messages with times of their own, the partition state knows the deadlines. Of these candidates,
 // the search reads just enough rows to tell when each one passes (`publish-times.ts`).
 import { BacklogReader } from '../dispatch/backlog-reader.ts';
-import { type Hold, halfLifeOf, type PassingMessage, wholeGroup } from '../dispatch/holds.ts';
-import type { Candidate } from '../dispatch/offset-window.ts';
+import { type BypassMessage, type Hold, halfLifeOf, wholeGroup } from '../dispatch/holds.ts';
+import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
-import { backlogTimeMs } from './backlog-time.ts';
-import type { LeaderState } from './leader-state.ts';
-import { type PublishedBetween, PublishTimes } from './publish-times.ts';
+import { backlogDrainMs } from './backlog-time.ts';
+import type { LeaderContext } from './leader-state.ts';
+import { type PublishedBetween, PublishTimeBounds } from './publish-times.ts';
 
 /** The time between two searches of a hold. Each one looks this far ahead. */
 export const searchEveryMs = 1_000;
@@ -21,7 +21,7 @@ const readMax = 100;
 const toleranceMs = 100;
 
 /** A held message. Its times may be too late, but not too early. */
-export interface HeldMessage extends PassingMessage {
+export interface HeldMessage extends BypassMessage {
   readonly priority: number;
   /** The offset of the first message of its ordered key, if that is another one. */
   readonly blocker: number | undefined;
@@ -29,7 +29,7 @@ export interface HeldMessage extends PassingMessage {
   readonly deadline: number;
 }
 
-export interface SearchResult {
+export interface BypassScanResult {
   readonly messages?: readonly HeldMessage[];
   /** The ascending offsets whose publish times the next run needs. */
   readonly unread?: readonly number[];
@@ -39,32 +39,32 @@ export interface SearchResult {
 
 /** The messages that may pass soon. */
 interface Candidates {
-  readonly found: readonly Candidate[];
+  readonly found: readonly DeliveryCandidate[];
   /** False if there are too many to list. */
   readonly isComplete: boolean;
 }
 
 /** A candidate whose `from` is not needed, because it is requeued or stands in a lane. */
-const tracked = (offset: number): Candidate => ({ offset, from: offset });
+const tracked = (offset: number): DeliveryCandidate => ({ offset, from: offset });
 
-export class PassingSearch {
+export class HoldBypassScanner {
   readonly backlog: BacklogReader;
-  readonly #leader: LeaderState;
+  readonly #leader: LeaderContext;
   readonly #group: DeliveryGroup;
   readonly #hold: Hold;
   /** The group's last seek before this search. */
   readonly #movedAt: number;
-  readonly #times = new PublishTimes();
+  readonly #times = new PublishTimeBounds();
   /** The oldest messages that wait in log order. */
-  #walked: Candidate[] = [];
+  #walked: DeliveryCandidate[] = [];
   #walkLength = readMax;
   /** No message with a deadline of its own was published before this time. */
   #oldestAt: number | undefined;
   /** The time that the workers need for the backlog. 0 until the first half life is near. */
   #backlogMs = 0;
 
-  constructor(leader: LeaderState, group: DeliveryGroup, hold: Hold) {
-    this.backlog = new BacklogReader(group, leader.state.knownOffsets, () => false);
+  constructor(leader: LeaderContext, group: DeliveryGroup, hold: Hold) {
+    this.backlog = new BacklogReader(group, leader.state.offsetIndex, () => false);
     this.#leader = leader;
     this.#group = group;
     this.#hold = hold;
@@ -90,7 +90,7 @@ export class PassingSearch {
   }
 
   /** Updates the hold's passing messages from what has been read so far. It lists up to `max`. */
-  run(max: number): SearchResult {
+  run(max: number): BypassScanResult {
     const lacking = this.#hold.key === wholeGroup ? this.#prepareGroup(max) : undefined;
     if (lacking) {
       return lacking;
@@ -119,7 +119,7 @@ export class PassingSearch {
   }
 
   /** Finds the oldest messages of the group. Returns the read that this needs, if any. */
-  #prepareGroup(max: number): SearchResult | undefined {
+  #prepareGroup(max: number): BypassScanResult | undefined {
     const group = this.#group;
     const oldest = this.#oldestAt === undefined ? this.#expiringBy(Number.MAX_VALUE, 1) : [];
     if (oldest.length > 0) {
@@ -169,7 +169,7 @@ export class PassingSearch {
   }
 
   /** Lists up to `max` messages whose own times end by `deadline`. */
-  #expiringBy(deadline: number, max: number): Candidate[] {
+  #expiringBy(deadline: number, max: number): DeliveryCandidate[] {
     const { expiries, definition } = this.#group;
     return expiries.due(deadline, definition.ttlMs, max, () => true);
   }
@@ -193,7 +193,7 @@ export class PassingSearch {
 
     const offsets = times.map(({ offset }) => offset);
     const isNear = hold.halfLifeAt <= this.#until;
-    this.#backlogMs = isNear ? backlogTimeMs(this.#leader, group, hold.slots, offsets) : 0;
+    this.#backlogMs = isNear ? backlogDrainMs(this.#leader, group, hold.slots, offsets) : 0;
   }
 
   /** When a message passes: at its half life, or once it cannot wait for the whole backlog. */

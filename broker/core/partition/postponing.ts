@@ -5,11 +5,11 @@ import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { ReadRow } from '../dispatch/read-rows.ts';
 import {
+  type CheckedMessage,
   hasWaited,
-  type RuleResult,
-  ruleTestOf,
-  type Tested,
-  testOf,
+  matchRequestOf,
+  type RuleMatchResult,
+  readyMatchRequestOf,
 } from '../dispatch/rule-test.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { followsTtl, hasConditions, type PostponeRule } from '../groups/postpone-rule.ts';
@@ -17,19 +17,19 @@ import { postponedAt, ruleById } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 import { RuleChanges } from './rule-changes.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
 import type { PostponedMessage } from './settle-entries.ts';
-import type { Staging } from './staging.ts';
+import type { Stager } from './staging.ts';
 
 /** The delay before trying again to end a rule whose time is over. */
 const againMs = 1_000;
 
 /** The numbers of matches that a leader's sweep has left ready. */
-export interface LeftAlone {
+export interface UnpostponedCounts {
   /** They, or a message of their key, would have expired before their slot. */
   expiring: number;
   /** The group had too many scheduled messages. */
@@ -41,7 +41,7 @@ class RunningRule {
   readonly group: DeliveryGroup;
   readonly rule: PostponeRule;
   readonly sweep: RuleSweep;
-  readonly left: LeftAlone = { expiring: 0, overLimit: 0 };
+  readonly left: UnpostponedCounts = { expiring: 0, overLimit: 0 };
   readonly slots: SlotAllocator | undefined;
   /** The group's time to live, from which the due times were computed. */
   readonly ttlMs: number;
@@ -82,10 +82,10 @@ class RunningRule {
  * Only a group's newest rule tests messages. Each postponed message carries the id of its rule, and
  * keeps that rule's conditions and time unless a newer rule matches it.
  */
-export class Postponing extends PartitionPart {
+export class Postponer extends LeaderPart {
   override readonly isBackground = true;
   readonly changes: RuleChanges;
-  readonly #staging: Staging;
+  readonly #staging: Stager;
   readonly #scheduledMax: number;
   /** The rules by the id of their group. */
   readonly #rules = new Map<number, RunningRule>();
@@ -100,9 +100,9 @@ export class Postponing extends PartitionPart {
 
   /** A tenth of the limit of scheduled messages stays free for retries and delayed messages. */
   constructor(
-    leader: LeaderState,
+    leader: LeaderContext,
     due: DueMessages,
-    staging: Staging,
+    staging: Stager,
     scheduledMax = 0.9 * limits.scheduledMax,
   ) {
     super(leader);
@@ -115,7 +115,9 @@ export class Postponing extends PartitionPart {
    * Whether the sweep of a group has passed the messages that are older than its rule, and what it
    * has left.
    */
-  progress(group: number): { readonly hasCaughtUp: boolean; readonly left: LeftAlone } | undefined {
+  progress(
+    group: number,
+  ): { readonly hasCaughtUp: boolean; readonly left: UnpostponedCounts } | undefined {
     const running = this.#rules.get(group);
     return running && { hasCaughtUp: running.sweep.hasCaughtUp, left: { ...running.left } };
   }
@@ -164,7 +166,7 @@ export class Postponing extends PartitionPart {
 
   /** Begins the sweep of a group's rule. */
   #begin(group: DeliveryGroup, purpose: SweepPurpose): void {
-    const sweep = new RuleSweep(group, this.leader.state.knownOffsets, purpose);
+    const sweep = new RuleSweep(group, this.leader.state.offsetIndex, purpose);
     const running = new RunningRule(group, sweep);
 
     this.#keys.delete(group);
@@ -304,7 +306,9 @@ export class Postponing extends PartitionPart {
     }
 
     const offsets = batch.map(({ offset }) => offset);
-    const test = sweep.isAtPostponed ? testOf(group, batch) : ruleTestOf(group, batch, leader.now);
+    const test = sweep.isAtPostponed
+      ? matchRequestOf(group, batch)
+      : readyMatchRequestOf(group, batch, leader.now);
     leader.rows(group.id, offsets, false, 'postpone', test);
   }
 
@@ -344,7 +348,7 @@ export class Postponing extends PartitionPart {
   }
 
   /** Lets the matches that were leased before the rule count towards its limit. */
-  #recordLeased({ group, rule }: RunningRule, messages: readonly Tested[]): void {
+  #recordLeased({ group, rule }: RunningRule, messages: readonly CheckedMessage[]): void {
     const leases = this.leader.dispatchers.get(group.id)?.leases;
     for (const { offset, isMatch } of messages) {
       if (isMatch && leases?.has(offset)) {
@@ -357,7 +361,7 @@ export class Postponing extends PartitionPart {
    * Postpones the matches among the messages that delivery has read. Call it before they are
    * leased.
    */
-  deliveryRead(group: number, { rule, messages }: RuleResult): void {
+  deliveryRead(group: number, { rule, messages }: RuleMatchResult): void {
     const running = this.#rules.get(group);
     if (running?.rule.offset !== rule || this.leader.locks.isFrozen(group)) {
       return;
@@ -370,7 +374,11 @@ export class Postponing extends PartitionPart {
    * Appends the entry that postpones matches, and returns its offset. Counts the matches that must
    * stay ready in `left`.
    */
-  #postpone(running: RunningRule, tested: readonly Tested[], left: LeftAlone): number | undefined {
+  #postpone(
+    running: RunningRule,
+    tested: readonly CheckedMessage[],
+    left: UnpostponedCounts,
+  ): number | undefined {
     const { leader } = this;
     const { now } = leader;
     const { group, slots } = running;
@@ -424,7 +432,7 @@ export class Postponing extends PartitionPart {
 /** The rule that gives a tested message a due time. Undefined if the message stays as it is. */
 function ruleFor(
   { group, rule, sweep }: RunningRule,
-  message: Tested,
+  message: CheckedMessage,
   now: number,
 ): PostponeRule | undefined {
   const ownId = group.ruleIdAt(message.offset);
@@ -448,7 +456,7 @@ function lacksDueTimes({ definition, rules, scheduled, returned }: DeliveryGroup
 }
 
 /** Whether a message is still free, and still ready or postponed as it was when its test began. */
-function isAsTested(dispatcher: GroupDispatcher, { offset, dueAt }: Tested): boolean {
+function isAsTested(dispatcher: GroupDispatcher, { offset, dueAt }: CheckedMessage): boolean {
   const { group } = dispatcher;
   if (dispatcher.isTaken(offset)) {
     return false;

@@ -9,7 +9,7 @@ export interface PublishedBetween {
  * The publish times of some messages, as read from the log. A newer message has no earlier time, so
  * a few reads narrow down the times of all messages between them.
  */
-export class PublishTimes {
+export class PublishTimeBounds {
   #known = new Map<number, number>();
 
   set(offset: number, publishedAt: number): void {

@@ -11,27 +11,27 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isIndexed, orderFieldsOf } from '../groups/indexed-messages.ts';
 import { topicRefusal } from '../routing/filter.ts';
 import { decideCorrection, lockOriginal, mustCorrectLater } from './corrections.ts';
-import type { Counting } from './counting.ts';
-import { IdGate } from './id-gate.ts';
+import type { TrafficCounter } from './counting.ts';
+import { UniqueIdGate } from './id-gate.ts';
 import type { InboxOperations } from './inbox-operations.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import { refuseOverQuota } from './over-quota.ts';
-import { limitRefusal, type Overflow } from './overflow.ts';
+import { limitRefusal, type OverflowHandler } from './overflow.ts';
 import type {
-  Accepted,
+  AcceptedOutcome,
   InputOf,
   OverQuota,
-  Producer,
+  ProducerIdentity,
   PublishMessage,
   PublishOutcome,
-  Refused,
+  RefusedOutcome,
 } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
-import { RequestOrder } from './request-order.ts';
-import { UniqueSends } from './unique-sends.ts';
+import { LeaderPart } from './partition-part.ts';
+import { ReorderBuffer } from './request-order.ts';
+import { UniqueJobs } from './unique-sends.ts';
 
 /** The refusal of a whole publish because of one of its queues or topics. */
-interface TargetRefused extends Refused {
+interface TargetRefused extends RefusedOutcome {
   /**
    * The topic's id, if it is closed for deletion. The sender can retry without that topic's
    * messages.
@@ -39,12 +39,12 @@ interface TargetRefused extends Refused {
   readonly sealedTopic?: number;
 }
 
-const tooManyUncommitted: Refused = {
+const tooManyUncommitted: RefusedOutcome = {
   refused: 'too_many_requests',
   detail: 'Too many bytes are waiting for replication.',
 };
 
-const tooLargeForLevel: Refused = {
+const tooLargeForLevel: RefusedOutcome = {
   refused: 'payload_too_large',
   detail:
     'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
@@ -53,7 +53,7 @@ const tooLargeForLevel: Refused = {
 /** The number of senders that need no limit of bytes, because so few take little memory. */
 const sendersWithoutRule = 16;
 
-const tooManyRetained: Refused = {
+const tooManyRetained: RefusedOutcome = {
   refused: 'limit_reached',
   detail:
     'The topic cannot retain more addresses (retainedMax, retainedIndexBytesMax, or the memory budget "retained"). Clear some with an empty retained message.',
@@ -99,11 +99,11 @@ const dedupSweepMs = 5_000;
  * Handles publish requests: detects duplicates, checks limits, appends, and responds for each
  * message after the commit.
  */
-export class Publishing extends PartitionPart {
+export class PublishHandler extends LeaderPart {
   protected override tickAt = 0;
-  readonly #overflow: Overflow;
+  readonly #overflow: OverflowHandler;
   readonly #inboxes: InboxOperations;
-  readonly #counting: Counting;
+  readonly #counting: TrafficCounter;
   /**
    * Producers' sequence numbers, including uncommitted ones, so that a retry also finds an
    * uncommitted first try.
@@ -115,28 +115,28 @@ export class Publishing extends PartitionPart {
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
   /** For each queue and key: the newest uncommitted message with a due time. */
   readonly #delayed = new Map<string, { readonly offset: number; readonly at: number }>();
-  readonly unique: UniqueSends;
-  readonly #gate: IdGate;
-  readonly order: RequestOrder;
+  readonly unique: UniqueJobs;
+  readonly #gate: UniqueIdGate;
+  readonly order: ReorderBuffer;
   isDiskFull = false;
   overQuota: OverQuota = new Map();
   lacksReplicas = false;
   #storageRefusal: { readonly code: ErrorCode; until: number } | undefined;
 
   constructor(
-    leader: LeaderState,
-    overflow: Overflow,
+    leader: LeaderContext,
+    overflow: OverflowHandler,
     inboxes: InboxOperations,
-    counting: Counting,
+    counting: TrafficCounter,
   ) {
     super(leader);
     this.#counting = counting;
     this.#inboxes = inboxes;
     this.#overflow = overflow;
-    this.unique = new UniqueSends(leader);
-    this.#gate = new IdGate(leader, this.unique);
+    this.unique = new UniqueJobs(leader);
+    this.#gate = new UniqueIdGate(leader, this.unique);
     this.#senders = new PendingSenders(leader.state.senders, leader.log);
-    this.order = new RequestOrder(leader, this.#senders.producers);
+    this.order = new ReorderBuffer(leader, this.#senders.producers);
   }
 
   /**
@@ -322,7 +322,7 @@ export class Publishing extends PartitionPart {
    * Returns the id under which an older release stored the same request, if it did, so that a retry
    * is recognised.
    */
-  #asFirstSent(producer: Producer | undefined): Producer | undefined {
+  #asFirstSent(producer: ProducerIdentity | undefined): ProducerIdentity | undefined {
     if (!producer?.oneShot || !producer.id.includes(escapedSlash)) {
       return producer;
     }
@@ -365,7 +365,7 @@ export class Publishing extends PartitionPart {
    */
   #appendAll(
     messages: readonly PublishMessage[],
-    producer: Producer | undefined,
+    producer: ProducerIdentity | undefined,
     unconfirmed: Set<PublishOutcome>,
   ): PublishOutcome[] {
     const { log } = this.leader;
@@ -428,7 +428,7 @@ export class Publishing extends PartitionPart {
    * Returns a new message as it is to be stored, with the one that it replaces or corrects. Or else
    * its refusal.
    */
-  #decide(given: PublishMessage): PublishMessage | Refused {
+  #decide(given: PublishMessage): PublishMessage | RefusedOutcome {
     const item = given.message.replaces ? decideCorrection(this.leader, given) : given;
     if ('refused' in item || !item.message.dedupId) {
       return item;
@@ -484,8 +484,8 @@ export class Publishing extends PartitionPart {
   }
 
   #appendIfAllowed(
-    given: PublishMessage | Refused,
-    producer: Producer | undefined,
+    given: PublishMessage | RefusedOutcome,
+    producer: ProducerIdentity | undefined,
     isFirst: boolean,
   ): PublishOutcome {
     if ('refused' in given) {
@@ -503,7 +503,7 @@ export class Publishing extends PartitionPart {
     return this.#accepted(offset, false);
   }
 
-  #accepted(offset: number, duplicate: boolean): Accepted {
+  #accepted(offset: number, duplicate: boolean): AcceptedOutcome {
     const mark = this.#senders.termNonces.at(offset);
     return mark === 0 ? { offset, duplicate } : { offset, duplicate, mark };
   }
@@ -545,7 +545,7 @@ export class Publishing extends PartitionPart {
     });
   }
 
-  #append(item: PublishMessage, producer: Producer | undefined, isFirst: boolean): number {
+  #append(item: PublishMessage, producer: ProducerIdentity | undefined, isFirst: boolean): number {
     const { now } = this.leader;
     const { message, sequence } = item;
     const ttlMs = this.#ttlOf(item);
@@ -634,7 +634,9 @@ export class Publishing extends PartitionPart {
    * Returns a function that classifies each sequence number of one publish request as new,
    * duplicate or refused.
    */
-  #sequenceJudge(producer: Producer): (sequence: number) => SequenceVerdict | Refused {
+  #sequenceJudge(
+    producer: ProducerIdentity,
+  ): (sequence: number) => SequenceVerdict | RefusedOutcome {
     const table = this.#senders.tableOf(producer);
     const known = table.fingerprint(producer.id);
     if (producer.oneShot && known !== undefined && known !== producer.fingerprint) {
@@ -686,7 +688,7 @@ export class Publishing extends PartitionPart {
     return topicMs === 0 ? ttlMs : Math.min(ttlMs, topicMs);
   }
 
-  #refusalOf(item: PublishMessage): Refused | undefined {
+  #refusalOf(item: PublishMessage): RefusedOutcome | undefined {
     const { message } = item;
     const ttlMs = this.#ttlOf(item);
 
@@ -720,7 +722,7 @@ export class Publishing extends PartitionPart {
   }
 
   /** The refusal of every send that needs a log entry, while the partition cannot take one. */
-  #refusalForNow(): Refused | undefined {
+  #refusalForNow(): RefusedOutcome | undefined {
     if (this.lacksReplicas) {
       return { refused: 'not_enough_replicas' };
     }
@@ -737,7 +739,7 @@ export class Publishing extends PartitionPart {
     return undefined;
   }
 
-  #queueRefusal(message: IMessage, ttlMs: number): Refused | undefined {
+  #queueRefusal(message: IMessage, ttlMs: number): RefusedOutcome | undefined {
     const { stream, dueAt, ttlFrom } = message;
     const group = this.leader.liveGroup(stream ?? 0);
     if (group === undefined) {
@@ -756,7 +758,7 @@ export class Publishing extends PartitionPart {
     return limited && limitRefusal(limited, message);
   }
 
-  #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {
+  #topicRefusal(message: IMessage, address: string, ttlMs: number): RefusedOutcome | undefined {
     const { stream, dueAt } = message;
     const id = stream ?? 0;
     if (!this.leader.state.topics.has(id) || this.leader.locks.isRemoving(id)) {
@@ -780,7 +782,7 @@ export class Publishing extends PartitionPart {
     return undefined;
   }
 
-  #dueRefusal(dueAt: number, ttlMs: number): Refused | undefined {
+  #dueRefusal(dueAt: number, ttlMs: number): RefusedOutcome | undefined {
     return dueAt >= this.leader.now + ttlMs ? { refused: 'expires_before_due' } : undefined;
   }
 }
@@ -803,7 +805,11 @@ function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): s
 }
 
 /** Refuses a message if its group has too many delayed, expiring, or keyed and prioritised ones. */
-function groupRefusal(group: DeliveryGroup, message: IMessage, ttlMs: number): Refused | undefined {
+function groupRefusal(
+  group: DeliveryGroup,
+  message: IMessage,
+  ttlMs: number,
+): RefusedOutcome | undefined {
   const held = reachedLimit(group, message, ttlMs);
   if (held === undefined) {
     return undefined;

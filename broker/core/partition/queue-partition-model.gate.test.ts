@@ -11,11 +11,11 @@ import {
   type NaiveQueue,
 } from '../../test/simulation/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
-import type { Producer, SettleAction, SettleOutcome } from './partition-input.ts';
+import type { ProducerIdentity, SettleAction, SettleOutcome } from './partition-input.ts';
 import { applyOne, TestLeader } from './test/test-leader.ts';
 
 /*
@@ -134,7 +134,7 @@ class Rig {
   /** Overflow entries. If one is not stored, its messages may be delivered out of order. */
   readonly #spared: ISettled[] = [];
   readonly #confirmed = new Map<string, number>();
-  readonly #sent: (Item & { readonly producer: Producer; readonly stream: number })[] = [];
+  readonly #sent: (Item & { readonly producer: ProducerIdentity; readonly stream: number })[] = [];
   readonly #sequences = [0, 0, 0, 0];
   readonly #lastFresh = new Map<number, number>();
   readonly #waiting: { readonly id: number; readonly group: number }[] = [];
@@ -287,7 +287,7 @@ class Rig {
   #send(
     stream: number,
     items: readonly Item[],
-    producer: Producer | undefined,
+    producer: ProducerIdentity | undefined,
     isDelayed: boolean,
     ttlMs = 0,
   ): void {
@@ -324,7 +324,7 @@ class Rig {
     group: number,
     max: number,
     waitMs: number,
-    then?: (grants: readonly Grant[]) => void,
+    then?: (grants: readonly LeaseGrant[]) => void,
   ): void {
     const id = this.#leader.responses.length;
     const input = {
@@ -353,7 +353,7 @@ class Rig {
     });
   }
 
-  #granted({ lease, message }: Grant): void {
+  #granted({ lease, message }: LeaseGrant): void {
     const { offset, group, attempt } = lease;
     const found = this.model.messageAt(offset)!;
     const text = new TextDecoder().decode(message.payload!);
@@ -438,7 +438,7 @@ class Rig {
     }
   }
 
-  #ackAll(group: number, grants: readonly Grant[]): void {
+  #ackAll(group: number, grants: readonly LeaseGrant[]): void {
     const offsets = grants.map(({ lease }) => lease.offset);
     const chosen = this.#claims
       .filter(({ claim, isOver }) => !isOver && offsets.includes(claim.offset))
@@ -564,7 +564,7 @@ class Rig {
     return [...this.model.queues.values()].filter(({ isRemoved }) => !isRemoved);
   }
 
-  #producer(index: number): Producer {
+  #producer(index: number): ProducerIdentity {
     return { id: `producer-${index}`, oneShot: false, fingerprint: 0 };
   }
 

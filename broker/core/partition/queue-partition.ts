@@ -1,91 +1,98 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import { earlyTrimsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { AttemptRecord, WorkerReport } from '../diagnosis/attempt-record.ts';
+import type { AttemptHistory, WorkerReport } from '../diagnosis/attempt-record.ts';
 import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import type { RateLimits } from '../dispatch/rate-limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DataPartitionState } from '../groups/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { Tally } from '../memory/budget.ts';
-import { ScheduleRuns } from '../schedules/schedule-runs.ts';
-import type { Activity } from './activity.ts';
-import { cancel, cancelMany } from './cancelling.ts';
+import type { ByteTally } from '../memory/budget.ts';
+import { ScheduleRunner } from '../schedules/schedule-runs.ts';
+import type { TrafficStats } from './activity.ts';
+import { cancelUniqueJob, cancelUniqueJobs } from './cancelling.ts';
 import { CommitEvents } from './commit-events.ts';
-import { Counting } from './counting.ts';
-import { DeadExpiry } from './dead-expiry.ts';
+import { TrafficCounter } from './counting.ts';
+import { DeadLetterExpiry } from './dead-expiry.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
-import { Delivering, pumpAwake, takeRead } from './delivering.ts';
+import { DispatchRunner, handleReadResult, runWokenDispatchers } from './delivering.ts';
 import { DueMessages } from './due-messages.ts';
-import { EarlierTokens } from './earlier-tokens.ts';
-import { Expiry } from './expiry.ts';
-import { Feeds } from './feeds.ts';
-import { Filling } from './filling.ts';
-import type { WaitingLine } from './group-locks.ts';
+import { LeaseAdoption } from './earlier-tokens.ts';
+import { MessageExpiry } from './expiry.ts';
+import { FeedNotifier } from './feeds.ts';
+import { Backfill } from './filling.ts';
+import type { LockQueueName } from './group-locks.ts';
 import { GroupOperations } from './group-operations.ts';
-import { HandOver } from './handing-over.ts';
-import { Holding } from './holding.ts';
+import { LeaseHandover } from './handing-over.ts';
+import { HoldManager } from './holding.ts';
 import { InboxOperations } from './inbox-operations.ts';
-import { LeaderState, type PartitionSizes } from './leader-state.ts';
+import { LeaderContext, type PartitionLimits } from './leader-state.ts';
 import { type LimitReport, reportLimits } from './limit-report.ts';
-import { Overflow } from './overflow.ts';
-import type { InputOf, PartitionEffect, PartitionInput, PlannedChange } from './partition-input.ts';
-import type { PartitionPart } from './partition-part.ts';
-import { Postponing } from './postponing.ts';
-import { Publishing } from './publishing.ts';
-import { Receiving } from './receiving.ts';
-import { Recording } from './recording.ts';
-import { Seeking } from './seeking.ts';
-import { endLeases, LeaseExpiry, leaseHoldersOf, settle, takeBack } from './settling.ts';
-import { Staging } from './staging.ts';
-import { Timekeeping } from './timekeeping.ts';
-import { TopicOperations } from './topic-operations.ts';
+import { OverflowHandler } from './overflow.ts';
+import type {
+  InputOf,
+  PartitionEffect,
+  PartitionInput,
+  PlannedLeaderChange,
+} from './partition-input.ts';
+import type { LeaderPart } from './partition-part.ts';
+import { Postponer } from './postponing.ts';
+import { PublishHandler } from './publishing.ts';
+import { ReceiveHandler } from './receiving.ts';
+import { IncidentWriter } from './recording.ts';
+import { SeekHandler } from './seeking.ts';
+import { endLeases, LeaseExpiry, leaseHoldersOf, settleLeases, takeBackLease } from './settling.ts';
+import { Stager } from './staging.ts';
+import { TimingRecorder } from './timekeeping.ts';
+import { TopicRetention } from './topic-operations.ts';
 
 /** Creates the parts of a partition's leader. They act in the order of the result. */
 function createParts(
-  leader: LeaderState,
-  { postponedMax }: Partial<PartitionSizes>,
+  leader: LeaderContext,
+  { postponedMax }: Partial<PartitionLimits>,
   resumeDelivery: () => void,
 ) {
-  const overflow = new Overflow(leader);
+  const overflow = new OverflowHandler(leader);
   const inboxes = new InboxOperations(leader);
-  const seeking = new Seeking(leader);
+  const seeking = new SeekHandler(leader);
   const dueMessages = new DueMessages(leader);
-  const staging = new Staging(leader, dueMessages);
-  const holding = new Holding(leader, dueMessages);
-  const deadExpiry = new DeadExpiry(leader);
-  const counting = new Counting(leader, holding, deadExpiry);
-  const publishing = new Publishing(leader, overflow, inboxes, counting);
+  const staging = new Stager(leader, dueMessages);
+  const holding = new HoldManager(leader, dueMessages);
+  const deadExpiry = new DeadLetterExpiry(leader);
+  const counting = new TrafficCounter(leader, holding, deadExpiry);
+  const publishing = new PublishHandler(leader, overflow, inboxes, counting);
 
   return {
     counting,
-    feeds: new Feeds(leader),
+    feeds: new FeedNotifier(leader),
     leaseExpiry: new LeaseExpiry(leader),
-    expiry: new Expiry(leader),
+    expiry: new MessageExpiry(leader),
     holding,
     dueMessages,
     deadExpiry,
     publishing,
-    runs: new ScheduleRuns(leader, overflow, publishing),
-    receiving: new Receiving(leader, staging),
-    tokens: new EarlierTokens(leader, (input) => settle(leader, input, publishing.isDiskFull)),
+    runs: new ScheduleRunner(leader, overflow, publishing),
+    receiving: new ReceiveHandler(leader, staging),
+    tokens: new LeaseAdoption(leader, (input) =>
+      settleLeases(leader, input, publishing.isDiskFull),
+    ),
     requestOrder: publishing.order,
     operations: new GroupOperations(leader, seeking, publishing.unique),
     inboxes,
-    topics: new TopicOperations(leader),
-    filling: new Filling(leader),
-    timekeeping: new Timekeeping(leader),
-    recording: new Recording(leader, publishing),
+    topics: new TopicRetention(leader),
+    filling: new Backfill(leader),
+    timekeeping: new TimingRecorder(leader),
+    recording: new IncidentWriter(leader, publishing),
     seeking,
-    handOver: new HandOver(leader, resumeDelivery),
+    handOver: new LeaseHandover(leader, resumeDelivery),
     // After `handOver`: a new leader must adopt the leases first, because overflow does not drop
     // leased messages.
     overflow,
-    postponing: new Postponing(leader, dueMessages, staging, postponedMax),
+    postponing: new Postponer(leader, dueMessages, staging, postponedMax),
     staging,
     // After `receiving`, which gives a new group the consumers that already wait for it.
-    delivering: new Delivering(leader),
+    delivering: new DispatchRunner(leader),
   };
 }
 
@@ -94,27 +101,27 @@ function createParts(
  * the time, and returns actions to perform. It decides from the committed state plus its own
  * uncommitted entries, never an earlier leader's.
  */
-export class QueuePartition {
+export class PartitionLeader {
   readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) =>
     this.#parts.operations.beginCopy(group, letter);
   readonly endCopies = (group: DeliveryGroup) => this.#parts.operations.endCopies(group);
-  readonly postponeProgress: Postponing['progress'] = (group) =>
+  readonly postponeProgress: Postponer['progress'] = (group) =>
     this.#parts.postponing.progress(group);
-  readonly runnablePostponed: Staging['runnable'] = (group, now) =>
+  readonly runnablePostponed: Stager['runnable'] = (group, now) =>
     this.#parts.staging.runnable(group, now);
-  readonly waitingFor: LeaderState['waitingFor'] = (group) => this.#leader.waitingFor(group);
-  readonly #leader: LeaderState;
+  readonly waitingFor: LeaderContext['waitingFor'] = (group) => this.#leader.waitingFor(group);
+  readonly #leader: LeaderContext;
   readonly #parts: ReturnType<typeof createParts>;
-  readonly #allParts: readonly PartitionPart[];
-  readonly #backgroundParts: readonly PartitionPart[];
+  readonly #allParts: readonly LeaderPart[];
+  readonly #backgroundParts: readonly LeaderPart[];
   readonly #events: CommitEvents;
 
   /**
    * Creates a partition's leader. `log` must already contain everything that earlier leaders
    * committed.
    */
-  constructor(log: PartitionLog<DataPartitionState>, sizes: Partial<PartitionSizes> = {}) {
-    this.#leader = new LeaderState(log, {
+  constructor(log: PartitionLog<DataPartitionState>, sizes: Partial<PartitionLimits> = {}) {
+    this.#leader = new LeaderContext(log, {
       deadMax: limits.deadMax,
       sliceMax: limits.sliceMax,
       ...sizes,
@@ -125,11 +132,11 @@ export class QueuePartition {
     this.#events = new CommitEvents(this.#leader, this.#allParts);
   }
 
-  get totals(): Counting['totals'] {
+  get totals(): TrafficCounter['totals'] {
     return this.#parts.counting.totals;
   }
 
-  get activity(): Activity {
+  get activity(): TrafficStats {
     return this.#parts.counting.activity;
   }
 
@@ -138,7 +145,7 @@ export class QueuePartition {
   }
 
   /** The waiting and run times that this leader has measured. */
-  get timekeeping(): Timekeeping {
+  get timekeeping(): TimingRecorder {
     return this.#parts.timekeeping;
   }
 
@@ -152,7 +159,7 @@ export class QueuePartition {
   }
 
   /** Adds the heap of each user's leases to a tally. */
-  addLeaseBytesTo(tally: Pick<Tally, 'add'>): void {
+  addLeaseBytesTo(tally: Pick<ByteTally, 'add'>): void {
     for (const { leases } of this.#leader.dispatchers.values()) {
       for (const { user, consumer, process = '', progress = '' } of leases.ofRunning()) {
         tally.add(user, 250 + consumer.length + process.length + 2 * progress.length);
@@ -261,7 +268,7 @@ export class QueuePartition {
   }
 
   /** The planned leader changes of this node for which deliveries are paused. */
-  changesOf(node: string): PlannedChange[] {
+  changesOf(node: string): PlannedLeaderChange[] {
     return this.#parts.handOver.changesOf(node);
   }
 
@@ -273,7 +280,7 @@ export class QueuePartition {
     return this.#leader.rateLimits;
   }
 
-  get attempts(): AttemptRecord {
+  get attempts(): AttemptHistory {
     return this.#leader.attempts;
   }
 
@@ -306,9 +313,9 @@ export class QueuePartition {
       this.#parts.tokens.adoptAndSettle(input);
     },
     endLeases: (input) => endLeases(this.#leader, input),
-    cancel: (input) => cancel(this.#leader, input),
-    cancelMany: (input) => cancelMany(this.#leader, input),
-    takeBack: (input) => takeBack(this.#leader, input),
+    cancel: (input) => cancelUniqueJob(this.#leader, input),
+    cancelMany: (input) => cancelUniqueJobs(this.#leader, input),
+    takeBack: (input) => takeBackLease(this.#leader, input),
     handOver: (input) => this.#parts.handOver.begin(input),
     cancelHandOver: (input) => this.#parts.handOver.giveUp(input),
     applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),
@@ -382,7 +389,7 @@ export class QueuePartition {
     this.#handlers[input.type](input as never);
   }
 
-  #retry(line: WaitingLine): void {
+  #retry(line: LockQueueName): void {
     for (const input of this.#leader.locks.takeWaiting(line)) {
       this.#handle(input);
     }
@@ -433,7 +440,7 @@ export class QueuePartition {
     if (input.type === 'rowsRead' && input.tested) {
       this.#parts.postponing.deliveryRead(input.group, input.tested);
     }
-    takeRead(this.#leader, input);
+    handleReadResult(this.#leader, input);
   }
 
   #advance(end: number): void {
@@ -468,7 +475,7 @@ export class QueuePartition {
     this.#retry('publishes');
     this.#parts.seeking.retryWaiting();
     this.#parts.topics.retryWaiting();
-    pumpAwake(this.#leader);
+    runWokenDispatchers(this.#leader);
   }
 
   /**

@@ -1,13 +1,13 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { Waiter } from '../dispatch/lease.ts';
+import type { WaitingConsumer } from '../dispatch/lease.ts';
 import { fixedReservation } from '../dispatch/waiter-rooms.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { dismiss, pump } from './delivering.ts';
-import type { LeaderState } from './leader-state.ts';
+import { endEmptyReceive, runDispatcher } from './delivering.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
-import type { Staging } from './staging.ts';
+import { LeaderPart } from './partition-part.ts';
+import type { Stager } from './staging.ts';
 
 /**
  * The longest time for which a wait is extended while delivery reads past the matches of a rule of
@@ -19,12 +19,12 @@ const behindMatchesMs = 1_000;
 const waitExtensionMs = 64;
 
 /** Registers, cancels and times out consumers' receive requests (long polls). */
-export class Receiving extends PartitionPart {
+export class ReceiveHandler extends LeaderPart {
   /** Consumers that wait on a new group that this partition does not know yet, by request id. */
-  readonly #early = new Map<number, Waiter>();
-  readonly #staging: Staging;
+  readonly #early = new Map<number, WaitingConsumer>();
+  readonly #staging: Stager;
 
-  constructor(leader: LeaderState, staging: Staging) {
+  constructor(leader: LeaderContext, staging: Stager) {
     super(leader);
     this.#staging = staging;
   }
@@ -62,11 +62,11 @@ export class Receiving extends PartitionPart {
       .get(group.id)
       ?.throughput.asked(waiter.max, dispatcher.waiters.size, this.leader.now);
     dispatcher.receiveMemory.add(waiter);
-    pump(this.leader, dispatcher);
+    runDispatcher(this.leader, dispatcher);
 
     // A request without a wait gets a response at once, unless a read is running for it.
     if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) {
-      dismiss(this.leader, dispatcher, waiter);
+      endEmptyReceive(this.leader, dispatcher, waiter);
     }
   }
 
@@ -79,7 +79,7 @@ export class Receiving extends PartitionPart {
     const dispatcher = this.leader.dispatchers.get(group);
     const waiter = dispatcher?.waiters.get(id);
     if (dispatcher && waiter) {
-      dismiss(this.leader, dispatcher, waiter);
+      endEmptyReceive(this.leader, dispatcher, waiter);
     }
   }
 
@@ -118,12 +118,12 @@ export class Receiving extends PartitionPart {
     }
   }
 
-  #endEarly(waiter: Waiter): void {
+  #endEarly(waiter: WaitingConsumer): void {
     this.#early.delete(waiter.id);
     this.leader.endReceive(waiter, { grants: [] });
   }
 
-  #waiterOf(input: InputOf<'receive'>): Waiter {
+  #waiterOf(input: InputOf<'receive'>): WaitingConsumer {
     const deadline = this.leader.now + input.waitMs;
     const waiter = {
       id: input.id,
@@ -163,7 +163,7 @@ export class Receiving extends PartitionPart {
     for (const group of rateLimits.waiting.takeDue(now)) {
       const dispatcher = dispatchers.get(group);
       if (dispatcher !== undefined) {
-        pump(this.leader, dispatcher);
+        runDispatcher(this.leader, dispatcher);
       }
     }
 
@@ -180,7 +180,7 @@ export class Receiving extends PartitionPart {
       if (this.#mayDeliverSoon(dispatcher) && !isStuckBehindMatches(waiter, dispatcher, now)) {
         this.leader.waiterDeadlines.add(waiter, this.leader.now + waitExtensionMs);
       } else {
-        dismiss(this.leader, dispatcher, waiter);
+        endEmptyReceive(this.leader, dispatcher, waiter);
       }
     }
   }
@@ -191,7 +191,7 @@ export class Receiving extends PartitionPart {
  * result of one read, or a node whose reads are slow would respond to every receive with nothing.
  */
 function isStuckBehindMatches(
-  { deadline }: Waiter,
+  { deadline }: WaitingConsumer,
   dispatcher: GroupDispatcher,
   now: number,
 ): boolean {

@@ -1,17 +1,17 @@
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type IncidentChange, isSameIncident } from '../groups/incident-records.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
-import type { Publishing } from './publishing.ts';
+import { LeaderPart } from './partition-part.ts';
+import type { PublishHandler } from './publishing.ts';
 
 /** Appends changes to the records of incidents. They never wait: their writer tries again later. */
-export class Recording extends PartitionPart {
-  readonly #publishing: Publishing;
+export class IncidentWriter extends LeaderPart {
+  readonly #publishing: PublishHandler;
   /** Whether an entry is uncommitted. The writer decides by the committed records only. */
   #isWriting = false;
 
-  constructor(leader: LeaderState, publishing: Publishing) {
+  constructor(leader: LeaderContext, publishing: PublishHandler) {
     super(leader);
     this.#publishing = publishing;
   }

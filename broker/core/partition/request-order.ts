@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { KnownProducers } from '../dedup/known-producers.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { ProducerSequences } from '../dedup/known-producers.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 type Publish = InputOf<'publish'>;
 
@@ -19,8 +19,8 @@ interface EarlyRequest {
  * stale. Only requests with `decidedBelow` take part. Waiting requests exist only in the leader's
  * memory.
  */
-export class RequestOrder extends PartitionPart {
-  readonly #producers: KnownProducers;
+export class ReorderBuffer extends LeaderPart {
+  readonly #producers: ProducerSequences;
   /**
    * The next sequence number of each producer whose last numbers were used up without being stored.
    */
@@ -28,7 +28,7 @@ export class RequestOrder extends PartitionPart {
   /** The waiting requests, oldest first. */
   #early: EarlyRequest[] = [];
 
-  constructor(leader: LeaderState, producers: KnownProducers) {
+  constructor(leader: LeaderContext, producers: ProducerSequences) {
     super(leader);
     this.#producers = producers;
   }

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
@@ -19,7 +19,7 @@ function outcomesOf(value: ReplyValue | undefined): string {
 
 function late(
   leader: OneQueueLeader,
-  grants: readonly Grant[],
+  grants: readonly LeaseGrant[],
   action: SettleAction = ack,
 ): string {
   const items = grants.map(({ lease }) => ({ claim: lease, action }));

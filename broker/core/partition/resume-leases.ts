@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { adoptLease } from './handing-over.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf, SettleItem } from './partition-input.ts';
 import { returnedEntry } from './settle-entries.ts';
 
@@ -12,7 +12,7 @@ import { returnedEntry } from './settle-entries.ts';
  * request is handled once more like any other. Returns whether the request must wait for that.
  */
 export function resumeLeases(
-  leader: LeaderState,
+  leader: LeaderContext,
   dispatcher: GroupDispatcher,
   input: InputOf<'settle'>,
 ): boolean {
@@ -25,7 +25,7 @@ export function resumeLeases(
       leases.hasCapacityFor(claim!.offset));
   const resumed = new Map<Lease, SettleItem>();
   for (const item of input.items) {
-    const expired = item.claim?.group === group.id && leader.lastEnds.expired(item.claim);
+    const expired = item.claim?.group === group.id && leader.failureStreaks.expired(item.claim);
     if (!expired) {
       continue;
     }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GroupState } from '../../../proto/log/log-messages.ts';
-import { Garbage } from '../groups/garbage.ts';
+import { PrunableEntries } from '../groups/garbage.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
@@ -74,7 +74,7 @@ test('a checkpoint keeps the retrying messages, and that of an older release has
   leader.settle(leader.lease(2), nack);
   leader.settle(leader.lease(1), { ...nack, temporary: true });
   leader.send({ dueAt: leader.now + 60_000 });
-  const load = (bytes: Uint8Array) => decodeGroupState(bytes, () => new Garbage()).group;
+  const load = (bytes: Uint8Array) => decodeGroupState(bytes, () => new PrunableEntries()).group;
   const bytes = encodeGroupState(leader.group, 0);
   assert.equal([...load(bytes).retrying], [...leader.group.retrying]);
   const old = load(GroupState.encode({ ...GroupState.decode(bytes), retrying: null }).finish());

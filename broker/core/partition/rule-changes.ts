@@ -11,15 +11,15 @@ import { followsTtl, hasConditions } from '../groups/postpone-rule.ts';
 import { postponedCount } from '../groups/postponed-messages.ts';
 import { parseSearchInSteps } from '../search/parse-search.ts';
 import type { DueMessages } from './due-messages.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
 /** Appends the entries that set, undo and end rules of postponement. */
 export class RuleChanges {
-  readonly #leader: LeaderState;
+  readonly #leader: LeaderContext;
   readonly #due: DueMessages;
 
-  constructor(leader: LeaderState, due: DueMessages) {
+  constructor(leader: LeaderContext, due: DueMessages) {
     this.#leader = leader;
     this.#due = due;
   }

@@ -1,7 +1,7 @@
 import { BacklogReader } from '../dispatch/backlog-reader.ts';
-import type { Candidate } from '../dispatch/offset-window.ts';
+import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { KnownOffsets } from '../groups/known-offsets.ts';
+import type { OffsetIndex } from '../groups/known-offsets.ts';
 import { postponedFrom } from '../groups/postponed-messages.ts';
 
 /**
@@ -32,12 +32,12 @@ export class RuleSweep {
   #returnedFrom: number | undefined = 0;
   /** The offsets of the messages that have become ready since the sweep began. */
   readonly #readyAgain = new Set<number>();
-  #batch: Candidate[] = [];
+  #batch: DeliveryCandidate[] = [];
 
-  constructor(group: DeliveryGroup, knownOffsets: KnownOffsets, purpose: SweepPurpose) {
+  constructor(group: DeliveryGroup, offsetIndex: OffsetIndex, purpose: SweepPurpose) {
     this.#group = group;
     this.purpose = purpose;
-    this.backlog = new BacklogReader(group, knownOffsets, () => false);
+    this.backlog = new BacklogReader(group, offsetIndex, () => false);
 
     const { id, kind } = group.postponeRule!;
     const postponed = group.scheduled.postponed + group.returned.postponed;
@@ -59,7 +59,7 @@ export class RuleSweep {
    * The next messages to test, ascending. `stored` means that their offsets must first be read from
    * the store.
    */
-  batch(size: number): readonly Candidate[] | 'stored' {
+  batch(size: number): readonly DeliveryCandidate[] | 'stored' {
     if (this.#batch.length > 0) {
       return this.#batch;
     }

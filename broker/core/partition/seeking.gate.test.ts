@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
@@ -80,7 +80,7 @@ class SeekingLeader extends TestLeader {
     }
   }
 
-  receive(max: number): readonly Grant[] {
+  receive(max: number): readonly LeaseGrant[] {
     this.request({
       type: 'receive',
       group,
@@ -94,7 +94,7 @@ class SeekingLeader extends TestLeader {
     return value?.type === 'received' ? value.grants : [];
   }
 
-  settle(grants: readonly Grant[], action: SettleAction): ReplyValue | undefined {
+  settle(grants: readonly LeaseGrant[], action: SettleAction): ReplyValue | undefined {
     const items = grants.map(({ lease }) => ({ claim: lease, action }));
     this.request({ type: 'settle', group, items, by: 'u' });
     return this.response;
@@ -124,7 +124,7 @@ class SeekingLeader extends TestLeader {
 const counts = ({ group: { accepted, live, acked, dropped, dead } }: SeekingLeader) => {
   return { accepted, live, acked, skipped: dropped[3], dead: dead.count };
 };
-const offsetsOf = (grants: readonly Grant[]) => grants.map(({ lease }) => lease.offset);
+const offsetsOf = (grants: readonly LeaseGrant[]) => grants.map(({ lease }) => lease.offset);
 const ack = { kind: 'ack' } as const;
 
 function withMessages(count: number, options: Partial<GroupOptions> = {}): SeekingLeader {
@@ -246,7 +246,7 @@ test('a seek ends all earlier leases, also across a restart', () => {
 
 test('a seek rules out the late ack of a lease from before it, and of no later one', () => {
   const leader = withMessages(1, { maxAttempts: 3 });
-  const ackLate = ([first]: readonly Grant[]) =>
+  const ackLate = ([first]: readonly LeaseGrant[]) =>
     leader.ask({
       type: 'settle',
       group,
@@ -459,7 +459,7 @@ const step = fc.oneof(
 
 type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
 
-function act(leader: SeekingLeader, held: Grant[], one: Step): void {
+function act(leader: SeekingLeader, held: LeaseGrant[], one: Step): void {
   if (one.kind === 'publish') {
     leader.publish(one.dueAt && leader.now + one.dueAt);
   } else if (one.kind === 'receive') {
@@ -511,7 +511,7 @@ test('after any history, a seek ends all earlier messages and delivers each late
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: 'max' }), fc.nat(11), (steps, position) => {
       const leader = withMessages(3);
-      const held: Grant[] = [];
+      const held: LeaseGrant[] = [];
       for (const one of steps) {
         act(leader, held, one);
         checkLaw(leader);

@@ -11,10 +11,10 @@ import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { backlogStart, isSeekStalled } from '../groups/group-seek.ts';
 import { orderFieldsOf } from '../groups/indexed-messages.ts';
-import { olderMessages } from '../topics/older-messages.ts';
+import { skippableMessages } from '../topics/older-messages.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
-import { settledOf } from './settle-entries.ts';
+import { LeaderPart } from './partition-part.ts';
+import { settledFieldsOf } from './settle-entries.ts';
 
 /** The delay before a subscription's seek is retried after a failed write. */
 const retryMs = 1_000;
@@ -41,7 +41,7 @@ interface Slice {
  * - Until the seek is done, only messages that it has processed are delivered.
  * - A purge ends a seek. Otherwise a stalled seek could wait for consumers for ever.
  */
-export class Seeking extends PartitionPart {
+export class SeekHandler extends LeaderPart {
   /**
    * The pending seek request of each subscription, with the numbers of messages skipped and
    * requeued so far.
@@ -156,7 +156,8 @@ export class Seeking extends PartitionPart {
     // The seek must read its backlog, to drop the older messages of it.
     const { next, time, until } = group.seek;
     const below = Math.min(until, backlogStart(group));
-    const skip = next < below ? olderMessages(this.leader.state, group, time, below) : undefined;
+    const skip =
+      next < below ? skippableMessages(this.leader.state, group, time, below) : undefined;
     this.leader.emit({ type: 'readLog', group: id, from: next, until, skip });
   }
 
@@ -189,7 +190,7 @@ export class Seeking extends PartitionPart {
     this.#awaitingScan.set(id, {
       slice,
       ownOffsets,
-      scanEnd: this.leader.state.knownOffsets.storedUntil(id),
+      scanEnd: this.leader.state.offsetIndex.storedUntil(id),
     });
     this.leader.scan(id, Math.max(slice.rows[0]!.offset, knownEnd), slice.rows.length, 'seek');
   }
@@ -243,7 +244,7 @@ export class Seeking extends PartitionPart {
   }
 
   #isOwnAt({ id }: DeliveryGroup, offset: number): boolean | 'stored' {
-    const run = this.leader.state.knownOffsets.after(id, offset, 1);
+    const run = this.leader.state.offsetIndex.after(id, offset, 1);
     return run === 'stored' ? run : run?.offsets[0] === offset;
   }
 
@@ -256,7 +257,7 @@ export class Seeking extends PartitionPart {
     const { id } = group;
     const dispatcher = this.leader.dispatcherOf(group);
     const batch = {
-      ...settledOf(id, skipped, ''),
+      ...settledFieldsOf(id, skipped, ''),
       again,
       until,
       done,

@@ -41,7 +41,7 @@ function intervalsOf(messages: readonly EndingMessage[]): number[] {
  * Builds the fields of a log entry that say which messages it acks or removes. `messages` must
  * ascend.
  */
-export function settledOf(group: number, messages: readonly EndingMessage[], by: string) {
+export function settledFieldsOf(group: number, messages: readonly EndingMessage[], by: string) {
   return {
     group,
     intervals: intervalsOf(messages),
@@ -59,7 +59,7 @@ export function settledEntry(
   by: string,
 ): IEntry {
   const sorted = messages.toSorted(byOffset);
-  return { settled: { ...settledOf(group, sorted, by), outcome } };
+  return { settled: { ...settledFieldsOf(group, sorted, by), outcome } };
 }
 
 interface AckBatch {
@@ -72,7 +72,7 @@ interface AckBatch {
  * Collects the acks of one request into entries. The results of an entry are never larger than the
  * largest message.
  */
-export class Acks {
+export class AckCollector {
   readonly #batches: AckBatch[] = [];
 
   add(lease: Lease, result: MessageResult | undefined): void {
@@ -115,13 +115,13 @@ export function deadEntry(group: number, failed: readonly FailedLease[], by: str
     // The reason `attempts_exhausted` would hide that the last lease ran out.
     error: error || (reason === 'lease_expired' ? reason : ''),
   }));
-  return { settled: { ...settledOf(group, leases, by), outcome: Outcome.DEAD, dead } };
+  return { settled: { ...settledFieldsOf(group, leases, by), outcome: Outcome.DEAD, dead } };
 }
 
 /** Builds the log entry that expires the messages, or dead-letters them if their group says so. */
 export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMessage[]): IEntry {
   const sorted = messages.toSorted(byOffset);
-  const settled = settledOf(group.id, sorted, '');
+  const settled = settledFieldsOf(group.id, sorted, '');
   if (!group.definition.deadOnExpiry) {
     return { settled: { ...settled, outcome: Outcome.EXPIRED } };
   }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { Garbage } from '../groups/garbage.ts';
+import { PrunableEntries } from '../groups/garbage.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
 import { recoveryEpochAbove } from '../recovery/timeline.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
@@ -267,7 +267,10 @@ test('a token from before a redrive stays stale, also after a checkpoint', () =>
   leader.settle(leader.receive(1), actions.nack);
   leader.failOver();
   assert.equal(saidBy(leader.settle(second, actions.ack)), ['stale_lease']);
-  const { group } = decodeGroupState(encodeGroupState(leader.group, 0), () => new Garbage());
+  const { group } = decodeGroupState(
+    encodeGroupState(leader.group, 0),
+    () => new PrunableEntries(),
+  );
   assert.is(group.redrivenAt, leader.group.redrivenAt);
   assert.ok(group.redrivenAt > 0);
 });

@@ -10,20 +10,20 @@ import { isSameLease } from '../dispatch/lease-nonce.ts';
 import { retryBackoffMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { takenBackReason } from '../groups/taken-back.ts';
-import { isFailedTry } from './activity.ts';
-import { pump } from './delivering.ts';
-import type { LeaderState } from './leader-state.ts';
+import { isFailedAttempt } from './activity.ts';
+import { runDispatcher } from './delivering.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type {
   InputOf,
   SettleAction,
   SettleItem,
   SettleOutcome,
-  TakenBack,
+  TakeBackOutcome,
 } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 import { resumeLeases } from './resume-leases.ts';
-import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
-import { refuseStale } from './stale-leases.ts';
+import { AckCollector, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
+import { refuseStaleLease } from './stale-leases.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
 
@@ -45,7 +45,11 @@ const hasResult = ({ action }: SettleItem) => action.kind === 'ack' && action.re
  * Acks, nacks, rejects, extends or releases leases. Appends one entry per kind of outcome, or more
  * for large results.
  */
-export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull: boolean): void {
+export function settleLeases(
+  leader: LeaderContext,
+  input: InputOf<'settle'>,
+  isDiskFull: boolean,
+): void {
   const { id, group: groupId, items, by } = input;
   const group = leader.liveGroup(groupId);
   if (group === undefined) {
@@ -60,7 +64,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   }
 
   const timings = leader.timings.open(groupId);
-  const acked = new Acks();
+  const acked = new AckCollector();
   const failed: FailedLease[] = [];
   // The reply waits for the entries from `first` to `last`. If `last` stays -1, there are none.
   let first = leader.log.logEnd;
@@ -68,7 +72,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   const outcomes = items.map((item): SettleOutcome => {
     const lease = findLease(item, dispatcher);
     if (lease === undefined) {
-      return refuseStale(leader, dispatcher, item);
+      return refuseStaleLease(leader, dispatcher, item);
     }
     if (leader.locks.isHandingOver && needsNoEntry(item)) {
       return { refused: 'partition_unavailable' };
@@ -100,7 +104,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   if (input.mayWait && !deliveryNeedsAcks(leader, dispatcher)) {
     leader.allowWait(lastAppended);
   }
-  pump(leader, dispatcher);
+  runDispatcher(leader, dispatcher);
   leader.dropIfIdle(dispatcher);
 
   if (last < leader.log.highWatermark) {
@@ -127,7 +131,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
 }
 
 /** Whether a group's order, limits or rules can keep a message back until an ack is committed. */
-function deliveryNeedsAcks({ gates }: LeaderState, { group, leases }: GroupDispatcher): boolean {
+function deliveryNeedsAcks({ gates }: LeaderContext, { group, leases }: GroupDispatcher): boolean {
   const isLimited = group.definition.maxLeased !== undefined || leases.size >= limits.leasedMax / 2;
   return isLimited || group.index !== undefined || gates.has(group.id);
 }
@@ -140,7 +144,7 @@ function findLease({ claim }: SettleItem, { group, leases }: GroupDispatcher): L
 
 /** Handles an action on a lease that another action is ending, with an uncommitted entry. */
 function actOnEnding(
-  leader: LeaderState,
+  leader: LeaderContext,
   item: SettleItem,
   lease: Lease,
   dispatcher: GroupDispatcher,
@@ -151,16 +155,16 @@ function actOnEnding(
   }
 
   lease.settling!.isStillRunning &&= false;
-  return refuseStale(leader, dispatcher, item);
+  return refuseStaleLease(leader, dispatcher, item);
 }
 
 /** Applies an action to a lease. Acks and failures are collected for `appendEndings`. */
 function act(
-  leader: LeaderState,
+  leader: LeaderContext,
   { action }: SettleItem,
   lease: Lease,
   dispatcher: GroupDispatcher,
-  acked: Acks,
+  acked: AckCollector,
   failed: FailedLease[],
 ): SettleOutcome {
   if (action.kind === 'extend') {
@@ -178,7 +182,7 @@ function act(
     return nackTemporarily(leader, dispatcher, lease, action, failed);
   }
 
-  leader.lastEnds.forget(lease);
+  leader.failureStreaks.forget(lease);
   if (action.kind === 'ack') {
     acked.add(lease, action.result);
   } else if (action.kind === 'reject') {
@@ -198,7 +202,7 @@ function act(
  * once.
  */
 function retryTime(
-  { delayStart }: LeaderState,
+  { delayStart }: LeaderContext,
   lease: Lease,
   { definition, index }: DeliveryGroup,
 ): number {
@@ -207,7 +211,7 @@ function retryTime(
 }
 
 /** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */
-function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher): void {
+function release(leader: LeaderContext, lease: Lease, dispatcher: GroupDispatcher): void {
   leader.leaseDeadlines.remove(lease, lease.deadline);
   dispatcher.release(lease);
   leader.limited.putBack(lease);
@@ -216,7 +220,7 @@ function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher)
 }
 
 /** The distinct users and service tokens that have leases, for each group. */
-export function leaseHoldersOf({ dispatchers }: LeaderState): LeaseHolder[] {
+export function leaseHoldersOf({ dispatchers }: LeaderContext): LeaseHolder[] {
   const holders = new Map<string, LeaseHolder>();
   for (const { leases } of dispatchers.values()) {
     for (const { group, user, token } of leases.values()) {
@@ -231,7 +235,7 @@ export function leaseHoldersOf({ dispatchers }: LeaderState): LeaseHolder[] {
  * long polls.
  */
 export function endLeases(
-  leader: LeaderState,
+  leader: LeaderContext,
   { group, user, token, hasOtherToken }: InputOf<'endLeases'>,
 ): void {
   const dispatcher = leader.dispatchers.get(group);
@@ -259,7 +263,7 @@ export function endLeases(
     }
   }
 
-  pump(leader, dispatcher);
+  runDispatcher(leader, dispatcher);
   leader.dropIfIdle(dispatcher);
 }
 
@@ -267,7 +271,7 @@ export function endLeases(
  * Gives a worker some time to go on with its next token. If it does not, the lease ends as a
  * release.
  */
-function awaitOtherToken(leader: LeaderState, lease: Lease): void {
+function awaitOtherToken(leader: LeaderContext, lease: Lease): void {
   leader.leaseDeadlines.remove(lease, lease.deadline);
   lease.awaitsToken = true;
   lease.deadline = Math.min(lease.deadline, leader.now + limits.tokenHandOverMs);
@@ -278,8 +282,8 @@ function awaitOtherToken(leader: LeaderState, lease: Lease): void {
  * Ends a lease for the group's owner, as a failed attempt. Nothing remembers the lease for a late
  * ack.
  */
-export function takeBack(
-  leader: LeaderState,
+export function takeBackLease(
+  leader: LeaderContext,
   { id, group: groupId, offset, attempt, by }: InputOf<'takeBack'>,
 ): void {
   const group = leader.liveGroup(groupId);
@@ -298,7 +302,7 @@ export function takeBack(
     leader.refuse(id, 'not_leased', detail);
     return;
   }
-  const notEnded = group.takenBack.filter((one) => group.isRetained(one.offset ?? 0));
+  const notEnded = group.takeBackOutcome.filter((one) => group.isRetained(one.offset ?? 0));
   if (notEnded.length >= limits.takenBackMax) {
     const detail = `${limits.takenBackMax} messages were taken back and have not ended. Stop the worker instead.`;
     leader.refuse(id, 'limit_reached', detail);
@@ -307,14 +311,14 @@ export function takeBack(
 
   leader.leaseDeadlines.remove(lease, lease.deadline);
   lease.settling = { action: 'takeBack', entryOffset: leader.log.logEnd };
-  leader.lastEnds.forget(lease);
+  leader.failureStreaks.forget(lease);
   const failed = {
     lease,
     dueAt: retryTime(leader, lease, group),
     reason: takenBackReason,
     error: '',
   } as const;
-  const last = appendEndings(leader, group, new Acks(), [failed], by);
+  const last = appendEndings(leader, group, new AckCollector(), [failed], by);
 
   leader.afterCommit(id, last, () => {
     // The same commit may have deleted the group. No entry about it may follow.
@@ -331,7 +335,7 @@ export function takeBack(
  * message at once.
  */
 function respondToTakeBack(
-  leader: LeaderState,
+  leader: LeaderContext,
   id: number,
   group: DeliveryGroup,
   lease: Lease,
@@ -368,7 +372,7 @@ function respondToTakeBack(
 function stateAfterFailure(
   group: DeliveryGroup,
   offset: number,
-): Pick<TakenBack, 'state' | 'dueAt'> {
+): Pick<TakeBackOutcome, 'state' | 'dueAt'> {
   // The drop of a job with a replacement may still wait for another operation on the queue.
   if (group.uniqueIds?.successorOf(offset) !== undefined) {
     return { state: 'dropped' };
@@ -388,7 +392,7 @@ function stateAfterFailure(
  * doubles.
  */
 function nackTemporarily(
-  leader: LeaderState,
+  leader: LeaderContext,
   { group, leases }: GroupDispatcher,
   lease: Lease,
   { delayMs, error, hold }: ActionOf<'nack'>,
@@ -396,7 +400,7 @@ function nackTemporarily(
 ): SettleOutcome {
   const { holds } = leader.rateLimits;
   // An attempt before the time that the worker has asked for must not double the next delay.
-  const times = holds.isEarly(group, lease) ? 1 : leader.lastEnds.add(lease, 'temporaryNack');
+  const times = holds.isEarly(group, lease) ? 1 : leader.failureStreaks.add(lease, 'temporaryNack');
   const backoffDelayMs =
     times === 1 ? 0 : backoffMs(temporaryNackDelayMs, times - 2, temporaryNackDelayMsMax);
   const longerMs = Math.max(backoffDelayMs, delayMs);
@@ -409,7 +413,7 @@ function nackTemporarily(
 }
 
 function extend(
-  leader: LeaderState,
+  leader: LeaderContext,
   lease: Lease,
   { leaseMs, progress }: ActionOf<'extend'>,
 ): SettleOutcome {
@@ -439,9 +443,9 @@ function extend(
  * -1 if none.
  */
 function appendEndings(
-  leader: LeaderState,
+  leader: LeaderContext,
   group: DeliveryGroup,
-  acked: Acks,
+  acked: AckCollector,
   failed: readonly FailedLease[],
   by: string,
 ): number {
@@ -467,7 +471,7 @@ function appendEndings(
     leader.rateLimits.holds.forgetEarlierNacks(group, lease);
     const hold = leader.rateLimits.holds.askedBy(group, lease.offset);
     leader.heldJobs.recordFailure(group, item, hold, leader.now);
-    if (hold === undefined && isFailedTry({ reason, error, attempts: lease.attempt })) {
+    if (hold === undefined && isFailedAttempt({ reason, error, attempts: lease.attempt })) {
       leader.attempts.addFailure(lease, error || reason, leader.now, isDead(item, group));
     }
   }
@@ -483,7 +487,7 @@ function appendEndings(
 }
 
 /** Ends the leases that ran out. Each counts as a failed attempt, unless it was cancelled. */
-export class LeaseExpiry extends PartitionPart {
+export class LeaseExpiry extends LeaderPart {
   override readonly isBackground = true;
 
   override get next(): number {
@@ -524,14 +528,18 @@ export class LeaseExpiry extends PartitionPart {
       expire(leader, dispatcher, running);
 
       if (freed.length > 0) {
-        pump(leader, dispatcher);
+        runDispatcher(leader, dispatcher);
         leader.dropIfIdle(dispatcher);
       }
     }
   }
 }
 
-function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readonly Lease[]): void {
+function expire(
+  leader: LeaderContext,
+  dispatcher: GroupDispatcher,
+  leases: readonly Lease[],
+): void {
   const { group } = dispatcher;
   const failed: FailedLease[] = [];
   for (const lease of leases) {
@@ -543,17 +551,17 @@ function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readon
     lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
     // The lease is remembered for a late ack, outside the memory budget.
     lease.progress &&= undefined;
-    leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
+    leader.failureStreaks.add(lease, 'lost', { lease, at: leader.log.logEnd });
     const error = expiryErrorOf(lease.consumer);
     failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
   }
 
-  const last = appendEndings(leader, group, new Acks(), failed, '');
+  const last = appendEndings(leader, group, new AckCollector(), failed, '');
   if (last >= 0) {
     leader.spendBudget(failed.length, last);
   }
   if (failed.length < leases.length) {
-    pump(leader, dispatcher);
+    runDispatcher(leader, dispatcher);
   }
 }
 
@@ -588,7 +596,7 @@ function needsNoEntry({ action }: SettleItem): boolean {
 }
 
 /** Measures the run time of a finished attempt, if its message is the match of a rule. */
-function timeMatch({ gates, now }: LeaderState, { leases }: GroupDispatcher, lease: Lease): void {
+function timeMatch({ gates, now }: LeaderContext, { leases }: GroupDispatcher, lease: Lease): void {
   if (leases.matches.has(lease.offset) && lease.grantedAt !== undefined) {
     gates.get(lease.group)?.throughput.matchRunMs.add(Math.max(0, now - lease.grantedAt));
   }

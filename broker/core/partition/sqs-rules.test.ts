@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 
-function ackEnded(leader: OneQueueLeader, { lease, revivedAt = 0 }: Grant): string {
+function ackEnded(leader: OneQueueLeader, { lease, revivedAt = 0 }: LeaseGrant): string {
   const { group, offset, from, size, attempt: ackedAttempt } = lease;
   const reply = leader.ask({
     type: 'deleteMessage',

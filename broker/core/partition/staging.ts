@@ -1,15 +1,15 @@
 import { sumOf } from '../../../proto/sum.ts';
 import type { RuleConditions } from '../dispatch/rule-conditions.ts';
-import { StagedGate, stagedAhead } from '../dispatch/staged-gate.ts';
+import { AdmissionGate, stagedAhead } from '../dispatch/staged-gate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { Exception } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/exception-set.ts';
 import { followsTtl } from '../groups/postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
-import type { LeaderState } from './leader-state.ts';
+import type { LeaderContext } from './leader-state.ts';
 import { overdueMatches } from './overdue-matches.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
 const stagedMax = 100_000;
@@ -17,12 +17,12 @@ const stagedMax = 100_000;
 const reviewMs = 1_000;
 
 /** An earlier due time for a message. It is void if another rule takes the message over. */
-type Hurry = Pick<Exception, 'at' | 'ruleId'>;
+type Hurry = Pick<StateRow, 'at' | 'ruleId'>;
 
 /** A group whose rule was set at feature level 9 or later. */
 interface Watched {
   readonly group: DeliveryGroup;
-  readonly gate: StagedGate;
+  readonly gate: AdmissionGate;
   /** The postponed messages that would block their key too long, by offset. */
   readonly hurried: Map<number, Hurry>;
   /** Whether an entry that stages messages is uncommitted. */
@@ -42,12 +42,12 @@ const noneRunnable: RunnablePostponed = { count: 0, oldest: undefined };
  * Brings postponed messages back. It keeps the next ones staged, and makes those ready that can
  * wait no longer. `postponing.ts` explains the whole.
  */
-export class Staging extends PartitionPart {
+export class Stager extends LeaderPart {
   override readonly isBackground = true;
   readonly #due: DueMessages;
   readonly #watched = new Map<number, Watched>();
 
-  constructor(leader: LeaderState, due: DueMessages) {
+  constructor(leader: LeaderContext, due: DueMessages) {
     super(leader);
     this.#due = due;
   }
@@ -71,12 +71,14 @@ export class Staging extends PartitionPart {
     }
   }
 
-  /** Continues the rate windows of the rules that `Postponing` has restored. */
+  /** Continues the rate windows of the rules that `Postponer` has restored. */
   override restore(): void {
     for (const { group, gate } of this.#watched.values()) {
       for (const conditions of gate.rules) {
         const { offset } = conditions.rule;
-        const window = group.handOver.ruleWindows.find(({ ruleOffset }) => ruleOffset === offset);
+        const window = group.leaseHandover.ruleWindows.find(
+          ({ ruleOffset }) => ruleOffset === offset,
+        );
         conditions.resume(window, this.leader.now);
       }
     }
@@ -93,7 +95,7 @@ export class Staging extends PartitionPart {
     }
 
     if (!this.#watched.has(id)) {
-      const gate = new StagedGate(group);
+      const gate = new AdmissionGate(group);
       this.#watched.set(id, { group, gate, hurried: new Map(), isStaging: false });
       gates.set(id, gate);
     }
@@ -114,7 +116,7 @@ export class Staging extends PartitionPart {
    * Frees a postponed message in time for one that it blocks, which expires at `deadline`. A timed
    * rule lasts until halfway to that time. Any other rule gives way at once.
    */
-  hurry(group: DeliveryGroup, message: Exception, deadline: number): void {
+  hurry(group: DeliveryGroup, message: StateRow, deadline: number): void {
     const { now } = this.leader;
     const rule = ruleById(group, message.ruleId);
     if (!followsTtl(rule)) {

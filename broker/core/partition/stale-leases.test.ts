@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { GroupOptions } from '../groups/group-options.ts';
 import type { SettleAction } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
@@ -21,7 +21,7 @@ const limits: Record<string, Partial<GroupOptions>> = {
 
 const cancel = (leader: OneQueueLeader) =>
   leader.ask({ type: 'cancel', group: 1, dedupId: 'job', by: 'u', ownFrom: undefined });
-const deletions: Record<string, (leader: OneQueueLeader, job: Grant) => unknown> = {
+const deletions: Record<string, (leader: OneQueueLeader, job: LeaseGrant) => unknown> = {
   cancel,
   purge: (leader) => leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
   delete: (leader, { lease: { offset, from, size } }) =>
@@ -170,7 +170,7 @@ test('an extension learns that its lease was acked, also before the ack is commi
   assert.equal(leader.settle(job, extend), ackedRefusal);
 });
 
-const redeliveries: Record<string, (leader: OneQueueLeader, job: Grant) => unknown> = {
+const redeliveries: Record<string, (leader: OneQueueLeader, job: LeaseGrant) => unknown> = {
   'take-back': (leader, { lease: { offset } }) =>
     leader.ask({ type: 'takeBack', group: 1, offset, attempt: 1, by: 'u' }),
   failover: (leader) => leader.failOver(),

@@ -1,8 +1,8 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
-import { lastTakenBack } from '../groups/taken-back.ts';
-import type { LeaderState } from './leader-state.ts';
+import { lastReclaimedAttempt } from '../groups/taken-back.ts';
+import type { LeaderContext } from './leader-state.ts';
 import type { SettleItem, SettleOutcome } from './partition-input.ts';
 
 const stale = { refused: 'stale_lease' } as const;
@@ -11,8 +11,8 @@ const stale = { refused: 'stale_lease' } as const;
  * Refuses a token whose lease has ended, and says whether its job was cancelled. Any action but an
  * extension shows that the job has ended, and frees its slot.
  */
-export function refuseStale(
-  leader: LeaderState,
+export function refuseStaleLease(
+  leader: LeaderContext,
   dispatcher: GroupDispatcher,
   { claim, action }: SettleItem,
 ): SettleOutcome {
@@ -44,7 +44,7 @@ export function refuseStale(
  * to another consumer. Only the holder knows whether the lease had expired before.
  */
 function isAckedByHolder(
-  leader: LeaderState,
+  leader: LeaderContext,
   { group, leases }: GroupDispatcher,
   claim: LeaseClaim,
 ): boolean {
@@ -53,7 +53,7 @@ function isAckedByHolder(
     return isSameLease(lease, claim) && lease.settling?.action === 'ack';
   }
 
-  const wasTakenBack = claim.attempt <= lastTakenBack(group.takenBack, claim.offset);
+  const wasTakenBack = claim.attempt <= lastReclaimedAttempt(group.takeBackOutcome, claim.offset);
   const isOfThisLeader = claim.leaderEpoch === leader.leaderEpoch;
   return group.stateOf(claim.offset) === 'acked' && isOfThisLeader && !wasTakenBack;
 }

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/lease.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 import { applyOne } from './test/test-leader.ts';
 
-function takeBack(leader: OneQueueLeader, { lease: { offset } }: Grant, attempt?: number) {
+function takeBack(leader: OneQueueLeader, { lease: { offset } }: LeaseGrant, attempt?: number) {
   const reply = leader.ask({ type: 'takeBack', group: 1, offset, attempt, by: 'ann' });
   return reply.type === 'takenBack' ? reply.state : reply.type === 'refused' && reply.refused;
 }
@@ -13,7 +13,7 @@ function takeBack(leader: OneQueueLeader, { lease: { offset } }: Grant, attempt?
  * Acks in the way of the SDK, which asks for a late ack. Returns whether that has ended the
  * message.
  */
-function acksLate(leader: OneQueueLeader, { lease: claim }: Grant): boolean {
+function acksLate(leader: OneQueueLeader, { lease: claim }: LeaseGrant): boolean {
   leader.ask({
     type: 'settle',
     group: 1,
@@ -27,7 +27,7 @@ function acksLate(leader: OneQueueLeader, { lease: claim }: Grant): boolean {
 /** Acks in the way of an SQS handle whose lease has ended. */
 function acksByHandle(
   leader: OneQueueLeader,
-  { lease: { group, offset, from, size, attempt } }: Grant,
+  { lease: { group, offset, from, size, attempt } }: LeaseGrant,
 ): boolean {
   for (const handle of [{ revivedAt: 0 }, {}]) {
     leader.ask({
@@ -112,7 +112,7 @@ test('a take-back is forgotten after its message has ended', () => {
     takeBack(leader, leader.lease(1)[0]!);
     leader.settle(leader.receive(1), { kind: 'ack' });
   }
-  assert.equal([leader.group.acked, leader.group.takenBack.length], [3, 1]);
+  assert.equal([leader.group.acked, leader.group.takeBackOutcome.length], [3, 1]);
 });
 
 test('a take-back of an expired message appends nothing after the deletion of its queue', () => {

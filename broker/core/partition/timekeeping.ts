@@ -1,20 +1,20 @@
 import type { IFilledMessage, IMessage } from '../../../proto/log/log-messages.ts';
 import type { GroupTimings } from '../diagnosis/timings.ts';
-import type { GroupState } from '../diagnosis/work-log.ts';
+import type { GroupWorkState } from '../diagnosis/work-log.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 const nobody = new Map<number, never>();
 
 /** Notifies the leader's timings when messages become ready, and gives queries access to them. */
-export class Timekeeping extends PartitionPart {
+export class TimingRecorder extends LeaderPart {
   of(group: number): GroupTimings | undefined {
     return this.leader.timings.of(group);
   }
 
   /** The ready messages, waiting consumers and leases of a group. */
-  stateOf(id: number): GroupState {
+  stateOf(id: number): GroupWorkState {
     const waiting = this.leader.waitingFor(id);
     return {
       ready: this.#readyIn(id),

@@ -1,11 +1,11 @@
 import type { TopicStream } from '../topics/topic-stream.ts';
 import type { InputOf } from './partition-input.ts';
-import { PartitionPart } from './partition-part.ts';
+import { LeaderPart } from './partition-part.ts';
 
 const trimIntervalMs = 1_000;
 
 /** Enforces the retention of topics, and purges them. Both append a `TopicTrimmed` entry. */
-export class TopicOperations extends PartitionPart {
+export class TopicRetention extends LeaderPart {
   /** The purges that wait for a read of the log, or for the commit of a trim. */
   readonly #waiting: InputOf<'purgeTopic'>[] = [];
   #trimAt = 0;

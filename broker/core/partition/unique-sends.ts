@@ -6,23 +6,23 @@ import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { scheduledAt } from '../groups/postponed-messages.ts';
-import { firstKept } from '../log/first-kept.ts';
-import type { LeaderState } from './leader-state.ts';
-import type { PublishMessage, Refused } from './partition-input.ts';
+import { historyStartOf } from '../log/first-kept.ts';
+import type { LeaderContext } from './leader-state.ts';
+import type { PublishMessage, RefusedOutcome } from './partition-input.ts';
 
 /** A holder of an id. It has `dueAt` if this leader recorded it before its commit. */
-export type Known = Omit<UniqueIdHolder, 'from'> & { readonly dueAt?: number };
+export type KnownHolder = Omit<UniqueIdHolder, 'from'> & { readonly dueAt?: number };
 
-const notUnique: Refused = {
+const notUnique: RefusedOutcome = {
   refused: 'invalid_options',
   detail: 'replace needs a queue that was created with dedupUntil: end.',
 };
-const notOwn: Refused = {
+const notOwn: RefusedOutcome = {
   refused: 'forbidden',
   detail:
     'Another user sent the message with this dedup id. Replacing it needs the admin permission.',
 };
-const tooManyIds: Refused = {
+const tooManyIds: RefusedOutcome = {
   refused: 'limit_reached',
   detail: `The queue holds ${limits.uniqueIdsMax} messages with a dedup id (uniqueIdsMax). Send again when some are finished.`,
 };
@@ -66,17 +66,17 @@ const tooManyIds: Refused = {
  * uncommitted entry that drops or revives a holder. A holder that would expire before its next
  * attempt is expired first (id-gate.ts).
  */
-export class UniqueSends {
-  readonly #leader: LeaderState;
+export class UniqueJobs {
+  readonly #leader: LeaderContext;
   /**
    * The holders of each id whose newest message was uncommitted when it was recorded. In the order
    * of these messages.
    */
-  readonly #recent = new Map<string, readonly Known[]>();
+  readonly #recent = new Map<string, readonly KnownHolder[]>();
   /** The ids that an uncommitted redrive gives back. */
   readonly #reserved = new Set<string>();
 
-  constructor(leader: LeaderState) {
+  constructor(leader: LeaderContext) {
     this.#leader = leader;
   }
 
@@ -87,7 +87,7 @@ export class UniqueSends {
   }
 
   /** The newest live message with the id of this one. */
-  newestWith(queue: DeliveryGroup, message: IMessage): Known | undefined {
+  newestWith(queue: DeliveryGroup, message: IMessage): KnownHolder | undefined {
     return this.#holders(queue, message).at(-1);
   }
 
@@ -105,7 +105,7 @@ export class UniqueSends {
 
     // Without its message, a result is shown only to the readers of the queue (message-ends.ts).
     // The job's own user may then run it again.
-    const canRead = readsQueue || acked.offset >= firstKept(this.#leader.log);
+    const canRead = readsQueue || acked.offset >= historyStartOf(this.#leader.log);
     const isOfAnother = acked.sender !== undefined && acked.sender !== senderOf(message);
     return canRead || isOfAnother ? acked.offset : undefined;
   }
@@ -113,7 +113,7 @@ export class UniqueSends {
   /** The acked job that keeps the id of a message. */
   #ackedWith(queue: DeliveryGroup, { dedupId }: IMessage): AckedJob | undefined {
     const { state, log } = this.#leader;
-    return state.keptIds.find(queue.id, dedupId!, firstKept(log));
+    return state.keptIds.find(queue.id, dedupId!, historyStartOf(log));
   }
 
   /** A copy with the id of its job, if `queue move` returns it to that job's queue. */
@@ -163,7 +163,7 @@ export class UniqueSends {
   }
 
   /** Returns a send that is no duplicate as it is to be stored, or its refusal. */
-  decide(item: PublishMessage): PublishMessage | Refused {
+  decide(item: PublishMessage): PublishMessage | RefusedOutcome {
     const { message, replace } = item;
     const queue = this.queueOf(message);
     if (queue === undefined) {
@@ -192,7 +192,7 @@ export class UniqueSends {
   #correcting(
     queue: DeliveryGroup,
     item: PublishMessage,
-    holders: readonly Known[],
+    holders: readonly KnownHolder[],
   ): PublishMessage {
     const { message } = item;
     const keepsId =
@@ -217,7 +217,7 @@ export class UniqueSends {
   #replacing(
     queue: DeliveryGroup,
     item: PublishMessage,
-    holders: readonly Known[],
+    holders: readonly KnownHolder[],
   ): PublishMessage {
     const { message } = item;
     const newest = holders.at(-1)!;
@@ -251,14 +251,14 @@ export class UniqueSends {
    * The date by which a waiting job must be due. Undefined if it has had an attempt, which ended
    * its wait.
    */
-  #dueByOf(queue: DeliveryGroup, { offset, dueAt = 0 }: Known): number | undefined {
+  #dueByOf(queue: DeliveryGroup, { offset, dueAt = 0 }: KnownHolder): number | undefined {
     const isCommitted = offset < this.#leader.log.highWatermark;
     if (isCommitted && this.#leader.hasFailed(queue, offset)) {
       return undefined;
     }
 
     const currentDueAt = isCommitted ? (scheduledAt(queue, offset)?.at ?? 0) : dueAt;
-    return this.#leader.longestWaits.dueByOf(offset, currentDueAt);
+    return this.#leader.debounceDeadlines.dueByOf(offset, currentDueAt);
   }
 
   /**
@@ -333,10 +333,10 @@ export class UniqueSends {
     }
 
     if (message.replaces) {
-      this.#leader.longestWaits.forget(message.replaces.offset!);
+      this.#leader.debounceDeadlines.forget(message.replaces.offset!);
     }
     if (dueBy !== undefined) {
-      this.#leader.longestWaits.add(queue.id, offset, dueBy, this.#hasEnded);
+      this.#leader.debounceDeadlines.add(queue.id, offset, dueBy, this.#hasEnded);
     }
 
     const holder = {
@@ -365,11 +365,11 @@ export class UniqueSends {
 
   forgetAll(): void {
     this.#recent.clear();
-    this.#leader.longestWaits.forgetAll();
+    this.#leader.debounceDeadlines.forgetAll();
   }
 
-  #holders({ uniqueIds }: DeliveryGroup, message: IMessage): readonly Known[] {
-    const isUncommitted = ({ offset }: Known) => offset >= this.#leader.log.highWatermark;
+  #holders({ uniqueIds }: DeliveryGroup, message: IMessage): readonly KnownHolder[] {
+    const isUncommitted = ({ offset }: KnownHolder) => offset >= this.#leader.log.highWatermark;
     const recent = this.#recent.get(keyOf(message));
     if (!recent?.some(isUncommitted)) {
       return uniqueIds?.holdersOf(message.dedupId!) ?? [];
@@ -393,7 +393,7 @@ const freeSlots = ({ uniqueIds }: DeliveryGroup): number =>
 /** Whether a send may replace a job. An id that was kept without its user belongs to nobody. */
 export function mayReplace(
   { message, replace, ownFrom = 0 }: PublishMessage,
-  { sender, offset }: Known | AckedJob,
+  { sender, offset }: KnownHolder | AckedJob,
 ): boolean {
   if (replace === 'any' || sender === undefined) {
     return true;

@@ -1,10 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CutOffWatch } from './cut-off-watch.ts';
-import type { Surroundings } from './surroundings.ts';
+import { IsolationDetector } from './cut-off-watch.ts';
+import type { ConnectivityView } from './surroundings.ts';
 
 /** The connectivity view of n1. With `peerEnd`, it has just seen n2, whose catalog ends there. */
-function around(now: number, peerEnd?: number, more: Partial<Surroundings> = {}): Surroundings {
+function around(
+  now: number,
+  peerEnd?: number,
+  more: Partial<ConnectivityView> = {},
+): ConnectivityView {
   const peer = {
     heardAt: now,
     isCallable: true,
@@ -25,8 +29,8 @@ function around(now: number, peerEnd?: number, more: Partial<Surroundings> = {})
 /**
  * Checks every 100 ms from time 0, when the node was in contact. Returns when it is first cut off.
  */
-function cutOffAt(at: (now: number) => Surroundings): number | undefined {
-  const watch = new CutOffWatch();
+function cutOffAt(at: (now: number) => ConnectivityView): number | undefined {
+  const watch = new IsolationDetector();
   watch.check(around(0, 10), 0);
   for (let now = 100; now < 60_000; now += 100) {
     watch.check(at(now), now);
@@ -38,7 +42,7 @@ function cutOffAt(at: (now: number) => Surroundings): number | undefined {
 }
 
 test('a starting node is cut off until it has as much of the catalog as its peers', () => {
-  const watch = new CutOffWatch();
+  const watch = new IsolationDetector();
   watch.check(around(0, 11), 0);
   assert.is(watch.isCutOff(0), true);
   watch.check(around(50, 11, { catalogEnd: 11 }), 50);
@@ -63,7 +67,7 @@ test('a node without peers is cut off sooner if it has lost several, or its sess
 });
 
 test('a node whose peers hung up during a short freeze has time to reconnect', () => {
-  const watch = new CutOffWatch();
+  const watch = new IsolationDetector();
   watch.check(around(0, 10), 0);
   watch.check(around(4_000), 4_000);
   watch.check(around(5_000), 5_000);
@@ -71,7 +75,7 @@ test('a node whose peers hung up during a short freeze has time to reconnect', (
 });
 
 test('a node that was frozen is cut off at once, and does not believe the heartbeats that waited for it', () => {
-  const watch = new CutOffWatch();
+  const watch = new IsolationDetector();
   watch.check(around(0, 10), 0);
   assert.is(watch.isCutOff(20_000), true);
   watch.check(around(20_000, 10), 20_000);

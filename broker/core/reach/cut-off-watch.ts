@@ -1,4 +1,9 @@
-import { isSeenByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
+import {
+  type ConnectivityView,
+  isSeenByPeer,
+  isSoleCatalogReplica,
+  outsidePeers,
+} from './surroundings.ts';
 
 /**
  * A node is cut off when its last proof of contact is older than this. It bounds the age of a
@@ -24,15 +29,15 @@ const askAfterMs = 2_000;
  * - `noCatalog`: the catalog's leader is out of reach, and may be committing entries.
  * - `behind`: a peer has more of the catalog.
  */
-export type Obstacle = 'noPeer' | 'noCatalog' | 'behind';
+export type IsolationReason = 'noPeer' | 'noCatalog' | 'behind';
 
 /**
  * Decides whether this node is cut off (docs/internals/replication.md, rule 40). A proof of contact
  * shows that the node's catalog was current at some time. It comes from the peers' heartbeats, or
  * from the coordinator.
  */
-export class CutOffWatch {
-  obstacle: Obstacle = 'noPeer';
+export class IsolationDetector {
+  obstacle: IsolationReason = 'noPeer';
   /** The time of the newest proof that came from the peers, or from their absence. */
   #inContactAt = Number.NEGATIVE_INFINITY;
   /**
@@ -79,7 +84,7 @@ export class CutOffWatch {
    * Takes the response of the coordinator to a question that was asked at `askedAt`. `around`
    * includes that response.
    */
-  coordinatorResponded(around: Surroundings, askedAt: number): void {
+  coordinatorResponded(around: ConnectivityView, askedAt: number): void {
     if (around.others.length === 0) {
       this.#prove(askedAt);
     }
@@ -88,7 +93,7 @@ export class CutOffWatch {
     }
   }
 
-  check(around: Surroundings, now: number): void {
+  check(around: ConnectivityView, now: number): void {
     if (around.catalog?.leader !== around.self) {
       this.#ledAt = Number.NEGATIVE_INFINITY;
     }
@@ -101,7 +106,7 @@ export class CutOffWatch {
     this.obstacle = obstacle ?? 'behind';
     if (obstacle === undefined) {
       this.#catchUp(around, now);
-    } else if (around.others.length === 0 && ownsCatalog(around)) {
+    } else if (around.others.length === 0 && isSoleCatalogReplica(around)) {
       this.#prove(now);
     }
     if (this.#cutAt === undefined || now - this.#provenAt > leftBehindMs) {
@@ -112,7 +117,7 @@ export class CutOffWatch {
     }
   }
 
-  #catchUp({ peers, catalogEnd }: Surroundings, now: number): void {
+  #catchUp({ peers, catalogEnd }: ConnectivityView, now: number): void {
     const seen = [...peers.values()];
     const newest = {
       at: Math.max(...seen.filter(({ isCallable }) => isCallable).map(({ heardAt }) => heardAt)),
@@ -143,11 +148,11 @@ export class CutOffWatch {
  * Whether the node receives from no peer, and has a second sign that the problem is its own. One
  * silent peer may just be down.
  */
-function isLeftBehind(around: Surroundings): boolean {
+function isLeftBehind(around: ConnectivityView): boolean {
   return outsidePeers(around).length === 0 && (around.others.length > 1 || around.isSessionOver);
 }
 
-function obstacleIn(around: Surroundings): Obstacle | undefined {
+function obstacleIn(around: ConnectivityView): IsolationReason | undefined {
   if (!outsidePeers(around).some(({ isCallable }) => isCallable)) {
     return 'noPeer';
   }
@@ -158,7 +163,7 @@ function obstacleIn(around: Surroundings): Obstacle | undefined {
  * Whether the catalog's leader has enough replicas to commit entries of which neither this node nor
  * its peers learn.
  */
-function mayCommitUnseen(around: Surroundings): boolean {
+function mayCommitUnseen(around: ConnectivityView): boolean {
   const { catalog, others, peers, overdue } = around;
   // An older peer does not say which nodes it sees.
   if (

@@ -1,4 +1,9 @@
-import { isSeenByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
+import {
+  type ConnectivityView,
+  isSeenByPeer,
+  isSoleCatalogReplica,
+  outsidePeers,
+} from './surroundings.ts';
 
 /**
  * A link counts as broken after this time. Until then, the peer may be starting, or others may not
@@ -14,24 +19,24 @@ const presentMs = 1_000;
 const othersFirstMs = 6_000;
 
 /** The partitions in which a leader may remove failed replicas from the in-sync set. */
-export type MayShrink = 'all' | 'catalog' | 'none';
+export type ShrinkScope = 'all' | 'catalog' | 'none';
 
 /**
  * Finds this node's broken links, and their consequences for leaders
  * (docs/internals/replication.md, rules 41 and 42).
  */
-export class LinkWatch {
+export class LinkMonitor {
   /** The peers that are known to run, and that this node cannot receive from or cannot call. */
   broken: readonly string[] = [];
   /** The nodes that should not lead, because some node that serves clients cannot reach them. */
   mustNotLead: ReadonlySet<string> = new Set();
-  mayShrink: MayShrink = 'all';
+  shrinkScope: ShrinkScope = 'all';
   /** Peer → since when only other nodes receive its heartbeats. */
   #bridgedSince = new Map<string, number>();
   #hadPeerAt = Number.NEGATIVE_INFINITY;
 
   /** `timerFactor` lengthens the waits for other nodes. */
-  check(around: Surroundings, now: number, timerFactor = 1): void {
+  check(around: ConnectivityView, now: number, timerFactor = 1): void {
     const { self, others, peers } = around;
     const bridged = others.filter((node) => !peers.has(node) && isSeenByPeer(around, node));
     this.#bridgedSince = new Map(
@@ -49,7 +54,7 @@ export class LinkWatch {
       ...uncallableForPeers,
       ...(unseen.length > 0 ? [self] : []),
     ]);
-    this.mayShrink = this.#mayShrink(around, now, timerFactor);
+    this.shrinkScope = this.#mayShrink(around, now, timerFactor);
   }
 
   /**
@@ -57,13 +62,13 @@ export class LinkWatch {
    * only in-sync replica of other partitions, no node could serve them. So it must first make sure
    * of the catalog.
    */
-  #mayShrink(around: Surroundings, now: number, timerFactor: number): MayShrink {
+  #mayShrink(around: ConnectivityView, now: number, timerFactor: number): ShrinkScope {
     const { others } = around;
     const hasPeer = outsidePeers(around).some(({ heardAt }) => now - heardAt < presentMs);
     if (hasPeer) {
       this.#hadPeerAt = now;
     }
-    if (hasPeer || others.length === 0 || ownsCatalog(around)) {
+    if (hasPeer || others.length === 0 || isSoleCatalogReplica(around)) {
       return 'all';
     }
     const hasWaited = now - this.#hadPeerAt > othersFirstMs * timerFactor;

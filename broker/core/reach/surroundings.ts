@@ -1,7 +1,7 @@
 import type { PartitionRecord } from '../replica/partition-record.ts';
 
-/** The facts about its own reach that a node sends with each heartbeat. */
-export interface PeerReach {
+/** The facts about its own connectivity that a node sends with each heartbeat. */
+export interface PeerConnectivity {
   /** The offset up to which the node has applied the catalog. */
   readonly catalogEnd: number;
   /** The peers whose heartbeats the node gets. */
@@ -17,11 +17,11 @@ export interface LivePeer {
   /** Whether calls to the peer get responses. They use another connection than the heartbeats. */
   readonly isCallable: boolean;
   /** Undefined if the peer runs a release before 0.4.0. */
-  readonly reach: PeerReach | undefined;
+  readonly reach: PeerConnectivity | undefined;
 }
 
 /** A node's knowledge of its cluster at one moment. */
-export interface Surroundings {
+export interface ConnectivityView {
   readonly self: string;
   /** The other registered nodes, as the coordinator last listed them. */
   readonly others: readonly string[];
@@ -42,12 +42,12 @@ export interface Surroundings {
 }
 
 /** Whether one of this node's peers says that it receives from `node`. */
-export function isSeenByPeer({ peers }: Surroundings, node: string): boolean {
+export function isSeenByPeer({ peers }: ConnectivityView, node: string): boolean {
   return [...peers.values()].some(({ reach }) => reach?.heard.includes(node));
 }
 
 /** A peer that this node can call, and that says that it can call `node`. */
-export function bridgeTo({ peers }: Surroundings, node: string): string | undefined {
+export function relayPeerTo({ peers }: ConnectivityView, node: string): string | undefined {
   for (const [peer, { isCallable, reach }] of peers) {
     if (isCallable && reach?.heard.includes(node) && !reach.uncallable.includes(node)) {
       return peer;
@@ -60,7 +60,7 @@ export function bridgeTo({ peers }: Surroundings, node: string): string | undefi
  * Whether this node is the catalog's only in-sync replica, so that no other node can become its
  * leader.
  */
-export function ownsCatalog({ self, catalog }: Surroundings): boolean {
+export function isSoleCatalogReplica({ self, catalog }: ConnectivityView): boolean {
   return catalog?.leader === self && catalog.inSync.length === 1;
 }
 
@@ -68,6 +68,6 @@ export function ownsCatalog({ self, catalog }: Surroundings): boolean {
  * The live peers that show contact with the cluster: all but the zone mates
  * (docs/internals/replication.md, rule 45).
  */
-export function outsidePeers({ peers, zoneMates = [] }: Surroundings) {
+export function outsidePeers({ peers, zoneMates = [] }: ConnectivityView) {
   return [...peers].filter(([node]) => !zoneMates.includes(node)).map(([, peer]) => peer);
 }

@@ -3,7 +3,7 @@ import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';
 import { isRestored, type MemberMetadata } from './member-note.ts';
-import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
+import type { ClusterRecord, PartitionRevival, Timeline } from './timeline.ts';
 
 /**
  * The reason why a node may not use the coordinator's records.
@@ -28,7 +28,7 @@ export interface RecoveryRequest {
 }
 
 /** A node's sign of life to `cluster recover`. */
-export interface Announcement {
+export interface NodeAnnouncement {
   readonly node: string;
   /** Undefined if the node has joined the cluster. */
   readonly reason?: WaitReason | undefined;
@@ -49,7 +49,7 @@ export interface CoordinatorView {
   readonly stores: ReadonlyMap<string, RegisteredStore | undefined>;
   readonly stamps: ReadonlyMap<string, number>;
   readonly request: RecoveryRequest | undefined;
-  readonly announcements: readonly Announcement[];
+  readonly announcements: readonly NodeAnnouncement[];
 }
 
 export interface StoredLogEnd extends LogReport {
@@ -72,13 +72,13 @@ export interface JudgedStore {
  * - `adopt`: the store took part in the last recovery, and must apply its changes first.
  * - `keepAside`: the store must first give up its old replicas of revived partitions.
  */
-export type Verdict = 'join' | 'adopt' | 'keepAside' | WaitReason;
+export type StoreVerdict = 'join' | 'adopt' | 'keepAside' | WaitReason;
 
 /**
  * Decides whether a store may use the coordinator's records (docs/internals/replication.md, rules
  * 31 to 33, 37 and 39).
  */
-export function judgeStore(store: JudgedStore, view: CoordinatorView): Verdict {
+export function judgeStore(store: JudgedStore, view: CoordinatorView): StoreVerdict {
   const verdict =
     view.cluster === undefined ? judgeWithoutCluster(store, view) : judgeRecords(store, view);
   const isStopped = view.request !== undefined && view.request.partitions === undefined;
@@ -86,7 +86,7 @@ export function judgeStore(store: JudgedStore, view: CoordinatorView): Verdict {
 }
 
 /** Whether the coordinator's records fit the store, so that its node joins without a recovery. */
-export const isAccepted = (verdict: Verdict): boolean =>
+export const isAccepted = (verdict: StoreVerdict): boolean =>
   verdict === 'join' || verdict === 'keepAside';
 
 function judgeWithoutCluster(
@@ -99,7 +99,7 @@ function judgeWithoutCluster(
   return announcements.some(({ reason }) => reason === 'missing') ? 'othersWait' : 'join';
 }
 
-function judgeRecords(store: JudgedStore, view: CoordinatorView): Verdict {
+function judgeRecords(store: JudgedStore, view: CoordinatorView): StoreVerdict {
   const { note, logs, clusterId } = store;
   const { cluster, history: timeline } = view;
   if (clusterId !== undefined && clusterId !== cluster?.id) {
@@ -153,7 +153,7 @@ function hasSeenNewerRecords(
  */
 export function staleReplicasOf(
   store: Pick<JudgedStore, 'storageId' | 'logs'>,
-  revivals: readonly Revival[],
+  revivals: readonly PartitionRevival[],
 ): number[] {
   const missed = revivals.filter(({ stores }) => !stores.includes(store.storageId));
   const isOld = (own: StoredLogEnd) =>

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PartitionRecord } from '../replica/partition-record.ts';
-import { mayDelete, type StoredReplica } from './may-delete.ts';
+import { mayDeleteReplica, type StoredReplica } from './may-delete.ts';
 
 const members = (...nodes: string[]) => nodes.map((node) => ({ node, storageId: `of ${node}` }));
 const registered = (...nodes: string[]) =>
@@ -23,7 +23,7 @@ const moved = { node: 'n1', partition: 1, record, replicationFactor: 3, featureL
 const changed = (changes: Partial<PartitionRecord>) => ({ record: { ...record, ...changes } });
 
 test('a replica may be deleted when other nodes have the whole partition', () => {
-  assert.is(mayDelete(moved), true);
+  assert.is(mayDeleteReplica(moved), true);
 });
 
 const reasons: Record<string, Partial<StoredReplica>> = {
@@ -44,7 +44,7 @@ const reasons: Record<string, Partial<StoredReplica>> = {
 
 for (const [reason, facts] of Object.entries(reasons)) {
   test(`a replica is kept if ${reason}`, () => {
-    assert.is(mayDelete({ ...moved, ...facts }), false);
+    assert.is(mayDeleteReplica({ ...moved, ...facts }), false);
   });
 }
 

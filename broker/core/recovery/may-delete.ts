@@ -19,7 +19,7 @@ export interface StoredReplica {
  * Whether a partition's record allows a node to delete its replica (docs/internals/replication.md,
  * rule 58). The caller must still prove that the record is current.
  */
-export function mayDelete(replica: StoredReplica): boolean {
+export function mayDeleteReplica(replica: StoredReplica): boolean {
   const { node, partition, record, replicationFactor, featureLevel, nodes } = replica;
   const liveMembers = record.inSync.filter(
     (member) => nodes.get(member.node)?.storageId === member.storageId,

@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { placedOf } from '../controller/wanted-replicas.ts';
+import { targetNodesOf } from '../controller/wanted-replicas.ts';
 import {
   isMember,
   type PartitionRecord,
@@ -174,7 +174,7 @@ function choose(
     );
   }
   const placed = rotated.filter(
-    ({ node }) => known !== undefined && placedOf(known).includes(node),
+    ({ node }) => known !== undefined && targetNodesOf(known).includes(node),
   );
   const replicas = new Set([first, ...placed, ...ranked.map(({ store }) => store), ...rotated]);
   return {

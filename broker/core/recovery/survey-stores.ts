@@ -3,7 +3,7 @@ import type { VersionedRecord } from '../replica/partition-record.ts';
 import { type CoordinatorView, staleReplicasOf } from './judge-store.ts';
 import { isRestored, newestRecords } from './member-note.ts';
 import type { StoreReport } from './store-report.ts';
-import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
+import type { ClusterRecord, PartitionRevival, Timeline } from './timeline.ts';
 
 /** A recovery cannot go ahead. The message tells the operator why, and what to do. */
 export class RecoveryRefusal extends Error {
@@ -46,7 +46,7 @@ export interface StoreSurvey {
    * The revivals for which a store must still keep old replicas aside. `stores` leaves these
    * replicas out.
    */
-  readonly unfinished: readonly Revival[];
+  readonly unfinished: readonly PartitionRevival[];
   /** The newest known record of each partition. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly missing: readonly MissingNode[];
@@ -152,7 +152,7 @@ const isWhole = ({ request }: CoordinatorView) => request?.partitions === undefi
  * Narrows a revival to the partitions of which a store has a later log. In the others, an old
  * replica is the best one.
  */
-function continuedIn(stores: readonly StoreReport[], revival: Revival): Revival {
+function continuedIn(stores: readonly StoreReport[], revival: PartitionRevival): PartitionRevival {
   const later = stores.flatMap(({ copies }) =>
     copies.filter(({ lastEpoch }) => lastEpoch >= revival.leaderEpoch),
   );
@@ -162,7 +162,7 @@ function continuedIn(stores: readonly StoreReport[], revival: Revival): Revival 
   };
 }
 
-const oldIn = ({ storageId, copies }: StoreReport, revivals: readonly Revival[]) =>
+const oldIn = ({ storageId, copies }: StoreReport, revivals: readonly PartitionRevival[]) =>
   staleReplicasOf({ storageId, logs: copies }, revivals);
 
 /** The names of all nodes that hold a replica, or are about to. */

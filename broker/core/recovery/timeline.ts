@@ -34,7 +34,7 @@ export interface Timeline {
    * The revivals within this timeline, and earlier ones that a store of the recovery had missed.
    * Oldest first.
    */
-  readonly revivals: readonly Revival[];
+  readonly revivals: readonly PartitionRevival[];
 }
 
 /** The changes that one store must make before it joins a recovered cluster. */
@@ -60,7 +60,7 @@ export interface CatalogExtension {
 }
 
 /** A recovery of single partitions that had lost all their in-sync replicas. */
-export interface Revival {
+export interface PartitionRevival {
   readonly id: string;
   /** The epoch from which the partitions continue. */
   readonly leaderEpoch: number;

@@ -6,7 +6,7 @@ import type { SnapshotProgress } from './replica-input.ts';
  * The leader's view of one follower that catches up: the entries that it needs, and whether it
  * gains (docs/internals/replication.md, rule 52).
  */
-export class CatchUp {
+export class FollowerCatchUp {
   readonly #context: ReplicaContext;
   /** The offset from which the follower needs the log. Undefined while it is unknown. */
   #position: number | undefined;

@@ -24,7 +24,7 @@ const nothing = Number.POSITIVE_INFINITY;
 class Leader {
   readonly rig = leadingRig();
   readonly log = this.rig.machine.log;
-  readonly catchUps = this.rig.machine.leading!.catchUps;
+  readonly catchUpTracker = this.rig.machine.leading!.catchUpTracker;
 
   constructor() {
     this.log.span.add(0, 100, 1);
@@ -33,7 +33,7 @@ class Leader {
   }
 
   get neededFrom(): number {
-    return this.catchUps.neededFrom(() => true);
+    return this.catchUpTracker.neededFrom(() => true);
   }
 
   append(count: number): void {
@@ -73,10 +73,10 @@ class Leader {
 test('a leader keeps its log for a replica that it has not seen, if it is connected and for five minutes', () => {
   const leader = new Leader();
   const unknown = { remainingBytes: undefined, totalBytes: undefined };
-  assert.equal(leader.catchUps.progress, [{ node: 'c', ...unknown, stalledMs: 5_000 }]);
+  assert.equal(leader.catchUpTracker.progress, [{ node: 'c', ...unknown, stalledMs: 5_000 }]);
   assert.is(leader.neededFrom, 0);
   assert.is(
-    leader.catchUps.neededFrom(() => false),
+    leader.catchUpTracker.neededFrom(() => false),
     nothing,
   );
 
@@ -95,7 +95,7 @@ test('a leader keeps the entries after a snapshot that gains, even beyond its es
   }
 
   const bytes = { remainingBytes: 20_000, totalBytes: 220_000 };
-  assert.equal(leader.catchUps.progress, [{ node: 'c', ...bytes, stalledMs: 0 }]);
+  assert.equal(leader.catchUpTracker.progress, [{ node: 'c', ...bytes, stalledMs: 0 }]);
 });
 
 test('a follower has five minutes to load its snapshot, even without a connection', () => {
@@ -104,7 +104,7 @@ test('a follower has five minutes to load its snapshot, even without a connectio
 
   leader.pass(5 * minute - 1);
   assert.is(
-    leader.catchUps.neededFrom(() => false),
+    leader.catchUpTracker.neededFrom(() => false),
     1_000,
   );
   leader.pass(1);
@@ -199,12 +199,12 @@ test("the catalog's leader keeps entries for a node that only observes it", () =
   machine.step({ type: 'snapshot', to: 'd', progress }, 0);
   machine.step({ type: 'tick' }, minute);
 
-  const { catchUps } = machine.leading!;
+  const { catchUpTracker } = machine.leading!;
   assert.is(
-    catchUps.neededFrom(() => true),
+    catchUpTracker.neededFrom(() => true),
     0,
   );
-  assert.equal(catchUps.progress, []);
+  assert.equal(catchUpTracker.progress, []);
 });
 
 /** A leader whose follower `c` lacks one committed entry, and one more that `b` has. */

@@ -1,6 +1,6 @@
 import type { ReplicaCatchUp, Stop } from '../../../proto/catch-up.ts';
-import { CatchUp } from './catch-up.ts';
-import type { Followers } from './followers.ts';
+import { FollowerCatchUp } from './catch-up.ts';
+import type { FollowerTracker } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { SnapshotProgress } from './replica-input.ts';
@@ -9,18 +9,18 @@ import type { SnapshotProgress } from './replica-input.ts';
  * The leader's view of all followers outside the in-sync set (docs/internals/replication.md, rule
  * 52). These include the nodes that only observe the catalog.
  */
-export class CatchUps {
+export class CatchUpTracker {
   readonly #context: ReplicaContext;
   readonly #view: InSyncView;
-  readonly #followers: Followers;
+  readonly #followers: FollowerTracker;
   /** Returns the nodes to which the leader sends nothing, and the reason for each. */
   readonly #stopped: () => ReadonlyMap<string, Stop>;
-  readonly #byNode = new Map<string, CatchUp>();
+  readonly #byNode = new Map<string, FollowerCatchUp>();
 
   constructor(
     context: ReplicaContext,
     view: InSyncView,
-    followers: Followers,
+    followers: FollowerTracker,
     stopped: () => ReadonlyMap<string, Stop>,
   ) {
     this.#stopped = stopped;
@@ -119,8 +119,8 @@ export class CatchUps {
     return [...replicas, ...target];
   }
 
-  #catchUpOf(node: string): CatchUp {
-    const catchUp = this.#byNode.get(node) ?? new CatchUp(this.#context);
+  #catchUpOf(node: string): FollowerCatchUp {
+    const catchUp = this.#byNode.get(node) ?? new FollowerCatchUp(this.#context);
     this.#byNode.set(node, catchUp);
     return catchUp;
   }

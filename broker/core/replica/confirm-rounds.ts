@@ -1,4 +1,4 @@
-import { isMember, type Member } from './partition-record.ts';
+import { type InSyncMember, isMember } from './partition-record.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 interface Request {
@@ -15,21 +15,21 @@ interface Request {
  * unchanged partition record at the coordinator. One round runs at a time. Requests that arrive
  * during a round share the next one.
  */
-export class ConfirmRounds {
+export class LeadershipChecks {
   readonly #context: ReplicaContext;
   /** The other in-sync replicas. Any of them could be the next leader. */
-  readonly #others: () => readonly Member[];
+  readonly #others: () => readonly InSyncMember[];
   #requests: Request[] = [];
   #round = 0;
   #begunAt: number | undefined;
-  #responded: Member[] = [];
+  #responded: InSyncMember[] = [];
   #isChecking = false;
   /** The newest round that `askMembers` has promised. */
   #promisedRound = 0;
   /** The newest round that every member has responded to. */
   #confirmedRound = 0;
 
-  constructor(context: ReplicaContext, others: () => readonly Member[]) {
+  constructor(context: ReplicaContext, others: () => readonly InSyncMember[]) {
     this.#context = context;
     this.#others = others;
   }
@@ -60,7 +60,7 @@ export class ConfirmRounds {
     return this.#confirmedRound >= round;
   }
 
-  confirmed(round: number, member: Member): void {
+  confirmed(round: number, member: InSyncMember): void {
     if (this.#begunAt === undefined || round !== this.#round) {
       return;
     }
@@ -131,7 +131,7 @@ export class ConfirmRounds {
     }
   }
 
-  #missing(): Member[] {
+  #missing(): InSyncMember[] {
     return this.#others().filter((other) => !isMember(this.#responded, other));
   }
 

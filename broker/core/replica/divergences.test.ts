@@ -23,7 +23,7 @@ const showRetired = ({ machine }: ReplicaRig) =>
   machine.leading!.divergences.compare('c', { starts, committed: 8 });
 
 const divergedAt = ({ machine }: ReplicaRig) =>
-  machine.leading!.catchUps.progress.flatMap(({ node, stopped }) =>
+  machine.leading!.catchUpTracker.progress.flatMap(({ node, stopped }) =>
     stopped === 'diverged' ? [node] : [],
   );
 
@@ -60,7 +60,8 @@ test('a replica that has diverged from a committed log is reported, and gets no 
 test('a leader reports where two logs differ only once it has committed an entry of its own', () => {
   const reportedBy = (rig: ReplicaRig) => {
     showRetired(rig);
-    return rig.machine.leading!.catchUps.progress.find(({ node }) => node === 'c')!.divergedFrom;
+    return rig.machine.leading!.catchUpTracker.progress.find(({ node }) => node === 'c')!
+      .divergedFrom;
   };
 
   assert.is(reportedBy(restoredLeader(['a', 'b'])), undefined);

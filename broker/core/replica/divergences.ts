@@ -12,7 +12,7 @@ export interface CommittedLog {
  * The leader's record of the replicas that have committed entries which it lacks. Some store has
  * then gone back (docs/internals/replication.md, rules 69 and 70).
  */
-export class Divergences {
+export class DivergedReplicas {
   readonly #context: ReplicaContext;
   readonly #logs = new Map<string, CommittedLog>();
 

@@ -1,12 +1,12 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { assert } from '../assert.ts';
-import { bytesOf, endOf, type RowBatch } from '../log/row-batch.ts';
-import type { Member } from './partition-record.ts';
+import { batchBytesOf, batchEndOf, type RowBatch } from '../log/row-batch.ts';
+import type { InSyncMember } from './partition-record.ts';
 import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 /** The leader's state for one follower, from its handshake on. */
-export interface FollowerState extends Member {
+export interface FollowerState extends InSyncMember {
   incarnation: string;
   /** The next log offset to send to this follower. */
   next: number;
@@ -44,7 +44,7 @@ export type HelloPlan = 'resume' | 'replace' | 'wait';
  * The leader's side of replication: sends the log to each follower and tracks its progress
  * (docs/internals/replication.md, rules 11 to 13).
  */
-export class Followers {
+export class FollowerTracker {
   /**
    * No follower has an entry at or after this offset. Entries that are being read for a follower
    * count as sent.
@@ -275,7 +275,7 @@ export class Followers {
   }
 
   /** The offset up to which a follower has acknowledged the log in this leader epoch. */
-  ackedBy(member: Member): number {
+  ackedBy(member: InSyncMember): number {
     return this.#peerOf(member)?.acked ?? 0;
   }
 
@@ -283,7 +283,7 @@ export class Followers {
    * Whether a follower lags or leaves a message without a response. Silence on an idle partition
    * does not count.
    */
-  isFailing(member: Member): boolean {
+  isFailing(member: InSyncMember): boolean {
     const { now, settings } = this.#context;
     const peer = this.#peerOf(member);
     if (peer === undefined) {
@@ -293,7 +293,7 @@ export class Followers {
   }
 
   /** The leader, and the other members that are not failing. */
-  working(members: readonly Member[]): Member[] {
+  working(members: readonly InSyncMember[]): InSyncMember[] {
     const { node } = this.#context.self;
     return members.filter((member) => member.node === node || !this.isFailing(member));
   }
@@ -336,7 +336,7 @@ export class Followers {
     return lastReached?.at ?? Number.NEGATIVE_INFINITY;
   }
 
-  #peerOf({ node, storageId }: Member): FollowerState | undefined {
+  #peerOf({ node, storageId }: InSyncMember): FollowerState | undefined {
     const peer = this.#peers.get(node);
     return peer?.storageId === storageId ? peer : undefined;
   }
@@ -360,7 +360,7 @@ export class Followers {
    * offset are identical.
    */
   #matchesLeaderLog(batch: RowBatch): boolean {
-    return this.#context.log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, endOf(batch));
+    return this.#context.log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, batchEndOf(batch));
   }
 
   /**
@@ -412,8 +412,8 @@ export class Followers {
 
     const last = batches.at(-1);
     if (last !== undefined) {
-      const bytes = sumOf(batches, bytesOf);
-      peer.next = endOf(last);
+      const bytes = sumOf(batches, batchBytesOf);
+      peer.next = batchEndOf(last);
       peer.inFlight.push({ end: peer.next, bytes, sentAt: now });
       peer.inFlightBytes += bytes;
     }

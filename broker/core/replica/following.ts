@@ -1,7 +1,7 @@
 import type { PartitionLog } from '../log/partition-log.ts';
-import { endOf, rowsFrom } from '../log/row-batch.ts';
+import { batchEndOf, rowsFrom } from '../log/row-batch.ts';
 import type { PartitionRecord } from './partition-record.ts';
-import type { Append, CancelledSnapshot, Hello, PeerMessage } from './peer-message.ts';
+import type { AppendRequest, CancelledSnapshot, Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 type HelloResponse = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
@@ -18,7 +18,7 @@ type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
  * The follower role: copies the log from the current leader (docs/internals/replication.md, rules
  * 10 to 13).
  */
-export class Following {
+export class FollowerRole {
   /** Whether the last leader that responded lacks entries which this replica knows as committed. */
   hasDiverged = false;
   readonly #context: ReplicaContext;
@@ -205,7 +205,7 @@ export class Following {
    * Handles log entries or a heartbeat from the leader `from`. The caller has already refused older
    * leader epochs.
    */
-  append(from: string, append: Append): void {
+  append(from: string, append: AppendRequest): void {
     const { log } = this.#context;
     if (append.leaderEpoch > log.leaderEpoch) {
       this.#raise(append.leaderEpoch);
@@ -309,7 +309,7 @@ export class Following {
     this.acknowledge();
   }
 
-  #take({ batches, highWatermark }: Append): void {
+  #take({ batches, highWatermark }: AppendRequest): void {
     const { log } = this.#context;
     const fresh = batches.flatMap((batch) => rowsFrom(batch, log.writeEnd) ?? []);
     if (fresh.length > 0) {
@@ -327,14 +327,14 @@ export class Following {
    * Whether an append continues this log: the previous entry and any overlap have the same leader
    * epochs.
    */
-  #fits({ base, previousEpoch, batches }: Append): boolean {
+  #fits({ base, previousEpoch, batches }: AppendRequest): boolean {
     const { log } = this.#context;
     if (base > 0 && log.epochs.at(base - 1) !== previousEpoch) {
       return false;
     }
 
     return batches.every((batch) => {
-      const overlapEnd = Math.min(endOf(batch), log.writeEnd);
+      const overlapEnd = Math.min(batchEndOf(batch), log.writeEnd);
       const isAllNew = overlapEnd <= batch.baseOffset;
       return isAllNew || log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, overlapEnd);
     });

@@ -1,7 +1,7 @@
 import {
+  type InSyncMember,
   isMember,
-  type Liveness,
-  type Member,
+  type LivenessCondition,
   type PartitionRecord,
   unionOfMembers,
   type VersionedRecord,
@@ -20,7 +20,7 @@ export class InSyncView {
    * The replicas of all proposed in-sync sets. Any proposal may have succeeded, until a newer
    * version is read.
    */
-  #possible: readonly Member[] = [];
+  #possible: readonly InSyncMember[] = [];
   /** The change of the in-sync set that waits for the coordinator's decision. */
   #proposal: Proposal | undefined;
   #isRefused = false;
@@ -38,11 +38,11 @@ export class InSyncView {
    * All replicas that may be in sync: the confirmed in-sync set plus the replicas of all pending
    * changes.
    */
-  get maximal(): readonly Member[] {
+  get maximal(): readonly InSyncMember[] {
     return unionOfMembers(this.record.inSync, this.#possible);
   }
 
-  holds(member: Member): boolean {
+  holds(member: InSyncMember): boolean {
     return isMember(this.maximal, member);
   }
 
@@ -50,7 +50,7 @@ export class InSyncView {
    * Records a pending change of the in-sync set, and returns the proposal for the coordinator.
    * `alive` lists the processes that must still be registered for it to succeed.
    */
-  propose(record: PartitionRecord, alive: readonly Liveness[]): Proposal {
+  propose(record: PartitionRecord, alive: readonly LivenessCondition[]): Proposal {
     const proposal = { version: this.version, record, alive };
     this.#possible = unionOfMembers(this.#possible, record.inSync);
     this.#proposal = proposal;
@@ -92,15 +92,15 @@ export class InSyncView {
 
 /** The leader's knowledge of the replicas, from which it chooses the in-sync set. */
 export interface ReplicaStates {
-  readonly self: Member;
+  readonly self: InSyncMember;
   /**
    * The followers that may join, because they have every committed entry
    * (docs/internals/replication.md, rule 18).
    */
-  readonly caughtUp: readonly Member[];
-  isFailing(member: Member): boolean;
+  readonly caughtUp: readonly InSyncMember[];
+  isFailing(member: InSyncMember): boolean;
   /** Whether the set should do without this replica, because its store is slow or full. */
-  isSpared(member: Member): boolean;
+  isSpared(member: InSyncMember): boolean;
 }
 
 /**
@@ -111,11 +111,11 @@ export interface ReplicaStates {
 export function nextInSync(
   { inSync, minInSync }: PartitionRecord,
   { self, caughtUp, isFailing, isSpared }: ReplicaStates,
-): readonly Member[] | undefined {
+): readonly InSyncMember[] | undefined {
   const joining = caughtUp.filter((member) => !isMember(inSync, member) && !isSpared(member));
-  const isReplaced = ({ node }: Member) => joining.some((member) => member.node === node);
+  const isReplaced = ({ node }: InSyncMember) => joining.some((member) => member.node === node);
   const staying = inSync.filter((member) => !isReplaced(member));
-  const isSelf = ({ node, storageId }: Member) =>
+  const isSelf = ({ node, storageId }: InSyncMember) =>
     node === self.node && storageId === self.storageId;
   const unwanted = staying.filter(
     (member) => !isSelf(member) && (isFailing(member) || isSpared(member)),
@@ -135,11 +135,11 @@ export function nextInSync(
  */
 export function neededAmongSlow(
   record: PartitionRecord,
-  fast: readonly Member[],
-  slow: readonly Member[],
+  fast: readonly InSyncMember[],
+  slow: readonly InSyncMember[],
   slowest: ReadonlySet<string>,
-): readonly Member[] {
-  const rankOf = ({ node }: Member) => Number(slowest.has(node));
+): readonly InSyncMember[] {
+  const rankOf = ({ node }: InSyncMember) => Number(slowest.has(node));
   const fastestFirst = slow.toSorted((a, b) => rankOf(a) - rankOf(b));
   const best = firstNeeded(record, fast, fastestFirst);
 
@@ -151,13 +151,13 @@ export function neededAmongSlow(
 /** Takes as many slow followers as the in-sync set lacks, and those for which a move waits. */
 function firstNeeded(
   { minInSync, minInSyncWanted, target }: PartitionRecord,
-  fast: readonly Member[],
-  slow: readonly Member[],
-): Member[] {
+  fast: readonly InSyncMember[],
+  slow: readonly InSyncMember[],
+): InSyncMember[] {
   const lacking = Math.max(2, minInSync, minInSyncWanted) - fast.length;
   // A move ends when all of its target is in sync. The slow nodes come last, because copying may
   // take long.
   const isReady = (name: string) => [...fast, ...slow].some(({ node }) => node === name);
-  const endsMove = ({ node }: Member) => target?.includes(node) && target.every(isReady);
+  const endsMove = ({ node }: InSyncMember) => target?.includes(node) && target.every(isReady);
   return slow.filter((follower, rank) => rank < lacking || endsMove(follower));
 }

@@ -1,11 +1,16 @@
 import type { Stop } from '../../../proto/catch-up.ts';
 import { EpochStarts } from '../log/epoch-starts.ts';
-import { CatchUps } from './catch-ups.ts';
-import { ConfirmRounds } from './confirm-rounds.ts';
-import { Divergences } from './divergences.ts';
-import { type FollowerState, Followers, type HelloPlan } from './followers.ts';
+import { CatchUpTracker } from './catch-ups.ts';
+import { LeadershipChecks } from './confirm-rounds.ts';
+import { DivergedReplicas } from './divergences.ts';
+import { type FollowerState, FollowerTracker, type HelloPlan } from './followers.ts';
 import { InSyncView, neededAmongSlow, nextInSync } from './in-sync-view.ts';
-import { isMember, type Member, unionOfMembers, type VersionedRecord } from './partition-record.ts';
+import {
+  type InSyncMember,
+  isMember,
+  unionOfMembers,
+  type VersionedRecord,
+} from './partition-record.ts';
 import { PausedFollowers } from './pauses.ts';
 import type { Hello, PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
@@ -15,23 +20,23 @@ import type { ProposalOutcome } from './replica-input.ts';
  * The leader role, for one epoch: commits entries and changes the in-sync set
  * (docs/internals/replication.md, rules 14 to 19).
  */
-export class Leading {
+export class LeaderRole {
   /**
    * The in-sync set. Invariant: the commit position rises only over entries that all of
    * `view.maximal` have on disk.
    */
   readonly view: InSyncView;
-  readonly followers: Followers;
-  readonly catchUps: CatchUps;
+  readonly followers: FollowerTracker;
+  readonly catchUpTracker: CatchUpTracker;
   readonly pausedFollowers: PausedFollowers;
-  readonly divergences: Divergences;
+  readonly divergences: DivergedReplicas;
   /**
    * The first offset of this epoch. Invariants: all entries that earlier leaders committed are
    * below it, and it is never beyond `log.writeEnd`.
    */
   startOffset: number;
   readonly #context: ReplicaContext;
-  readonly confirms: ConfirmRounds;
+  readonly confirms: LeadershipChecks;
   /** The last time at which the commit position rose or nothing waited for a commit. */
   #progressAt: number;
   #isCoordinatorReachable = true;
@@ -39,23 +44,25 @@ export class Leading {
   #refusedAt = Number.NEGATIVE_INFINITY;
   #proposals = 0;
   /** The slow followers that the in-sync set needs. */
-  #neededSlow: readonly Member[] = [];
+  #neededSlow: readonly InSyncMember[] = [];
   /**
    * The followers for which commits wait even before they are members. Otherwise the commit position
    * would stay ahead of them under steady traffic, and they could never join.
    */
-  #awaited: readonly Member[] = [];
+  #awaited: readonly InSyncMember[] = [];
 
   constructor(context: ReplicaContext, versioned: VersionedRecord) {
     this.#context = context;
     this.view = new InSyncView(versioned);
-    this.followers = new Followers(context);
-    this.catchUps = new CatchUps(context, this.view, this.followers, () => this.#stopped());
+    this.followers = new FollowerTracker(context);
+    this.catchUpTracker = new CatchUpTracker(context, this.view, this.followers, () =>
+      this.#stopped(),
+    );
     this.startOffset = context.log.writeEnd;
     this.#progressAt = context.now;
-    this.confirms = new ConfirmRounds(context, () => this.#others());
+    this.confirms = new LeadershipChecks(context, () => this.#others());
     this.pausedFollowers = new PausedFollowers(context, this.view, this.followers, this.confirms);
-    this.divergences = new Divergences(context);
+    this.divergences = new DivergedReplicas(context);
   }
 
   /**
@@ -73,7 +80,7 @@ export class Leading {
     const { record } = this.view;
     return (
       this.followers.isEmpty &&
-      this.catchUps.isEmpty &&
+      this.catchUpTracker.isEmpty &&
       record.replicas.length === 1 &&
       record.inSync.length === 1 &&
       record.target === undefined
@@ -157,7 +164,7 @@ export class Leading {
       return plan;
     }
 
-    if (!this.lacksReplicas && !this.catchUps.mayFetch(node)) {
+    if (!this.lacksReplicas && !this.catchUpTracker.mayFetch(node)) {
       return 'wait';
     }
     this.pausedFollowers.snapshotBegins(node);
@@ -253,7 +260,7 @@ export class Leading {
 
     this.pausedFollowers.update();
     this.#changeInSync();
-    this.catchUps.update();
+    this.catchUpTracker.update();
 
     if (log.writeEnd === log.committed) {
       this.#progressAt = now;
@@ -306,7 +313,7 @@ export class Leading {
     this.#context.emit({ type: 'dropped', from: log.writeEnd });
   }
 
-  #durableEndOf(member: Member): number {
+  #durableEndOf(member: InSyncMember): number {
     const { self, log } = this.#context;
     if (member.node !== self.node) {
       return this.followers.ackedBy(member);
@@ -316,7 +323,7 @@ export class Leading {
     return isActing ? log.durableEnd : 0;
   }
 
-  #others(): Member[] {
+  #others(): InSyncMember[] {
     const { self } = this.#context;
     return this.view.maximal.filter(
       ({ node, storageId }) => node !== self.node || storageId !== self.storageId,
@@ -362,7 +369,7 @@ export class Leading {
   }
 
   /** Whether the in-sync set should do without a replica whose store is full or slow. */
-  #isSpared(member: Member): boolean {
+  #isSpared(member: InSyncMember): boolean {
     if (this.pausedFollowers.isFull(member)) {
       return this.pausedFollowers.isSpared(member);
     }
@@ -370,7 +377,7 @@ export class Leading {
   }
 
   /** Asks the coordinator to store a new in-sync set. `joining` are the caught-up followers. */
-  #propose(inSync: readonly Member[], joining: readonly FollowerState[]): void {
+  #propose(inSync: readonly InSyncMember[], joining: readonly FollowerState[]): void {
     const { self, log } = this.#context;
     const { record } = this.view;
 
@@ -414,16 +421,16 @@ export class Leading {
     return this.#isFollowing(peer) && this.followers.isClose(peer);
   }
 
-  #findNeededSlow(): readonly Member[] {
+  #findNeededSlow(): readonly InSyncMember[] {
     const { self, slowNodes, slowestNodes } = this.#context;
     if (slowNodes.size === 0) {
       return [];
     }
 
     const { record } = this.view;
-    const isSlow = ({ node }: Member) => node !== self.node && slowNodes.has(node);
+    const isSlow = ({ node }: InSyncMember) => node !== self.node && slowNodes.has(node);
     // A slow member is better than a full one, with which the partition would refuse sends.
-    const hasSpace = (member: Member) => !this.pausedFollowers.isFull(member);
+    const hasSpace = (member: InSyncMember) => !this.pausedFollowers.isFull(member);
     const working = this.followers.working(record.inSync).filter(hasSpace);
     const following = this.followers.all.filter(
       (peer) => this.#isFollowing(peer) && hasSpace(peer),

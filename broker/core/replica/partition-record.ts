@@ -1,5 +1,5 @@
 /** A replica as the in-sync set names it: a node and its store. */
-export interface Member {
+export interface InSyncMember {
   readonly node: string;
   /** The identity of the store. It changes whenever acknowledged entries may be gone. */
   readonly storageId: string;
@@ -18,7 +18,7 @@ export interface PartitionRecord {
   readonly leaderIncarnation: string | undefined;
   readonly leaderEpoch: number;
   /** The replicas that have every committed entry. The set never shrinks below `minInSync`. */
-  readonly inSync: readonly Member[];
+  readonly inSync: readonly InSyncMember[];
   readonly replicas: readonly string[];
   /** While the partition is being reassigned: the nodes that will hold its replicas. */
   readonly target: readonly string[] | undefined;
@@ -45,12 +45,15 @@ export interface VersionedRecord {
  * A node's process that must still be registered for the coordinator to accept a change of a
  * partition.
  */
-export interface Liveness {
+export interface LivenessCondition {
   readonly node: string;
   readonly incarnation: string;
 }
 
-export function isMember(members: readonly Member[], { node, storageId }: Member): boolean {
+export function isMember(
+  members: readonly InSyncMember[],
+  { node, storageId }: InSyncMember,
+): boolean {
   return members.some((member) => member.node === node && member.storageId === storageId);
 }
 
@@ -61,7 +64,7 @@ export function isMember(members: readonly Member[], { node, storageId }: Member
 export function remainingMembers(
   { inSync }: PartitionRecord,
   registered: ReadonlyMap<string, { readonly storageId: string }>,
-): Member[] {
+): InSyncMember[] {
   return inSync.filter(({ node, storageId }) => {
     const store = registered.get(node);
     return store === undefined || store.storageId === storageId;
@@ -75,6 +78,9 @@ export function namesNode(record: PartitionRecord, name: string): boolean {
 }
 
 /** Merges two sets of replicas. A node with two storage ids counts as two members. */
-export function unionOfMembers(first: readonly Member[], second: readonly Member[]): Member[] {
+export function unionOfMembers(
+  first: readonly InSyncMember[],
+  second: readonly InSyncMember[],
+): InSyncMember[] {
   return [...first, ...second.filter((member) => !isMember(first, member))];
 }

@@ -76,7 +76,7 @@ class Leader extends ReplicaRig {
   }
 
   get paused(): string[] {
-    const { progress } = this.machine.leading!.catchUps;
+    const { progress } = this.machine.leading!.catchUpTracker;
     return progress.filter(({ stopped }) => stopped === 'paused').map(({ node }) => node);
   }
 }
@@ -187,7 +187,7 @@ test('a follower copies the log only if that fits above the minimum, and pauses 
   assert.equal(rig.greet(500), []);
   assert.equal(rig.paused, ['c']);
   assert.is(
-    rig.machine.leading!.catchUps.neededFrom(() => true),
+    rig.machine.leading!.catchUpTracker.neededFrom(() => true),
     Number.POSITIVE_INFINITY,
   );
 

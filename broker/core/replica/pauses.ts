@@ -18,10 +18,10 @@
 // A follower does not know that it is paused. Its hello gets no response, so it repeats the hello,
 // and each one brings its current free space. The leader decides anew each time.
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
-import type { ConfirmRounds } from './confirm-rounds.ts';
-import type { FollowerState, Followers, HelloPlan } from './followers.ts';
+import type { LeadershipChecks } from './confirm-rounds.ts';
+import type { FollowerState, FollowerTracker, HelloPlan } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
-import { isMember, type Member, namesNode } from './partition-record.ts';
+import { type InSyncMember, isMember, namesNode } from './partition-record.ts';
 import type { Hello } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import { emergencyBytes, emergencyFloorBytes } from './room-for-entries.ts';
@@ -37,8 +37,8 @@ const retryBytes = limits.freeBytesReserve;
 export class PausedFollowers {
   readonly #context: ReplicaContext;
   readonly #view: InSyncView;
-  readonly #followers: Followers;
-  readonly #confirms: ConfirmRounds;
+  readonly #followers: FollowerTracker;
+  readonly #confirms: LeadershipChecks;
   /** Node → the time at which its replica was paused. */
   readonly #pausedAt = new Map<string, number>();
   /** Node → the confirm round that must end before its replica is replaced. */
@@ -49,8 +49,8 @@ export class PausedFollowers {
   constructor(
     context: ReplicaContext,
     view: InSyncView,
-    followers: Followers,
-    confirms: ConfirmRounds,
+    followers: FollowerTracker,
+    confirms: LeadershipChecks,
   ) {
     this.#context = context;
     this.#view = view;
@@ -64,20 +64,20 @@ export class PausedFollowers {
   }
 
   /** Whether a follower is below the minimum of free space. */
-  isFull({ node }: Member): boolean {
+  isFull({ node }: InSyncMember): boolean {
     const freeBytes = this.#followers.stateOf(node)?.freeBytes;
     return freeBytes !== undefined && lacksDiskSpace(freeBytes);
   }
 
   /** Whether the in-sync set should do without a follower that is below the minimum. */
-  isSpared(follower: Member): boolean {
+  isSpared(follower: InSyncMember): boolean {
     const working = this.#workingMembers;
     const full = working.filter((member) => this.isFull(member));
     if (!isMember(full, follower)) {
       return !this.#lacksMembers;
     }
 
-    const freeOf = ({ node }: Member) => this.#followers.stateOf(node)!.freeBytes!;
+    const freeOf = ({ node }: InSyncMember) => this.#followers.stateOf(node)!.freeBytes!;
     const mostFreeFirst = full.toSorted((a, b) => freeOf(b) - freeOf(a));
     const lacking = this.#view.record.minInSync - (working.length - full.length);
     return !isMember(mostFreeFirst.slice(0, Math.max(0, lacking)), follower);
@@ -215,7 +215,7 @@ export class PausedFollowers {
     return this.#workingMembers.length < this.#view.record.minInSync;
   }
 
-  get #workingMembers(): Member[] {
+  get #workingMembers(): InSyncMember[] {
     return this.#followers.working(this.#view.record.inSync);
   }
 }

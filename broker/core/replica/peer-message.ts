@@ -36,7 +36,7 @@ export type PeerMessage =
       readonly leaderEpoch: number;
       readonly storageId: string;
     }
-  | { readonly type: 'append'; readonly append: Append }
+  | { readonly type: 'append'; readonly append: AppendRequest }
   /**
    * The entries below `end` are on the follower's disk and match the log of this epoch's leader.
    */
@@ -99,7 +99,7 @@ export interface CancelledSnapshot {
   readonly partitionBytes: number;
 }
 
-export interface Append {
+export interface AppendRequest {
   readonly leaderEpoch: number;
   /**
    * The offset of the first log entry that the leader sends. In a heartbeat, the offset that it

@@ -1,5 +1,5 @@
 import type { PartitionLog } from '../log/partition-log.ts';
-import type { Member } from './partition-record.ts';
+import type { InSyncMember } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
@@ -8,7 +8,7 @@ import type { ReplicaSettings } from './replica-settings.ts';
  * This node's replica of a partition, with the replication options that only the catalog partition
  * uses.
  */
-export interface LocalMember extends Member {
+export interface LocalMember extends InSyncMember {
   /**
    * Whether this node copies the leader's log even if it is not an assigned replica of the
    * partition.

@@ -1,6 +1,6 @@
-import type { PartitionLog, Write } from '../log/partition-log.ts';
+import type { LogWrite, PartitionLog } from '../log/partition-log.ts';
 import type { RowBatch } from '../log/row-batch.ts';
-import type { Liveness, PartitionRecord, VersionedRecord } from './partition-record.ts';
+import type { LivenessCondition, PartitionRecord, VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
@@ -11,7 +11,7 @@ import type { ReplicaSettings } from './replica-settings.ts';
 export interface Proposal {
   readonly version: number;
   readonly record: PartitionRecord;
-  readonly alive: readonly Liveness[];
+  readonly alive: readonly LivenessCondition[];
 }
 
 /**
@@ -117,7 +117,7 @@ export type ReplicaInput =
  * `notWritten`.
  */
 export type ReplicaEffect =
-  | { readonly type: 'write'; readonly write: Write }
+  | { readonly type: 'write'; readonly write: LogWrite }
   | { readonly type: 'send'; readonly to: string; readonly message: PeerMessage }
   /** Read entries for a follower. Answered with `rowsRead`. */
   | { readonly type: 'read'; readonly to: string; readonly from: number; readonly until: number }

@@ -1,9 +1,9 @@
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RowBatch } from '../log/row-batch.ts';
-import { Following } from './following.ts';
-import { Leading } from './leading.ts';
+import { FollowerRole } from './following.ts';
+import { LeaderRole } from './leading.ts';
 import { isMember, type VersionedRecord } from './partition-record.ts';
-import type { Append, Hello, PeerMessage } from './peer-message.ts';
+import type { AppendRequest, Hello, PeerMessage } from './peer-message.ts';
 import { type LocalMember, ReplicaContext } from './replica-context.ts';
 import type { ReplicaEffect, ReplicaInput } from './replica-input.ts';
 import { type ReplicaSettings, replicaSettings } from './replica-settings.ts';
@@ -19,9 +19,9 @@ export interface ReplicaIdentity extends LocalMember {
  */
 export class ReplicaMachine {
   readonly #context: ReplicaContext;
-  readonly #following: Following;
+  readonly #following: FollowerRole;
   /** The leader role, while this replica leads. */
-  leading: Leading | undefined;
+  leading: LeaderRole | undefined;
   #seen: VersionedRecord | undefined;
   #isQuarantined = false;
   /**
@@ -45,7 +45,7 @@ export class ReplicaMachine {
     settings: ReplicaSettings = replicaSettings,
   ) {
     this.#context = new ReplicaContext(self, incarnation, log, settings);
-    this.#following = new Following(this.#context);
+    this.#following = new FollowerRole(this.#context);
   }
 
   get log(): PartitionLog {
@@ -144,7 +144,7 @@ export class ReplicaMachine {
         this.leading?.followers.rowsRead(input.to, input.from, input.batches);
         return;
       case 'snapshot':
-        this.leading?.catchUps.fetched(input.to, input.progress);
+        this.leading?.catchUpTracker.fetched(input.to, input.progress);
         return;
       case 'installed':
         this.#following.installed(input.log, input.cancelledFreeBytes);
@@ -231,7 +231,7 @@ export class ReplicaMachine {
 
     const { leaderEpoch } = versioned.record;
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
-    this.leading = new Leading(this.#context, versioned);
+    this.leading = new LeaderRole(this.#context, versioned);
     this.#context.emit({ type: 'lead', leaderEpoch });
 
     for (const [from, hello] of this.#earlyHellos) {
@@ -313,7 +313,7 @@ export class ReplicaMachine {
     }
   }
 
-  #appendFromPeer(from: string, append: Append): void {
+  #appendFromPeer(from: string, append: AppendRequest): void {
     const { leaderEpoch } = this.#context.log;
     if (append.leaderEpoch > leaderEpoch) {
       this.#stepDown();

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { needsFreshTimes, SlowStoreWatch, type Sync } from './store-pace.ts';
+import { needsFreshTimes, SlowStoreDetector, type TimedSync } from './store-pace.ts';
 
-const syncOf = (ms: number, changes: Partial<Sync> = {}): Sync => ({
+const syncOf = (ms: number, changes: Partial<TimedSync> = {}): TimedSync => ({
   ms,
   idleMs: ms,
   bytes: 100,
@@ -13,14 +13,14 @@ const slow = syncOf(250);
 
 /** A watch that checks ten times per second. */
 class WatchedStore {
-  readonly watch = new SlowStoreWatch();
+  readonly watch = new SlowStoreDetector();
   now = 0;
 
   /**
    * Lets up to `seconds` pass. Returns the seconds after which the verdict changed, or undefined if
    * it did not.
    */
-  changesAfter(seconds: number, own: Sync, peersMs = [3, 4]): number | undefined {
+  changesAfter(seconds: number, own: TimedSync, peersMs = [3, 4]): number | undefined {
     const { isSlow } = this.watch;
     for (let check = 1; check <= seconds * 10; check++) {
       this.now += 100;

@@ -12,14 +12,14 @@ export interface StoreLatency {
 }
 
 /** One synced write to a store, finished or still running. */
-export interface Sync {
+export interface TimedSync {
   readonly ms: number;
   /** The part of `ms` in which the node had nothing else to do. */
   readonly idleMs: number;
   readonly bytes: number;
 }
 
-export interface FinishedSync extends Sync {
+export interface FinishedSync extends TimedSync {
   readonly endedAt: number;
 }
 
@@ -85,7 +85,7 @@ export const slowStoreSettings = {
  * that while. A disk that keeps relapsing therefore soon waits longer than its good periods last,
  * and stays out.
  */
-export class SlowStoreWatch {
+export class SlowStoreDetector {
   #debtMs = 0;
   #checkedAt: number | undefined;
   /** When the store was found slow. Undefined unless it counts as slow. */
@@ -115,7 +115,7 @@ export class SlowStoreWatch {
    * Judges the time since the last check. `own` is a typical sync of this store, and `peersMs` has
    * the peers' sync times.
    */
-  check(own: Sync, peersMs: readonly number[], now: number): void {
+  check(own: TimedSync, peersMs: readonly number[], now: number): void {
     const { debtMsMax, relapseDebtMs, payOffShare, checkGapMsMax } = slowStoreSettings;
     const passedMs = Math.min(now - (this.#checkedAt ?? now), checkGapMsMax);
     this.#checkedAt = now;
@@ -159,7 +159,7 @@ export class SlowStoreWatch {
 }
 
 /** The part of a write's time that counts against the store. */
-export function storeMsOf({ idleMs, bytes }: Sync): number {
+export function storeMsOf({ idleMs, bytes }: TimedSync): number {
   return idleMs - bytes / slowStoreSettings.bytesPerMs;
 }
 

@@ -5,7 +5,7 @@ import { FilterTrie } from './filter-trie.ts';
  * Compiles a topic filter into a predicate on addresses, or returns undefined if it is invalid.
  * Private topics match too: the caller checks permissions.
  */
-export function addressTest(filter: string): ((address: string) => boolean) | undefined {
+export function addressMatcher(filter: string): ((address: string) => boolean) | undefined {
   const levels = parseFilter(filter);
   if (levels === undefined) {
     return undefined;

@@ -2,8 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { addressOfName, matchesMqttFilter, nameOfAddress } from '../../../proto/text/mqtt-names.ts';
-import { addressTest } from './address-test.ts';
-import { coreFilters, formatLevels, isAddress, parseFilter, topicOfFilter } from './filter.ts';
+import { addressMatcher } from './address-test.ts';
+import {
+  canonicalFiltersOf,
+  formatLevels,
+  isAddress,
+  parseFilter,
+  topicOfFilter,
+} from './filter.ts';
 
 const canonical = (text: string) => {
   const levels = parseFilter(text);
@@ -42,7 +48,7 @@ test('a wildcard is a whole level of a filter', () => {
     assert.is(parseFilter(text), undefined, text);
   }
   for (const text of ['', 'a/#/b', 'a#', 'a/*+', '+a', '#/#']) {
-    assert.is(coreFilters(text), undefined, text);
+    assert.is(canonicalFiltersOf(text), undefined, text);
   }
 });
 
@@ -69,7 +75,7 @@ test('every MQTT name has an address, and the converted filters never match too 
       '#',
       ...upToTwo([...levels, '+']).flatMap((start) => [start, `${start}/#`]),
     ]) {
-      const isReached = coreFilters(filter)!.some((one) => addressTest(one)!(address));
+      const isReached = canonicalFiltersOf(filter)!.some((one) => addressMatcher(one)!(address));
       assert.ok(isReached || !matchesMqttFilter(filter, name), `${filter} for ${name}`);
     }
   }

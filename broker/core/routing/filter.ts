@@ -82,7 +82,7 @@ export function parseFilter(text: string): Levels | undefined {
  * They may match too much: a level with a literal `*` becomes a wildcard, and a leading wildcard
  * also matches names that begin with `$`.
  */
-export function coreFilters(mqttFilter: string): string[] | undefined {
+export function canonicalFiltersOf(mqttFilter: string): string[] | undefined {
   const any = mqttFilter.indexOf(anyLevels);
   if (mqttFilter === '' || (any >= 0 && any !== mqttFilter.length - 1)) {
     return undefined;

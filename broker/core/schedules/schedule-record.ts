@@ -3,7 +3,7 @@ import { runHeaders } from '../../../proto/schedule-options.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 
 /** When a schedule is due. Either `cron` and `timezone` are set, or `everyMs`. */
-export interface Timing {
+export interface Recurrence {
   readonly cron: string;
   readonly timezone: string;
   readonly everyMs: number;
@@ -13,7 +13,7 @@ export interface Timing {
  * The definition of a schedule, in the catalog and in the partition of its queue. log.proto
  * explains the fields.
  */
-export interface ScheduleRecord extends DefinitionIdentity, Timing {
+export interface ScheduleRecord extends DefinitionIdentity, Recurrence {
   readonly kind: 'schedule';
   readonly queue: string;
   readonly skipMissed: boolean;
@@ -52,7 +52,7 @@ export function scheduleOf(
   };
 }
 
-export const isSameTiming = (a: Timing, b: Timing): boolean =>
+export const isSameTiming = (a: Recurrence, b: Recurrence): boolean =>
   a.cron === b.cron && a.timezone === b.timezone && a.everyMs === b.everyMs;
 
 /**

@@ -3,7 +3,7 @@ import { refusalText } from '../../../proto/text/refusal-text.ts';
 import type { CatalogState } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';
-import { orderOf, setterProblem } from '../catalog/standing-orders.ts';
+import { delegationOf, setterProblem } from '../catalog/standing-orders.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 
 /** The actions on a schedule. `pause` includes resuming it and running it now. */
@@ -31,12 +31,12 @@ export function mayUseSchedule(
   if (may(withoutGrants, action, asPrivateQueue) || may(withoutGrants, 'alter', asPrivateQueue)) {
     return true;
   }
-  const queue = queueOf(catalog, schedule);
+  const queue = queueOfSchedule(catalog, schedule);
   return action !== 'alter' && queue !== undefined && may(actor, action, queue);
 }
 
 /** Explains why `mayUseSchedule` has refused an action. */
-export function whyScheduleRefused(
+export function explainScheduleRefusal(
   catalog: CatalogState,
   actor: Actor,
   schedule: ScheduleRecord,
@@ -52,7 +52,7 @@ export function whyScheduleRefused(
  * The queue to which a schedule belongs. Undefined after its deletion, even if a new queue has the
  * same name.
  */
-export function queueOf(
+export function queueOfSchedule(
   catalog: CatalogState,
   { id, owner, queue: name, queueId }: ScheduleRecord,
 ) {
@@ -69,12 +69,12 @@ export function queueOf(
 
 /** The id of the queue to which a schedule sends, or the reason why it cannot send. */
 export function destinationOf(catalog: CatalogState, schedule: ScheduleRecord, now: number) {
-  const queue = queueOf(catalog, schedule);
+  const queue = queueOfSchedule(catalog, schedule);
   if (queue === undefined) {
     return { stream: 0, reason: 'queue_not_found' };
   }
   const maySend = (actor: Actor | undefined) => actor !== undefined && may(actor, 'send', queue);
-  const reason = setterProblem(catalog, orderOf(catalog, schedule, 'schedule')!, now, maySend);
+  const reason = setterProblem(catalog, delegationOf(catalog, schedule, 'schedule')!, now, maySend);
   if (reason) {
     return { stream: 0, reason };
   }

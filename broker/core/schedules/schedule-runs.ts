@@ -1,8 +1,8 @@
-import type { LeaderState } from '../partition/leader-state.ts';
-import type { Overflow } from '../partition/overflow.ts';
+import type { LeaderContext } from '../partition/leader-state.ts';
+import type { OverflowHandler } from '../partition/overflow.ts';
 import type { InputOf } from '../partition/partition-input.ts';
-import { PartitionPart } from '../partition/partition-part.ts';
-import type { Publishing } from '../partition/publishing.ts';
+import { LeaderPart } from '../partition/partition-part.ts';
+import type { PublishHandler } from '../partition/publishing.ts';
 import { messageOfRun } from './schedule-record.ts';
 
 /**
@@ -10,13 +10,13 @@ import { messageOfRun } from './schedule-record.ts';
  * committed next time, and only while no other entry about the schedule is uncommitted. So no time
  * is run twice.
  */
-export class ScheduleRuns extends PartitionPart {
-  readonly #overflow: Overflow;
-  readonly #publishing: Publishing;
+export class ScheduleRunner extends LeaderPart {
+  readonly #overflow: OverflowHandler;
+  readonly #publishing: PublishHandler;
   /** The number of uncommitted runs and definitions, by schedule id. */
   readonly #uncommitted = new Map<number, number>();
 
-  constructor(leader: LeaderState, overflow: Overflow, publishing: Publishing) {
+  constructor(leader: LeaderContext, overflow: OverflowHandler, publishing: PublishHandler) {
     super(leader);
     this.#overflow = overflow;
     this.#publishing = publishing;

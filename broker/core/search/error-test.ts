@@ -1,20 +1,20 @@
 import {
+  deadLetterFact,
   failureOf,
-  movedFact,
-  type Search,
   type SearchedMessage,
+  type SearchPredicate,
   type SearchRules,
 } from './searched-message.ts';
 import type { WholeTerm } from './value-tests.ts';
 
 /**
- * Builds the test of an `error:` term. It finds its text anywhere in the error, so a closing `*`
+ * Builds the matcher of an `error:` term. It finds its text anywhere in the error, so a closing `*`
  * adds nothing. `error:*` and `error:""` ask only whether the message has an error of its own.
  */
-export function errorTest(
+export function errorMatcher(
   { value, isQuoted, isInverse }: WholeTerm,
   { isUncorrected }: SearchRules,
-): Search {
+): SearchPredicate {
   const wanted = (isQuoted ? value : value.replace(/\*$/, '')).toLowerCase();
   if (wanted === '') {
     return (searched) => (failureOf(searched).trim() === '') === (value === '');
@@ -29,7 +29,7 @@ export function errorTest(
   // negation.
   return (searched) =>
     hasText(failureOf(searched)) ||
-    hasText(`${movedFact(searched, 'reason')} ${movedFact(searched, 'error')}`) ||
+    hasText(`${deadLetterFact(searched, 'reason')} ${deadLetterFact(searched, 'error')}`) ||
     (isInverse && isErrorForgotten(searched));
 }
 
@@ -42,5 +42,8 @@ function isErrorForgotten(searched: SearchedMessage): boolean {
   if (hasFailed && (!reason || reason === 'expired')) {
     return !searched.error;
   }
-  return movedFact(searched, 'reason') === 'expired' && Number(movedFact(searched, 'attempts')) > 0;
+  return (
+    deadLetterFact(searched, 'reason') === 'expired' &&
+    Number(deadLetterFact(searched, 'attempts')) > 0
+  );
 }

@@ -13,25 +13,31 @@ import {
 import { isName } from '../../../proto/text/json-text.ts';
 import type { PathStep } from '../../../proto/text/search-term.ts';
 import type { SearchInSteps } from './searched-message.ts';
-import { dateTest, numberTest, rangeTest, textTest, type WholeTerm } from './value-tests.ts';
+import {
+  dateMatcher,
+  numberMatcher,
+  rangeMatcher,
+  textMatcher,
+  type WholeTerm,
+} from './value-tests.ts';
 
 /**
  * A test of one JSON value, given as its bytes. The bytes of a list or object go on to the end of
  * the text.
  */
-type ValueTest = (json: Uint8Array) => boolean;
+type ValueMatcher = (json: Uint8Array) => boolean;
 
 interface WantedValue {
-  readonly fits: ValueTest;
+  readonly fits: ValueMatcher;
   /** Whether a list at the end of the path also fits by one of its items. */
   readonly opensLists: boolean;
 }
 
 /**
- * Builds the test of a `json.` or `exact.json.` term, or returns what is wrong with the term's
+ * Builds the matcher of a `json.` or `exact.json.` term, or returns what is wrong with the term's
  * value.
  */
-export function jsonTest(
+export function jsonMatcher(
   path: readonly PathStep[],
   term: WholeTerm,
   isExact: boolean,
@@ -154,22 +160,22 @@ const scalarText = (json: Uint8Array): string =>
 const isScalarWithoutQuotes = (json: Uint8Array): boolean =>
   json[0] !== quote && !isOpening(json[0]);
 
-function stringTest(term: WholeTerm): ValueTest {
-  const fitsText = textTest(term);
+function stringTest(term: WholeTerm): ValueMatcher {
+  const fitsText = textMatcher(term);
   return (json) => json[0] === quote && fitsText(stringOf(json));
 }
 
 /** Tests a whole list or object against a value such as `["a","b"]`. */
-function nestedTest(term: WholeTerm): ValueTest {
-  const fitsText = textTest(term);
+function nestedTest(term: WholeTerm): ValueMatcher {
+  const fitsText = textMatcher(term);
   // One character more than the value decides the test, and a character has up to four bytes.
   const bytesMax = 4 * (term.value.length + 1);
   return (json) =>
     json[0] === term.value.charCodeAt(0) && fitsText(decodeUtf8(compactBeginning(json, bytesMax)));
 }
 
-/** The test of `json.`: without quotation marks, a value finds a number and a string alike. */
-function looseValueTest(term: WholeTerm): ValueTest | string {
+/** The matcher of `json.`: without quotation marks, a value finds a number and a string alike. */
+function looseValueTest(term: WholeTerm): ValueMatcher | string {
   const { value, isQuoted } = term;
   if (isQuoted) {
     return stringTest(term);
@@ -178,14 +184,14 @@ function looseValueTest(term: WholeTerm): ValueTest | string {
     return () => true;
   }
   if (/^[<>]/.test(value)) {
-    const fits = numberTest(value) ?? dateTest(value);
+    const fits = numberMatcher(value) ?? dateMatcher(value);
     if (fits !== undefined) {
       return (json) => !isOpening(json[0]) && fits(scalarText(json));
     }
     return `${value} does not compare with a number or a date. Put text that starts with < or > in quotation marks.`;
   }
-  const fitsText = textTest(term);
-  const fitsNumber = numberTest(value);
+  const fitsText = textMatcher(term);
+  const fitsNumber = numberMatcher(value);
   const fitsNested = nestedTest(term);
   return (json) => {
     if (isOpening(json[0])) {
@@ -197,7 +203,7 @@ function looseValueTest(term: WholeTerm): ValueTest | string {
 }
 
 /** The test of `exact.json.`: the value's form decides which type it finds. */
-function exactValueTest(term: WholeTerm): ValueTest | string {
+function exactValueTest(term: WholeTerm): ValueMatcher | string {
   const { value, isQuoted } = term;
   if (isQuoted) {
     return stringTest(term);
@@ -209,8 +215,8 @@ function exactValueTest(term: WholeTerm): ValueTest | string {
     return nestedTest(term);
   }
   const fits = /^(?:true|false|null)$/.test(value)
-    ? textTest(term)
-    : (rangeTest(value) ?? numberTest(value));
+    ? textMatcher(term)
+    : (rangeMatcher(value) ?? numberMatcher(value));
   if (fits !== undefined) {
     return (json) => isScalarWithoutQuotes(json) && fits(decodeUtf8(json));
   }

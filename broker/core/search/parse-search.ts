@@ -15,23 +15,23 @@ import {
 import { sizeOf } from '../../../proto/text/typed-size.ts';
 import { timeOf } from '../../../proto/text/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
-import { addressTest } from '../routing/address-test.ts';
+import { addressMatcher } from '../routing/address-test.ts';
 import { withoutPrivatePrefix } from '../routing/filter.ts';
-import { errorTest } from './error-test.ts';
-import { jsonTest } from './json-test.ts';
+import { errorMatcher } from './error-test.ts';
+import { jsonMatcher } from './json-test.ts';
 import {
-  movedFact,
-  type Search,
+  deadLetterFact,
   type SearchedMessage,
   type SearchInSteps,
+  type SearchPredicate,
   type SearchRules,
 } from './searched-message.ts';
-import { numberTest, rangeTest, textTest, type WholeTerm } from './value-tests.ts';
-import { wordsTest } from './words-test.ts';
+import { numberMatcher, rangeMatcher, textMatcher, type WholeTerm } from './value-tests.ts';
+import { wordMatcher } from './words-test.ts';
 
 /**
  * Compiles a search. A message must match every term, and `!` negates a term.
- * `docs/rules/queues.md#search-for-messages` lists the terms. A node runs the steps of each test
+ * `docs/rules/queues.md#search-for-messages` lists the terms. A node runs the steps of each matcher
  * with a `Pace`.
  *
  * @throws BrokerError `invalid_search`, with the position
@@ -54,7 +54,7 @@ export function parseSearchInSteps(
   });
   const words = terms.filter(({ field }) => field === undefined);
   if (words.length > 0) {
-    tests.push({ test: wordsTest(words, rules), isInverse: false });
+    tests.push({ test: wordMatcher(words, rules), isInverse: false });
   }
   return function* (searched) {
     for (const [index, { test, isInverse }] of tests.entries()) {
@@ -72,10 +72,10 @@ export function parseSearchInSteps(
 }
 
 /**
- * Like `parseSearchInSteps`, but each test runs to its end. That can take seconds for a message of
- * several MB.
+ * Like `parseSearchInSteps`, but each matcher runs to its end. That can take seconds for a message
+ * of several MB.
  */
-export function parseSearch(text: string, now: number): Search {
+export function parseSearch(text: string, now: number): SearchPredicate {
   const search = parseSearchInSteps(text, now);
   return (searched) => finishAtOnce(search(searched));
 }
@@ -119,18 +119,18 @@ function wrong(at: number, what: string): BrokerError {
 }
 
 /** Builds the test for a term, or returns what is wrong with the term's value. */
-type TestBuilder = (
+type MatcherBuilder = (
   term: WholeTerm,
   now: number,
   rules: SearchRules,
-) => Search | SearchInSteps | string;
+) => SearchPredicate | SearchInSteps | string;
 
 function fieldTest(
   term: WholeTerm,
   field: string,
   now: number,
   rules: SearchRules,
-): ReturnType<TestBuilder> {
+): ReturnType<MatcherBuilder> {
   const build = builderOf(field);
   if (build !== undefined) {
     return build(term, now, rules);
@@ -141,12 +141,12 @@ function fieldTest(
   return `there is no ${field}. Put text with a colon in quotation marks.${suggestion(term.text)}`;
 }
 
-function builderOf(field: string): TestBuilder | undefined {
+function builderOf(field: string): MatcherBuilder | undefined {
   const isExact = /^exact\./i.test(field);
   const plainField = isExact ? field.slice('exact.'.length) : field;
   const path = pathStepsOf(plainField, isExact);
   if (path !== undefined) {
-    return (term) => jsonTest(path, term, isExact);
+    return (term) => jsonMatcher(path, term, isExact);
   }
   const name = plainField.toLowerCase();
   const header = /^header\.(.+)/.exec(name)?.[1];
@@ -157,25 +157,25 @@ function builderOf(field: string): TestBuilder | undefined {
 }
 
 const byText =
-  (read: (searched: SearchedMessage) => string | null | undefined): TestBuilder =>
+  (read: (searched: SearchedMessage) => string | null | undefined): MatcherBuilder =>
   (term) => {
-    const fits = textTest(term);
+    const fits = textMatcher(term);
     return (searched) => fits(read(searched) ?? '');
   };
 
 const byNumber =
-  (read: (searched: SearchedMessage) => number | undefined): TestBuilder =>
+  (read: (searched: SearchedMessage) => number | undefined): MatcherBuilder =>
   (term) => {
-    const fits = rangeTest(term.value) ?? numberTest(term.value);
+    const fits = rangeMatcher(term.value) ?? numberMatcher(term.value);
     if (fits === undefined) {
       return `${term.value} is not a number, a comparison such as >2, or a range such as 2..5.${suggestion(term.text)}`;
     }
     return (searched) => fits(String(read(searched) ?? 'unknown'));
   };
 
-const bySize: TestBuilder = (term) => {
+const bySize: MatcherBuilder = (term) => {
   const bytesOf = (operand: string) => decimalOf(String(sizeOf(operand)));
-  const fits = rangeTest(term.value, bytesOf) ?? numberTest(term.value, bytesOf);
+  const fits = rangeMatcher(term.value, bytesOf) ?? numberMatcher(term.value, bytesOf);
   if (fits !== undefined) {
     return ({ message }) => fits(String(message.payload?.length ?? 0));
   }
@@ -184,9 +184,9 @@ const bySize: TestBuilder = (term) => {
 
 /** Header names ignore case, as in HTTP. */
 const byHeader =
-  (header: string): TestBuilder =>
+  (header: string): MatcherBuilder =>
   (term) => {
-    const fits = textTest(term);
+    const fits = textMatcher(term);
     return ({ message }) =>
       (message.headers ?? []).some(
         ({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''),
@@ -194,7 +194,7 @@ const byHeader =
   };
 
 const byTime =
-  (fits: (timestamp: number, time: number) => boolean): TestBuilder =>
+  (fits: (timestamp: number, time: number) => boolean): MatcherBuilder =>
   ({ value }, now) => {
     const time = timeOf(value, now);
     if (time !== undefined) {
@@ -203,27 +203,28 @@ const byTime =
     return `${value} is not a time. Write 2030-01-31T12:00:00Z, 2030-01-31, or 2h for two hours ago.`;
   };
 
-const byAddress: TestBuilder = ({ value }) => {
-  const fits = addressTest(value);
+const byAddress: MatcherBuilder = ({ value }) => {
+  const fits = addressMatcher(value);
   if (fits === undefined) {
     return `${value} is not an address filter such as orders/*/created.`;
   }
   return ({ message: { address } }) => Boolean(address) && fits(address!);
 };
 
-const byError: TestBuilder = (term, _now, rules) => errorTest(term, rules);
+const byError: MatcherBuilder = (term, _now, rules) => errorMatcher(term, rules);
 
 /**
  * The messages whose error has left the history have the cause of the empty text. A moved dead
  * letter keeps its cause.
  */
-const byCause: TestBuilder = ({ value }) => {
+const byCause: MatcherBuilder = ({ value }) => {
   if (!/^[\da-f]{8}$/.test(value)) {
     return `${value} is not the id of a cause, which \`why\` prints. To find a text, write error:TEXT`;
   }
   return (searched) => {
     const { reason, error } = searched;
-    const text = error || reason || movedFact(searched, 'error') || movedFact(searched, 'reason');
+    const text =
+      error || reason || deadLetterFact(searched, 'error') || deadLetterFact(searched, 'reason');
     return causeIdOf(text) === value;
   };
 };
@@ -231,12 +232,12 @@ const byCause: TestBuilder = ({ value }) => {
 const byKey = byText(({ message }) => message.key);
 
 /** The fields that may follow `exact.`, beside JSON fields and headers. */
-const exactBuilders: ReadonlyMap<string, TestBuilder> = new Map([
+const exactBuilders: ReadonlyMap<string, MatcherBuilder> = new Map([
   ['key', byKey],
   ['address', byText(({ message }) => withoutPrivatePrefix(message.address ?? ''))],
 ]);
 
-const builders: ReadonlyMap<string, TestBuilder> = new Map([
+const builders: ReadonlyMap<string, MatcherBuilder> = new Map([
   ['name', byHeader(jobNameHeader)],
   ['key', byKey],
   ['address', byAddress],

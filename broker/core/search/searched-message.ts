@@ -22,7 +22,7 @@ export interface SearchedMessage extends SearchedDelivery {
   readonly message: IMessage;
 }
 
-export type Search = (searched: SearchedMessage) => boolean;
+export type SearchPredicate = (searched: SearchedMessage) => boolean;
 
 /** A search that tests a message in short steps, however large the message is. */
 export type SearchInSteps = (searched: SearchedMessage) => Steps<boolean>;
@@ -32,7 +32,7 @@ export const failureOf = ({ reason = '', error = '' }: SearchedMessage): string 
   `${reason} ${error}`;
 
 /** A fact about the dead letter that was moved here as this message. Empty for other messages. */
-export const movedFact = (
+export const deadLetterFact = (
   { message }: SearchedMessage,
   fact: 'id' | 'reason' | 'error' | 'attempts',
 ): string => message.headers?.find(({ name }) => name === deadHeaderPrefix + fact)?.value ?? '';

@@ -1,17 +1,17 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import type { ReadRow } from '../dispatch/read-rows.ts';
-import type { RuleResult, RuleTest, Tested } from '../dispatch/rule-test.ts';
+import type { CheckedMessage, RuleMatchRequest, RuleMatchResult } from '../dispatch/rule-test.ts';
 import { messageSize } from '../groups/group-fold.ts';
 import { formatMessageId } from '../routing/message-id.ts';
 import { parseSearchInSteps } from './parse-search.ts';
 
 /** Tests the rows that a leader has read against its group's rule of postponement. */
-export function* testRule(
+export function* matchRule(
   partition: number,
-  { rule, messages }: RuleTest,
+  { rule, messages }: RuleMatchRequest,
   rows: readonly ReadRow[],
-): Steps<RuleResult> {
+): Steps<RuleMatchResult> {
   const searches = [rule.search, ...(rule.or ?? [])].map((text) =>
     parseSearchInSteps(text, rule.since, { isUncorrected: rule.kind === 'turns' }),
   );
@@ -19,7 +19,7 @@ export function* testRule(
   // A rule of feature level 9 has no id, and so cannot leave a message to an earlier rule.
   const takesAll = rule.id === 0 && rule.kind !== 'turns';
 
-  const found: Tested[] = [];
+  const found: CheckedMessage[] = [];
   for (const { offset, bytes } of rows) {
     const known = untested.get(offset);
     if (known === undefined) {

@@ -4,7 +4,7 @@ const escapePattern = /\\(?:u([\da-fA-F]{4})|(["\\/bfnrt])|(?:u[\da-fA-F]{0,3})?
 const controls: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
 
 /** Replaces JSON's escapes, such as `\u0026` and `\/`, in a text that arrives piece by piece. */
-export class Unescaper {
+export class JsonUnescaper {
   /** The beginning of an escape that the last piece has cut off. */
   #begun = '';
 

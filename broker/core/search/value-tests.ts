@@ -9,12 +9,12 @@ import type { Term } from '../../../proto/text/search-term.ts';
 
 export type WholeTerm = Term & { readonly value: string };
 
-export type TextTest = (text: string) => boolean;
+export type TextMatcher = (text: string) => boolean;
 
 /**
  * Tests for a term's value: an exact match, or a prefix match if the value ends in an unquoted `*`.
  */
-export function textTest({ isQuoted, value }: WholeTerm): TextTest {
+export function textMatcher({ isQuoted, value }: WholeTerm): TextMatcher {
   const beginning = value.slice(0, -1);
   return !isQuoted && value.endsWith('*')
     ? (text) => text.startsWith(beginning)
@@ -59,10 +59,10 @@ function orderAgainst(wanted: Decimal): (text: string) => number {
 }
 
 /** Tests the text of a number against `5` or `>5`. Undefined if the value is neither. */
-export function numberTest(
+export function numberMatcher(
   value: string,
   operandOf: OperandReader = decimalOf,
-): TextTest | undefined {
+): TextMatcher | undefined {
   const { operand, fits } = comparisonOf(value);
   const wanted = operandOf(operand);
   if (wanted === undefined) {
@@ -76,10 +76,10 @@ export function numberTest(
  * Tests the text of a number against `5..9`, which includes both ends. Undefined if the value is no
  * rising range.
  */
-export function rangeTest(
+export function rangeMatcher(
   value: string,
   operandOf: OperandReader = decimalOf,
-): TextTest | undefined {
+): TextMatcher | undefined {
   const ends = value.split('..');
   const [from, to] = ends.map((end) => operandOf(end));
   if (
@@ -98,7 +98,7 @@ export function rangeTest(
 const isoDate = /^\d{4}-\d\d-\d\d/;
 
 /** Tests the text of a date against `>2030-01-31`. Undefined if the value has no date. */
-export function dateTest(value: string): TextTest | undefined {
+export function dateMatcher(value: string): TextMatcher | undefined {
   const { operand, fits } = comparisonOf(value);
   if (!isoDate.test(operand)) {
     return undefined;

@@ -5,20 +5,20 @@ import { mayBeWrapped, unwrapInSteps } from '../../../proto/text/json-in-base64.
 import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';
 import { withoutPrivatePrefix } from '../routing/filter.ts';
 import {
+  deadLetterFact,
   failureOf,
-  movedFact,
   type SearchedMessage,
   type SearchInSteps,
   type SearchRules,
 } from './searched-message.ts';
-import { Unescaper } from './unescaper.ts';
+import { JsonUnescaper } from './unescaper.ts';
 import type { WholeTerm } from './value-tests.ts';
 
 /**
- * Builds the test of the terms without a field. Each is looked for in all texts of a message,
+ * Builds the matcher of the terms without a field. Each is looked for in all texts of a message,
  * whatever the case, and with or without JSON's escapes. An id matches only as a whole.
  */
-export function wordsTest(
+export function wordMatcher(
   terms: readonly WholeTerm[],
   { isUncorrected = false }: SearchRules,
 ): SearchInSteps {
@@ -26,10 +26,10 @@ export function wordsTest(
   return function* (searched) {
     const finder = new WordFinder(
       words.map(({ word }) => word),
-      isUncorrected ? undefined : new Unescaper(),
+      isUncorrected ? undefined : new JsonUnescaper(),
     );
 
-    for (const id of [searched.id, movedFact(searched, 'id')]) {
+    for (const id of [searched.id, deadLetterFact(searched, 'id')]) {
       if (isUncorrected) {
         finder.readText(`${id}\n`);
       } else {
@@ -60,13 +60,13 @@ class WordFinder {
   /** The words that have not been found yet. */
   readonly missing: Set<string>;
   readonly #longest: number;
-  readonly #unescaper: Unescaper | undefined;
+  readonly #unescaper: JsonUnescaper | undefined;
   /** The ends of the raw and the unescaped text so far, where a word may have begun. */
   #rawTail = '';
   #unescapedTail = '';
 
   /** Without an `unescaper`, it searches only in the raw text. */
-  constructor(words: readonly string[], unescaper: Unescaper | undefined) {
+  constructor(words: readonly string[], unescaper: JsonUnescaper | undefined) {
     this.missing = new Set(words);
     this.#longest = Math.max(...words.map(({ length }) => length));
     this.#unescaper = unescaper;

@@ -4,21 +4,21 @@ import { topicOfFilter, withoutPrivatePrefix } from '../routing/filter.ts';
 import type { TopicStream } from './topic-stream.ts';
 
 /** Lets a read of the log skip the entries before the topics' first message at or after `time`. */
-export interface OlderMessages {
+export interface SkippableMessages {
   readonly time: number;
   /** The read skips nothing from this offset on. */
   readonly below: number;
   readonly topics: readonly TopicStream[];
-  readonly state: Pick<DataPartitionState, 'knownOffsets'>;
+  readonly state: Pick<DataPartitionState, 'offsetIndex'>;
 }
 
 /** The messages that a subscription's backfill or seek may skip. Undefined without a time. */
-export function olderMessages(
+export function skippableMessages(
   state: DataPartitionState,
   { definition }: DeliveryGroup,
   time: number,
   below: number,
-): OlderMessages | undefined {
+): SkippableMessages | undefined {
   if (time === 0) {
     return undefined;
   }

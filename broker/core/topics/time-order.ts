@@ -20,7 +20,7 @@ const unknown = Number.MAX_SAFE_INTEGER;
  *
  * The ranges are no part of the replicated state: one replica may know more than another.
  */
-export class TimeOrder {
+export class UnorderedTimeRanges {
   #ranges: Range[] = [];
 
   /** Records that the message at this offset is later than the next one. */

@@ -7,7 +7,7 @@ import {
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 import { type HistoryLimits, HistorySampler } from '../log/history-span.ts';
-import { TimeOrder } from './time-order.ts';
+import { UnorderedTimeRanges } from './time-order.ts';
 
 export interface TopicDefinition
   extends DefinitionIdentity,
@@ -49,7 +49,7 @@ export class TopicStream {
    * reopens it.
    */
   isSealed = false;
-  readonly timeOrder = new TimeOrder();
+  readonly unorderedTimeRanges = new UnorderedTimeRanges();
   readonly #span = new HistorySampler();
   #newestAt = 0;
 
@@ -88,7 +88,7 @@ export class TopicStream {
 
   accept(offset: number, size: number, at: number): void {
     if (at < this.#newestAt) {
-      this.timeOrder.recordPeak(this.nextMatchFrom - 1, this.#newestAt);
+      this.unorderedTimeRanges.recordPeak(this.nextMatchFrom - 1, this.#newestAt);
     }
 
     this.accepted += 1;
@@ -104,7 +104,10 @@ export class TopicStream {
    */
   searchLimit(from: number, time: number): number | undefined {
     const endsLater = this.#newestAt >= time && from < this.nextMatchFrom;
-    return this.timeOrder.searchLimit(from, time) ?? (endsLater ? this.nextMatchFrom : undefined);
+    return (
+      this.unorderedTimeRanges.searchLimit(from, time) ??
+      (endsLater ? this.nextMatchFrom : undefined)
+    );
   }
 
   /** The offset below which messages exceed the retention, or undefined if none do. */
@@ -133,7 +136,7 @@ export class TopicStream {
     assert(below >= this.trimmed, `topic ${this.id} trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
     this.#span.trim(below);
-    this.timeOrder.trim(below);
+    this.unorderedTimeRanges.trim(below);
   }
 
   encode(storedUntil: number, withTimeOrder = false): Uint8Array {
@@ -150,7 +153,7 @@ export class TopicStream {
       spanTimes: this.#span.samples.map(({ at }) => at),
       storedUntil,
       sealed: this.isSealed || null,
-      timeOrder: withTimeOrder ? this.timeOrder.encode() : null,
+      timeOrder: withTimeOrder ? this.unorderedTimeRanges.encode() : null,
     }).finish();
   }
 
@@ -163,8 +166,8 @@ export class TopicStream {
     topic.trimmed = state.trimmed;
     topic.isSealed = state.sealed;
     topic.#newestAt = state.newestAt;
-    topic.timeOrder.restore(state.timeOrder, state.nextMatchFrom);
-    topic.timeOrder.trim(state.trimmed);
+    topic.unorderedTimeRanges.restore(state.timeOrder, state.nextMatchFrom);
+    topic.unorderedTimeRanges.trim(state.trimmed);
     const read = state.spanOffsets.map((offset, i) => ({
       offset,
       bytes: state.spanBytes[i]!,

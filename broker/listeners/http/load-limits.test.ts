@@ -4,7 +4,7 @@ import Fastify from 'fastify';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { Budget } from '../../core/memory/budget.ts';
+import { MemoryBudget } from '../../core/memory/budget.ts';
 import type { Router } from '../../router/router.ts';
 import { accessToken, alice, scriptedRouter, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 import { limitUploads } from './request-body.ts';
@@ -13,7 +13,7 @@ import { WaitingCalls } from './waiting-calls.ts';
 /** Runs `body` with an app that allows one megabyte of concurrent uploads. */
 async function withUploadBudget(body: (url: string) => Promise<void>): Promise<void> {
   const app = Fastify();
-  limitUploads(app, new Budget('uploads', 1_333_333), () => '');
+  limitUploads(app, new MemoryBudget('uploads', 1_333_333), () => '');
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
   app.post('/', async () => 'taken');
   try {
@@ -53,7 +53,7 @@ test('a large body is refused while other uploads fill the limit, and accepted a
 
 const waitingCallsAt = (now: number, earliest = now) =>
   new WaitingCalls({
-    budget: new Budget('connections', 1e9),
+    budget: new MemoryBudget('connections', 1e9),
     contact: scriptedRouter().contact,
     auth: { onSessionEnd: () => () => {} } as never,
     now: () => now,

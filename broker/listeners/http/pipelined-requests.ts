@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { sumOf } from '../../../proto/sum.ts';
-import type { Budget, Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation, MemoryBudget } from '../../core/memory/budget.ts';
 import type { NodeMemory } from '../../runtime/node-memory.ts';
 
 /** The heap that a waiting request takes beside its headers and body, roughly. */
@@ -29,14 +29,14 @@ class Pipeline {
   /** The number of requests that have not started, because they wait for earlier ones. */
   unstarted = 0;
   readonly #socket: HttpSocket;
-  readonly #budget: Budget;
-  #holding: Holding | undefined;
+  readonly #budget: MemoryBudget;
+  #holding: BudgetReservation | undefined;
   #queued = 0;
   #bytes = 0;
   #countedBytes = 0;
   #isCountDue = false;
 
-  constructor(socket: HttpSocket, budget: Budget) {
+  constructor(socket: HttpSocket, budget: MemoryBudget) {
     this.#socket = socket;
     this.#budget = budget;
     // Node resumes the socket whenever it has finished a request.

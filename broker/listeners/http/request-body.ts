@@ -12,7 +12,7 @@ import {
   type Span,
 } from '../../../proto/text/json-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Budget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/budget.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 import { withResultText } from './result-json.ts';
@@ -26,13 +26,13 @@ export const freeInputBytes = 8 * 1024;
 const smallInput = { bytes: 64 * 1024, part: 1 / 8 };
 
 /** Whether the user has capacity for input of this size while it arrives. */
-export function admitsInput(budget: Budget, user: string, bytes: number): boolean {
+export function admitsInput(budget: MemoryBudget, user: string, bytes: number): boolean {
   const reserve = bytes <= smallInput.bytes ? budget.bytesMax * smallInput.part : 0;
   return budget.hasRoom(user, bytes - reserve);
 }
 
 /** Limits the total size of the request bodies that are being uploaded at the same time. */
-export function limitUploads(app: FastifyInstance, budget: Budget, payerOf: PayerOf): void {
+export function limitUploads(app: FastifyInstance, budget: MemoryBudget, payerOf: PayerOf): void {
   const free = new WeakMap<FastifyRequest, () => void>();
 
   app.addHook('preParsing', (request, reply, _payload, done) => {

@@ -4,7 +4,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Budget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/budget.ts';
 import type { Router } from '../../router/router.ts';
 
 /** The reason why a long-poll ended early: an error code, or that the client disconnected. */
@@ -30,7 +30,7 @@ export interface WaitingCall extends Disposable {
 
 interface WaitingCallsOptions {
   readonly auth: Auth;
-  readonly budget: Budget;
+  readonly budget: MemoryBudget;
   readonly contact: Router['contact'];
   /** The current date in ms since 1970, by which tokens expire. */
   readonly now: () => number;

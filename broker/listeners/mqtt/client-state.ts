@@ -1,6 +1,6 @@
 import type { Identity } from '../../auth/auth.ts';
 import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
-import type { Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/budget.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
 import type { ClientCounts } from './client-counts.ts';
 import type { MqttConnection } from './connection.ts';
@@ -22,8 +22,8 @@ export interface ClientState {
    * The client's parts of the budgets `connections` and `queued`. They are given back when the
    * connection has ended.
    */
-  readonly memory: Holding;
-  readonly queued: Holding;
+  readonly memory: BudgetReservation;
+  readonly queued: BudgetReservation;
   readonly outgoing: OutgoingMemory;
   readonly counts: ClientCounts;
   /** Aborts when the node begins to shut down. */

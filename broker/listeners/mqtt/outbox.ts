@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/budget.ts';
 import type { ClientCounts } from './client-counts.ts';
 import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
@@ -48,7 +48,7 @@ export class Outbox {
   readonly #connection: MqttConnection;
   readonly #context: MqttContext;
   readonly #counts: ClientCounts;
-  readonly #memory: Holding;
+  readonly #memory: BudgetReservation;
   /** The most unacknowledged messages of one shared subscription. */
   readonly sharedMax: number;
   readonly #windowMax: number;
@@ -63,7 +63,7 @@ export class Outbox {
     connection: MqttConnection,
     context: MqttContext,
     counts: ClientCounts,
-    queued: Holding,
+    queued: BudgetReservation,
     receiveMaximum = 0,
   ) {
     const { asked, unasked, unaskedShared } = mqttLimits.inFlightDefaults;

@@ -1,4 +1,4 @@
-import type { Budget, Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation, MemoryBudget } from '../../core/memory/budget.ts';
 import type { WaitingBudget } from '../../runtime/waiting-budget.ts';
 import type { ClientCounts } from './client-counts.ts';
 import { heapBytes } from './mqtt-limits.ts';
@@ -36,7 +36,7 @@ interface Waiter {
 }
 
 /** The pages that wait for memory in each budget, oldest first. */
-const lines = new WeakMap<Budget, Set<Waiter>>();
+const lines = new WeakMap<MemoryBudget, Set<Waiter>>();
 const wakeMs = 25;
 
 /** Ends as many waits as the free memory allows, so that the clients do not all read at once. */
@@ -62,7 +62,7 @@ function wake(line: Set<Waiter>): void {
 export class OutgoingMemory implements Disposable {
   readonly #budget: WaitingBudget;
   readonly #user: string;
-  readonly #holding: Holding;
+  readonly #holding: BudgetReservation;
   readonly #line: Set<Waiter>;
   readonly #counts: Pick<ClientCounts, 'recordProblem'>;
   #bytes = 0;

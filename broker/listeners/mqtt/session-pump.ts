@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/budget.ts';
 import type { SentMessage } from '../../core/mqtt/inbox.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
 import type { SessionMessage } from '../../router/mqtt/inbox-port.ts';
@@ -27,7 +27,7 @@ export interface PumpedClient {
   readonly subscriptions: {
     match(publication: Publication, position: LogPosition): Sending | undefined;
   };
-  readonly memory: Pick<Holding, 'add' | 'hasRoom'>;
+  readonly memory: Pick<BudgetReservation, 'add' | 'hasRoom'>;
   readonly outgoing?: OutgoingMemory;
   mayRead(topic: string): boolean;
   close(reason: 'unspecifiedError', text: string): void;

@@ -1,6 +1,6 @@
 import { matchesMqttFilter, parseShare } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { coreFilters } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/filter.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
@@ -224,7 +224,7 @@ export class Subscriptions {
           await context.router.sharedSubscriptions.find(actor, filter);
         } else if (!isSystemTopic(filter)) {
           await context.router.mqttTopics.prepare(actor, filter);
-        } else if (!coreFilters(filter)) {
+        } else if (!canonicalFiltersOf(filter)) {
           throw new BrokerError('invalid_filter');
         }
       } catch (error) {

@@ -5,7 +5,7 @@ import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type {
   PublishMessage,
-  Refused,
+  RefusedOutcome,
   SettleAction,
 } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
@@ -336,7 +336,7 @@ export const peerCall = fc.oneof(
   }),
 ) as fc.Arbitrary<PeerCall>;
 
-const refused: fc.Arbitrary<Refused> = record({
+const refused: fc.Arbitrary<RefusedOutcome> = record({
   refused: fc.constantFrom<ErrorCode>('queue_full', 'stale_lease', 'outcome_unknown'),
   detail: maybe(text),
 }).map(({ refused: code, detail }) =>

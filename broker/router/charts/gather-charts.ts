@@ -5,7 +5,7 @@ import type { History } from '../../../proto/http/history.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { timesByStep } from '../../runtime/charts/chart-times.ts';
 import {
   type ChartPart,
@@ -121,7 +121,7 @@ async function askPartitions(
 ) {
   const { ports, runtime, state } = catalog;
   const survey = new LeaderSurvey(catalog);
-  const isShown = isShownTo(state, actor);
+  const isShown = isVisibleTo(state, actor);
   const { hidden } = record
     ? {}
     : hiddenFrom(catalog, actor, (one) => isShown(one) && seesAll(actor, one));

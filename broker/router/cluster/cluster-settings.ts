@@ -2,8 +2,8 @@ import { lackOfNodes } from '../../../proto/copies.ts';
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
-import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { type Actor, requireAllowed } from '../../core/catalog/may.ts';
+import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import type { CatalogService, Kind } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 
@@ -32,7 +32,7 @@ export async function readSettings(
   if (!closed) {
     return settings;
   }
-  const isShown = isShownTo(state, actor);
+  const isShown = isVisibleTo(state, actor);
   const list = (kind: Kind) => {
     const all = catalog.records(kind).sorted();
     const found = all.filter(
@@ -61,7 +61,7 @@ export async function changeSettings(
   patch: ClusterSettingsPatch,
 ) {
   catalog.mustServe();
-  mustBeAllowed(actor, 'manageNodes');
+  requireAllowed(actor, 'manageNodes');
   const { copies, ...settingsDefined } = checkFields(ClusterSettingsPatch, patch);
   if (copies !== undefined) {
     await raiseReplicationFactor(catalog, actor, copies);

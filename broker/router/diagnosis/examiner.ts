@@ -35,14 +35,22 @@ import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { metricOf } from '../../core/diagnosis/group-trouble.ts';
-import { changesAfter, tidyingOf, withinBudget } from '../../core/diagnosis/incident-rules.ts';
+import {
+  cleanupChangesOf,
+  fitToBudget,
+  incidentChangesFor,
+} from '../../core/diagnosis/incident-rules.ts';
 import {
   encodeFindings,
   encodeStats,
   findingsIn,
   mergeFindings,
 } from '../../core/diagnosis/known-findings.ts';
-import { type Inspection, Timetable, type Trouble } from '../../core/diagnosis/timetable.ts';
+import {
+  type IncidentKey,
+  type Inspection,
+  InspectionSchedule,
+} from '../../core/diagnosis/timetable.ts';
 import {
   changeOf,
   type IncidentChange,
@@ -90,7 +98,7 @@ export class Examiner {
   /** The broker's causes at the last survey. */
   brokerTrouble: readonly { readonly cause: string; readonly node: string }[] = [];
   readonly #catalog: CatalogService;
-  readonly #timetable: Timetable;
+  readonly #timetable: InspectionSchedule;
   readonly #running = new Map<Task, Promise<void>>();
   /** The last write to each partition. A leader takes one at a time. */
   readonly #writes = new WeakMap<QueueRunner, Promise<unknown>>();
@@ -99,7 +107,7 @@ export class Examiner {
   constructor(catalog: CatalogService) {
     this.#catalog = catalog;
     this.#completedAt = catalog.runtime.steadyNow;
-    this.#timetable = new Timetable(this.#completedAt);
+    this.#timetable = new InspectionSchedule(this.#completedAt);
   }
 
   /** The time since the last survey that judged every group, or else since the node's start. */
@@ -195,7 +203,7 @@ export class Examiner {
   /** Brings the records up to date with the open trouble, and plans their inspections. */
   async #updateRecords(
     { timeSlicer }: LeaderSurvey,
-    comparable: readonly Trouble[],
+    comparable: readonly IncidentKey[],
   ): Promise<void> {
     const catalog = this.#catalog;
     const updates = ledRunners(catalog).map(async (runner) => {
@@ -210,7 +218,7 @@ export class Examiner {
   }
 
   /** The open record of a trouble, if this node leads its partition. */
-  #stored({ group, kind }: Trouble) {
+  #stored({ group, kind }: IncidentKey) {
     const record = this.#catalog.state.groupById(group);
     const runner = record && runnerOf(this.#catalog, record);
     const incident = runner && openIncident(incidentsOf(runner, group), kind);
@@ -272,7 +280,7 @@ export class Examiner {
       }
 
       const bytesMax = limits.incidentBytesMax / this.#catalog.ports.all.length;
-      const fitting = withinBudget(runner.log.state.incidents.groups, wanted, bytesMax);
+      const fitting = fitToBudget(runner.log.state.incidents.groups, wanted, bytesMax);
       const changes = fitting.slice(0, changesMax);
       const reply = await runner.request({ type: 'recordIncidents', changes });
       return reply.type === 'done' && reply.count > 0;
@@ -289,7 +297,7 @@ const incidentsOf = (runner: QueueRunner, group: number): readonly StoredInciden
 
 function tidyingIn(catalog: CatalogService, { log }: QueueRunner): IncidentChange[] {
   const keeping = keepingOf(catalog);
-  return [...log.state.incidents.groups].flatMap((group) => tidyingOf(group, keeping));
+  return [...log.state.incidents.groups].flatMap((group) => cleanupChangesOf(group, keeping));
 }
 
 /** The differences between the open trouble of a partition and its records. */
@@ -298,7 +306,7 @@ function changesOf({ state }: CatalogService, runner: QueueRunner): IncidentChan
   const { groups, incidents } = runner.log.state;
   const troubled = [...open.groups.keys()].flatMap((id) => groups.get(id) ?? []);
   return [...new Set([...incidents.groups, ...troubled])].flatMap((group) =>
-    changesAfter(group, open.get(group.id), state.featureLevel),
+    incidentChangesFor(group, open.get(group.id), state.featureLevel),
   );
 }
 

@@ -11,9 +11,9 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { compareFailures } from '../../core/diagnosis/compare-failures.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
-import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
+import { mergeWorkerReports } from '../../core/diagnosis/merge-workers.ts';
 import { findUnhealthyWorkers } from '../../core/diagnosis/sick-workers.ts';
-import { withCauses } from '../../core/diagnosis/with-causes.ts';
+import { withFailureCauses } from '../../core/diagnosis/with-causes.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
@@ -52,7 +52,7 @@ export async function explainFailures(
   // that.
   const severity = record.options.allowFailuresPercent ? 'fine' : 'failure';
   const causes = await survey.timeSlicer.finish(compareFailures(samples));
-  return withCauses(reasons, causes, unhealthy, workers)
+  return withFailureCauses(reasons, causes, unhealthy, workers)
     .map((reason): Reason => ({ ...reason, severity: reason.severity ?? severity }))
     .sort((a, b) => rankOf(a) - rankOf(b));
 }
@@ -66,7 +66,7 @@ export async function askForAttempts(survey: LeaderSurvey, record: GroupRecord) 
   const query = { type: 'workers', group: record.id, share: 1 / own.length } as const;
   const reports = await Promise.all(own.map((port) => askIfDefined(survey, port, query)));
 
-  const workers = mergeWorkers(reports.filter((report) => report !== undefined));
+  const workers = mergeWorkerReports(reports.filter((report) => report !== undefined));
   const unhealthy = await survey.timeSlicer.finish(findUnhealthyWorkers(workers, runtime.now));
   return { workers, unhealthy };
 }

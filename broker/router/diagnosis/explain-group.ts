@@ -19,7 +19,7 @@ import {
 } from '../../core/diagnosis/known-findings.ts';
 import { forgottenStats } from '../../core/diagnosis/recalled-figures.ts';
 import { recalledCulprits, recalledFinding } from '../../core/diagnosis/recalled-findings.ts';
-import { withAttempts, withTarget } from '../../core/diagnosis/with-causes.ts';
+import { withDeadLetterTarget, withWorkerEvidence } from '../../core/diagnosis/with-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
@@ -167,7 +167,12 @@ async function withRecordedCauses(
     if (!attempts || !recorded.has(cause.id)) {
       return cause;
     }
-    const present = withAttempts(cause, stateOf(reason), attempts.unhealthy, attempts.workers);
+    const present = withWorkerEvidence(
+      cause,
+      stateOf(reason),
+      attempts.unhealthy,
+      attempts.workers,
+    );
     const isWorkerForgotten = cause.workers.length > 0 && present.workers === cause.workers;
     return isWorkerForgotten ? cause : present;
   };
@@ -236,7 +241,7 @@ async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
       return id && isListed ? [{ ...uncompared, id, error, count, isEstimate, sentence }] : [];
     });
     const commonest = causes.sort((a, b) => b.count - a.count).slice(0, listedCausesMax);
-    return commonest.map((cause) => withTarget(cause, reason));
+    return commonest.map((cause) => withDeadLetterTarget(cause, reason));
   };
 }
 

@@ -5,8 +5,8 @@ import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareWaits } from '../../core/diagnosis/compare-waits.ts';
-import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
-import type { LastEnd } from '../../core/diagnosis/stuck-workers.ts';
+import { mergeWorkerReports } from '../../core/diagnosis/merge-workers.ts';
+import type { WorkerLastAttempt } from '../../core/diagnosis/stuck-workers.ts';
 import {
   asksForRuns,
   emptyQuestion,
@@ -63,11 +63,14 @@ async function usesPriorities(survey: LeaderSurvey, record: GroupRecord): Promis
 }
 
 /** Asks when each worker last ended a job. A sample of finished jobs could miss that one. */
-async function gatherLastEnds(survey: LeaderSurvey, record: GroupRecord): Promise<LastEnd[]> {
+async function gatherLastEnds(
+  survey: LeaderSurvey,
+  record: GroupRecord,
+): Promise<WorkerLastAttempt[]> {
   const query = { type: 'workers', group: record.id, share: 0 } as const;
   const ports = survey.catalog.ports.ofRecord(record);
   const reports = await Promise.all(ports.map((port) => askIfDefined(survey, port, query)));
-  const { workers } = mergeWorkers(reports.filter((report) => report !== undefined));
+  const { workers } = mergeWorkerReports(reports.filter((report) => report !== undefined));
   return workers.filter(({ acks, failures }) => acks + failures > 0);
 }
 

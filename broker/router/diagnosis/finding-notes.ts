@@ -16,9 +16,9 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { apparentStart, gapMsMax } from '../../core/diagnosis/effect-starts.ts';
 import {
-  culpritWords,
-  failureWords,
-  publicWords,
+  culpritText,
+  failureCauseText,
+  publicCauseText,
   standsAlone,
 } from '../../core/diagnosis/incident-view.ts';
 import { type Findings, findingsIn } from '../../core/diagnosis/known-findings.ts';
@@ -91,7 +91,7 @@ export class GroupAnnotations {
 
   #ofError({ id, kind, title }: BrokerCause): FindingMetadata {
     const failure = this.#failures.find((one) => one.id === id);
-    const summary = failure ? failureWords({ ...failure, error: title }) : title;
+    const summary = failure ? failureCauseText({ ...failure, error: title }) : title;
 
     // An error that has come to a queue which was already failing has its own start.
     const dates = this.#datedErrors.filter((count) => count.id === id);
@@ -121,8 +121,8 @@ export class GroupAnnotations {
     const isExplained = standsAlone(record) && reason.facts.leased === undefined;
     const found = isExplained ? undefined : this.#findingsIn(record);
     const culprit = found && culpritKey(found);
-    const named = found && (culprit || !live) && culpritWords(record, found);
-    return { summary: named || live || publicWords(record), culprit };
+    const named = found && (culprit || !live) && culpritText(record, found);
+    return { summary: named || live || publicCauseText(record), culprit };
   }
 }
 

@@ -18,7 +18,7 @@ import { finishAtOnce } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
@@ -66,7 +66,7 @@ export async function listCauses(
   const { state } = catalog;
   const survey = new LeaderSurvey(catalog, undefined, signal);
   const records = [...state.queues.values(), ...state.subscriptions.values()].filter(
-    isShownTo(state, actor),
+    isVisibleTo(state, actor),
   );
   const [parts, earlier, ofClients] = await Promise.all([
     gatherParts(survey, records),

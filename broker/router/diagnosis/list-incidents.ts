@@ -8,14 +8,22 @@ import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
-import { isExpired, type Keeping, mustBeErased } from '../../core/diagnosis/incident-rules.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
+import {
+  isExpired,
+  mustBeErased,
+  type RetentionContext,
+} from '../../core/diagnosis/incident-rules.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
-import { erased, isListed, type StoredIncident } from '../../core/groups/incident-records.ts';
+import {
+  isListed,
+  type StoredIncident,
+  withoutFindings,
+} from '../../core/groups/incident-records.ts';
 import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 
-export const keepingOf = ({ runtime }: CatalogService): Keeping => ({
+export const keepingOf = ({ runtime }: CatalogService): RetentionContext => ({
   now: runtime.earliest,
   historyMs: runtime.historyLimits.ms,
 });
@@ -35,7 +43,7 @@ export function keptOf(
     .filter(isListed)
     .toReversed()
     .filter(isShown)
-    .map((incident) => (mustBeErased(incident, keeping) ? erased(incident) : incident));
+    .map((incident) => (mustBeErased(incident, keeping) ? withoutFindings(incident) : incident));
 }
 
 /** The records of a group. Empty below their feature level, or if their leader does not respond. */
@@ -82,7 +90,7 @@ export async function listBrokerIncidents(
   const parts = (await Promise.all(asked)).flatMap((response) => response ?? []);
 
   const { state } = catalog;
-  const isShown = isShownTo(state, actor);
+  const isShown = isVisibleTo(state, actor);
   const all = parts.flatMap(({ id, incidents }) => {
     const record = state.groupById(id);
     return record && isShown(record)

@@ -1,19 +1,23 @@
 import { workerName } from '../../../proto/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { hasLeft, mergeWorkers, type Worker } from '../../core/diagnosis/merge-workers.ts';
+import {
+  hasLeft,
+  type MergedWorker,
+  mergeWorkerReports,
+} from '../../core/diagnosis/merge-workers.ts';
 import type { Target } from '../directory.ts';
 import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-types.ts';
 
 /** Reads the counts of a group's workers from the leaders of its partitions. */
-export async function gatherWorkers(target: Target): Promise<readonly Worker[]> {
+export async function gatherWorkers(target: Target): Promise<readonly MergedWorker[]> {
   const reports = await target.askAll((port) =>
     port.query({ type: 'workers', group: target.record.id }),
   );
-  return mergeWorkers(reports).workers;
+  return mergeWorkerReports(reports).workers;
 }
 
 /** Describes each worker. The one with the most failures comes first. */
-export function workerViews(workers: readonly Worker[], now: number): WorkerView[] {
+export function workerViews(workers: readonly MergedWorker[], now: number): WorkerView[] {
   const views = workers.map((worker) => {
     const { consumer, user, process, lastAt } = worker;
     const identity = { name: workerName(worker), consumer, user, process };
@@ -25,9 +29,10 @@ export function workerViews(workers: readonly Worker[], now: number): WorkerView
 /** Adds to each consumer the counts of all workers that have its name. */
 export function withAttempts(
   consumers: readonly ConsumerView[],
-  workers: readonly Worker[],
+  workers: readonly MergedWorker[],
 ): ConsumerView[] {
-  const keyOf = ({ user, consumer }: Pick<Worker, 'user' | 'consumer'>) => `${user}/${consumer}`;
+  const keyOf = ({ user, consumer }: Pick<MergedWorker, 'user' | 'consumer'>) =>
+    `${user}/${consumer}`;
   const byName = Map.groupBy(workers, keyOf);
   return consumers.map((view) => {
     const own = byName.get(keyOf(view));
@@ -39,7 +44,7 @@ export function withAttempts(
   });
 }
 
-function attemptCounts(workers: readonly Worker[]): AttemptCounts {
+function attemptCounts(workers: readonly MergedWorker[]): AttemptCounts {
   const acks = sumOf(workers, (worker) => worker.acks);
   const failures = sumOf(workers, (worker) => worker.failures);
   const meanRunMs =

@@ -13,7 +13,7 @@ import {
   refusalsMin,
 } from '../../../proto/diagnosis/client-causes.ts';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
-import type { Claimant } from '../../core/catalog/catalog-record.ts';
+import type { RefusedUser } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
 import type { CatalogService, Kind } from '../directory.ts';
@@ -79,7 +79,7 @@ export class ProgramWatch {
   }
 
   /** Records a refused password or token. It ignores an unknown user. */
-  noteLoginRefused(claimant: Claimant, origin: CallOrigin, wanted?: CallTarget): void {
+  noteLoginRefused(claimant: RefusedUser, origin: CallOrigin, wanted?: CallTarget): void {
     const account = this.#catalog.state.users.find(claimant.user);
     if (account === undefined) {
       return;
@@ -265,7 +265,7 @@ function programText(user: string, { protocol, ip }: CallOrigin): string {
   return `A program of user ${user} (${protocol}${isIP(address) ? ` from ${address}` : ''})`;
 }
 
-function problemText({ id, token, fault }: Claimant): string {
+function problemText({ id, token, fault }: RefusedUser): string {
   if (id === undefined) {
     return `its password ${fault}`;
   }

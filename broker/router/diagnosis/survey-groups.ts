@@ -4,7 +4,7 @@ import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { incidentOf, needsChanges, troubleAfter } from '../../core/diagnosis/group-trouble.ts';
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
-import type { Trouble } from '../../core/diagnosis/timetable.ts';
+import type { IncidentKey } from '../../core/diagnosis/timetable.ts';
 import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
 import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
@@ -38,7 +38,7 @@ export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknow
   survey.waitForSlowLeaders();
 
   // Queues go first, because a subscription may wait for another node.
-  const comparable: Trouble[] = [];
+  const comparable: IncidentKey[] = [];
   for (const kind of ['queue', 'subscription']) {
     const ofKind = suspects.filter((record) => record.kind === kind);
     const byRunner = Map.groupBy(ofKind, (record) => runnerOf(catalog, record));
@@ -101,9 +101,9 @@ async function judgeBatch(
   open: OpenTrouble,
   records: readonly GroupRecord[],
   onError: (error: unknown) => void,
-): Promise<Trouble[]> {
+): Promise<IncidentKey[]> {
   const { ports } = survey.catalog;
-  const comparable: Trouble[] = [];
+  const comparable: IncidentKey[] = [];
   const left = new Set(records);
   try {
     await survey.timeSlicer.giveWay();
@@ -131,7 +131,7 @@ function judge(
   record: GroupRecord,
   parts: readonly GroupPart[],
   now: number,
-): Trouble[] {
+): IncidentKey[] {
   const { ports, runtime } = survey.catalog;
   const { id } = record;
 

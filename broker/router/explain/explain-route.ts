@@ -5,9 +5,9 @@ import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { firstLevel, nameOfAddress, reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
-import { topicToBe } from '../../core/catalog/creation.ts';
+import { existingOrAutoTopic } from '../../core/catalog/creation.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isShownTo } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
@@ -43,13 +43,13 @@ export async function explainRoute(
   await catalog.catchUp();
   const name = firstLevel(address);
   const topic = catalog.state.topics.get(name);
-  const thing = topicToBe(catalog.state, name, actor);
+  const thing = existingOrAutoTopic(catalog.state, name, actor);
   if (!may(actor, 'see', thing)) {
     throw new BrokerError('forbidden', {
       detail: `You have no permission on the topic ${name}, so you cannot publish.`,
     });
   }
-  const isShown = isShownTo(catalog.state, actor);
+  const isShown = isVisibleTo(catalog.state, actor);
   const matched = matchSubscriptions(catalog, address, thing.options.private);
   const subscriptions = matched.filter(({ record }) => isShown(record));
   const unseen = matched.filter(({ record, explanation }) => explanation.gets && !isShown(record));

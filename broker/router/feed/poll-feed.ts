@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
-import { mustReadPart, privateNamesOf, toMqttFilter } from '../../core/catalog/readers.ts';
-import { allowed, isAllowed } from '../../core/catalog/resource-access.ts';
+import { type Actor, may, type Resource } from '../../core/catalog/may.ts';
+import { privateNamesOf, requireReadableParts, toMqttFilter } from '../../core/catalog/readers.ts';
+import { authorized, isAllowed } from '../../core/catalog/resource-access.ts';
 import {
   evenPrivate,
   formatLevels,
@@ -52,21 +52,21 @@ function mustWatch(catalog: CatalogService, actor: Actor, { kind, name }: FeedNa
   if (kind !== 'filter') {
     const record = catalog.records(kind).get(name);
     if (record !== undefined) {
-      allowed(catalog.state, actor, 'watch', record);
+      authorized(catalog.state, actor, 'watch', record);
     }
     return false;
   }
   const levels = name.split('/');
   const topic = topicOfFilter(levels);
   const thing = topic === undefined ? undefined : topicNamed(catalog, topic);
-  const isGranted = mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some(
+  const isGranted = requireReadableParts(actor, 'watch', thing, toMqttFilter(levels)).some(
     (part) => part.isGranted,
   );
   return !thing && (isGranted || privateNamesOf(catalog.state, actor, 'watch').length > 0);
 }
 
 /** The topic of this name. A missing one counts as public. */
-function topicNamed({ state }: CatalogService, name: string): Thing {
+function topicNamed({ state }: CatalogService, name: string): Resource {
   return state.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: false } };
 }
 

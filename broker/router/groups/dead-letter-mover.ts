@@ -10,11 +10,11 @@ import { Entry, type IMovedLetter } from '../../../proto/log/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { deadTargetOf } from '../../core/catalog/dead-to-rights.ts';
-import { originOf } from '../../core/dedup/moved-jobs.ts';
+import { jobOriginOf } from '../../core/dedup/moved-jobs.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { Exception } from '../../core/groups/exception-set.ts';
+import type { StateRow } from '../../core/groups/exception-set.ts';
 import { moveKeyPrefix, mustMoveAgain, needsDeadTo } from '../../core/groups/moved-letters.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import type { CopiedLetter } from '../../core/partition/partition-input.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
@@ -104,7 +104,7 @@ async function sweep(
   let refused: string | undefined;
   // A letter can be acked late until its copy begins. `copyLetter` begins none while the option is
   // stopped.
-  const mayCopy = (letter: Exception) =>
+  const mayCopy = (letter: StateRow) =>
     letter.at < begun && (stopReasonOf(catalog, group) || machine!.beginCopy(group, letter));
   const sendInOrder = async (ofOneKey: readonly BrowsedRow[]) => {
     for (const row of ofOneKey) {
@@ -154,7 +154,7 @@ async function copyLetter(
   catalog: CatalogService,
   partition: number,
   group: number,
-  row: BrowsedRow & Exception,
+  row: BrowsedRow & StateRow,
 ) {
   const record = catalog.state.groupById(group);
   const target = record
@@ -202,7 +202,11 @@ async function copyLetter(
     copy.origin = sqsIdOf(letter);
   }
   if (catalog.runtime.featureLevel.current >= jobOriginsFeatureLevel) {
-    copy.job = originOf(record!, { message: entry.message!, offset, sentAt: letter.publishedAt });
+    copy.job = jobOriginOf(record!, {
+      message: entry.message!,
+      offset,
+      sentAt: letter.publishedAt,
+    });
   }
   const sent = await sendCopy(catalog, { offset, queue: target.name, copy });
   if (typeof sent === 'string') {
@@ -260,7 +264,7 @@ async function moveAgain(
   const { machine, partition, log } = runner;
   const { storage, events } = catalog.runtime;
   const { movesAgain } = machine!.activity;
-  const from = Math.max(movesAgain.from, firstKept(log));
+  const from = Math.max(movesAgain.from, historyStartOf(log));
   const history = readNonMessages(
     { partition, storage, timeSlicer: new TimeSlicer() },
     from,

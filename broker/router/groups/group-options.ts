@@ -16,7 +16,11 @@ import {
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type GroupKind, type GroupRecord, groupOf } from '../../core/catalog/catalog-record.ts';
+import {
+  type GroupKind,
+  type GroupRecord,
+  groupRecordOf,
+} from '../../core/catalog/catalog-record.ts';
 import { deadTargetOf } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import {
@@ -165,7 +169,7 @@ export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' 
   };
   // The caller has checked the token's expiry. The owner may get the permissions later, as in a
   // definitions file.
-  const problem = deadTargetOf(catalog.state, groupOf({ ...checked, options }, 0, 0), 0);
+  const problem = deadTargetOf(catalog.state, groupRecordOf({ ...checked, options }, 0, 0), 0);
   if (problem === 'cycle') {
     throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
   }

@@ -1,7 +1,7 @@
 import type { RedriveResult, RetryRequest } from '../../../proto/http/messages.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import type { TakenBack } from '../../core/partition/partition-input.ts';
+import type { TakeBackOutcome } from '../../core/partition/partition-input.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { ListPage, ListRequest, SearchedPage } from '../lists/list-types.ts';
 import type {
@@ -62,7 +62,12 @@ export interface GroupCalls {
    * Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that
    * attempt.
    */
-  takeBack(actor: Actor, name: string, id: string, attempt: number | undefined): Promise<TakenBack>;
+  takeBack(
+    actor: Actor,
+    name: string,
+    id: string,
+    attempt: number | undefined,
+  ): Promise<TakeBackOutcome>;
   deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
   /** Makes dead letters ready again: all of them if `ids` is undefined. */
   redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<RedriveResult>;

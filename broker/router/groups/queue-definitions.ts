@@ -6,7 +6,7 @@ import {
   sqsIgnoresMaxAttempts,
 } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isShownTo } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import type { CatalogService } from '../directory.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
 import { pageOfNames } from '../lists/page-of-names.ts';
@@ -84,7 +84,7 @@ export class QueueDefinitions {
     const both = [state.queues.get(name), state.subscriptions.get(name)].filter(
       (one) => one !== undefined,
     );
-    const [first, second] = both.filter(isShownTo(state, actor));
+    const [first, second] = both.filter(isVisibleTo(state, actor));
     if (
       first === undefined ||
       second === undefined ||
@@ -107,7 +107,7 @@ export class QueueDefinitions {
     const catalog = this.#catalog;
     catalog.mustServe();
     await catalog.catchUp();
-    const isShown = isShownTo(catalog.state, actor);
+    const isShown = isVisibleTo(catalog.state, actor);
     const isWanted = (group: GroupRecord) =>
       query.deadTo
         ? group.options.deadTo === query.deadTo && !this.#isStopped(group) && isShown(group)

@@ -19,9 +19,9 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {
-  definedAnew,
   type GroupKind,
   type GroupRecord,
+  versionBumpEntry,
 } from '../../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
@@ -30,11 +30,11 @@ import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import type {
-  Refused,
+  RefusedOutcome,
   SettleAction,
   SettleItem,
   SettleOutcome,
-  TakenBack,
+  TakeBackOutcome,
 } from '../../core/partition/partition-input.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { sleep } from '../../runtime/time/clock.ts';
@@ -213,7 +213,7 @@ export class RoutedGroups implements GroupCalls {
     name: string,
     id: string,
     attempt: number | undefined,
-  ): Promise<TakenBack> {
+  ): Promise<TakeBackOutcome> {
     return this.#use(actor, 'redrive', name, async (target) => {
       await this.#catalog.runtime.featureLevel.ensure(takeBackFeatureLevel);
       const { port, offset } = await this.#positionOf(target, id);
@@ -495,7 +495,7 @@ const plainAck: SettleAction = { kind: 'ack' };
 
 /** Says why a nack has held nothing, for a leader that is too old to know holds. */
 function withHoldResult(
-  outcome: Exclude<SettleOutcome, Refused>,
+  outcome: Exclude<SettleOutcome, RefusedOutcome>,
   action: SettleAction,
   { record }: Target,
 ): SettleResult {
@@ -524,7 +524,11 @@ function actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]):
   return actions;
 }
 
-function refusalOf({ refused, detail, ...reason }: Extract<SettleOutcome, Refused>): SettleResult {
+function refusalOf({
+  refused,
+  detail,
+  ...reason
+}: Extract<SettleOutcome, RefusedOutcome>): SettleResult {
   return { ...refusal(refused, detail), ...reason };
 }
 
@@ -569,6 +573,6 @@ export function optionsUpdate(
   });
   // Labels change name by name, so two changes at once must not overwrite each other.
   return patch?.labels
-    ? definedAnew({ ...group, options: checked.options })
+    ? versionBumpEntry({ ...group, options: checked.options })
     : redefinition(group, checked.options);
 }

@@ -15,7 +15,7 @@ import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../../core/catalog/may.ts';
-import { allowed } from '../../core/catalog/resource-access.ts';
+import { authorized } from '../../core/catalog/resource-access.ts';
 import { decodePostponeRule, hasConditions } from '../../core/groups/postpone-rule.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
@@ -184,7 +184,7 @@ export class RoutedMatches {
     work: (target: Target) => Promise<T>,
   ): Promise<T> {
     return this.#catalog.use(actor, action, this.#kind, name, async (target) => {
-      allowed(this.#catalog.state, actor, 'browse', target.record);
+      authorized(this.#catalog.state, actor, 'browse', target.record);
       await this.#catalog.runtime.featureLevel.ensure(matchesFeatureLevel);
       return work(target);
     });

@@ -5,9 +5,9 @@ import type {
   SubscriptionStart as LoggedStart,
   SubscriptionRecord,
 } from '../../core/catalog/catalog-record.ts';
-import { fillOf } from '../../core/catalog/definition-changes.ts';
+import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isShownTo, mustReadAll, privateTopicOf } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo, privateTopicOf, requireReadAll } from '../../core/catalog/resource-access.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../directory.ts';
@@ -79,7 +79,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     const detail = `Its filter is ${existing.filter}; filter and start never change.`;
     throw new BrokerError(
       'subscription_exists',
-      isShownTo(catalog.state, actor)(existing) ? { detail } : {},
+      isVisibleTo(catalog.state, actor)(existing) ? { detail } : {},
     );
   }
 
@@ -219,7 +219,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     const name = topicOfFilter(filter.split('/'));
     const topic = state.topics.get(name ?? '');
     if (name === undefined || topic !== undefined) {
-      mustReadAll(actor, topic, filter);
+      requireReadAll(actor, topic, filter);
     } else {
       throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
     }
@@ -242,10 +242,10 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
 function seekPosition(
   start: LoggedStart | undefined,
   { partition }: PartitionPort,
-): ReturnType<typeof fillOf> {
+): ReturnType<typeof backfillStartOf> {
   return start === undefined
     ? { from: Number.MAX_SAFE_INTEGER, time: 0 }
-    : fillOf(start, partition);
+    : backfillStartOf(start, partition);
 }
 
 /**

@@ -7,12 +7,16 @@ import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import { type GroupRecord, groupOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
+import {
+  type GroupRecord,
+  groupRecordOf,
+  type TopicRecord,
+} from '../../core/catalog/catalog-record.ts';
 import { isDeadToOutdated } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { allowed } from '../../core/catalog/resource-access.ts';
-import { orderOf, replacesToken } from '../../core/catalog/standing-orders.ts';
-import { maySetWebhook, webhookStop } from '../../core/catalog/webhook-rights.ts';
+import { authorized } from '../../core/catalog/resource-access.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/standing-orders.ts';
+import { maySetWebhook, webhookStopReason } from '../../core/catalog/webhook-rights.ts';
 import { concurrencyOf, type Webhook } from '../../core/groups/group-options.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { AddressGuard } from '../../webhook-security/address-guard.ts';
@@ -134,8 +138,8 @@ export function seenBy<R extends GroupRecord | TopicRecord>(
   const maySet = maySetWebhook(catalog, actor, record);
   const options = { ...record.options, webhook: maySet ? webhook : hidden };
   const tokenOutdated =
-    maySet && replacesToken(catalog, actor, orderOf(catalog, record, 'webhook'));
-  const webhookStopped = webhookStop(catalog, record, runtime.now);
+    maySet && replacesToken(catalog, actor, delegationOf(catalog, record, 'webhook'));
+  const webhookStopped = webhookStopReason(catalog, record, runtime.now);
   return { ...record, options, webhookStopped, tokenOutdated, deadToOutdated };
 }
 
@@ -175,12 +179,12 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   if (webhook === undefined) {
     return defined;
   }
-  const record = { ...groupOf(defined, 0, 0), ...defined };
+  const record = { ...groupRecordOf(defined, 0, 0), ...defined };
   const isNewUrl = webhook.url !== before?.url;
   // Headers can choose the account that gets the messages, so they need the same permissions as the
   // URL.
   if (isNewUrl || patch.webhookHeaders) {
-    allowed(state, actor, 'receive', record);
+    authorized(state, actor, 'receive', record);
   }
   if (isNewUrl && webhookGuard.refuses(new URL(webhook.url))) {
     throw new BrokerError('forbidden_address');
@@ -192,7 +196,7 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   }
   // New headers alone do not restart a stopped webhook: somebody must check its URL first.
   const takesOver =
-    patch.webhook || (patch.webhookHeaders && !webhookStop(state, record, runtime.now));
+    patch.webhook || (patch.webhookHeaders && !webhookStopReason(state, record, runtime.now));
   const setsUrl = isNewUrl || (takesOver && maySetWebhook(state, actor, record));
   if (!setsUrl || state.featureLevel < teamsFeatureLevel) {
     return defined;

@@ -3,7 +3,7 @@
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { topicOfFilter } from '../../core/routing/filter.ts';
 import type { CatalogService, Kind, RecordOf } from '../directory.ts';
 import type { TopicView } from './view-types.ts';
@@ -13,7 +13,7 @@ export function hiddenRecords<K extends Kind>(
   catalog: CatalogService,
   actor: Actor,
   kind: K,
-  isShown = isShownTo(catalog.state, actor),
+  isShown = isVisibleTo(catalog.state, actor),
 ): RecordOf<K>[] {
   if (actor.admin && !actor.scope) {
     return [];

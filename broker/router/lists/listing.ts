@@ -10,7 +10,7 @@ import {
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { rankAround } from '../../runtime/lists/rank-queues.ts';
 import type {
   GroupPart,
@@ -113,7 +113,7 @@ export class Listing<K extends Kind> {
     if (problem !== undefined) {
       throw new BrokerError('invalid_search', { detail: problem });
     }
-    const isShown = isShownTo(catalog.state, actor);
+    const isShown = isVisibleTo(catalog.state, actor);
     this.#catalog = catalog;
     this.#actor = actor;
     this.#kind = kind;

@@ -6,7 +6,7 @@ import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { mayTakeName } from '../../core/catalog/creation.ts';
+import { mayUseName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
@@ -125,7 +125,7 @@ export class Overview implements OverviewCalls {
       if (action === 'share' && name) {
         return may(actor, 'manageGrants') || mayShare(catalog.state, actor, name);
       }
-      if (action === 'create' && name && !mayTakeName(catalog.state, actor, name)) {
+      if (action === 'create' && name && !mayUseName(catalog.state, actor, name)) {
         return false;
       }
       if (action === 'create' && name && !record) {

@@ -4,7 +4,7 @@ import {
   type PartitionContentsQuery,
 } from '../../../proto/http/partition-contents.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isShownTo } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import type { CatalogService } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
 
@@ -33,7 +33,7 @@ export function partitionContents(
     ]),
   );
   const max = wanted === undefined ? namesMax.ofAll : namesMax.ofOne;
-  const isShown = isShownTo(state, actor);
+  const isShown = isVisibleTo(state, actor);
   for (const kind of ['queues', 'topics'] as const) {
     for (const record of state[kind].sorted()) {
       const name = isShown(record) ? record.name : undefined;

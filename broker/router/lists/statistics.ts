@@ -2,7 +2,7 @@ import { fullQuotaText } from '../../../proto/diagnosis/words.ts';
 import { fillerText } from '../../../proto/quotas.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isShownTo } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
@@ -61,7 +61,7 @@ async function chosenQueues(
     const named = names
       .map((name) => catalog.state.queues.get(name))
       .filter((record) => record !== undefined);
-    return named.filter(isShownTo(catalog.state, actor));
+    return named.filter(isVisibleTo(catalog.state, actor));
   }
   return (await new Listing(catalog, actor, 'queue', { sort: 'held', limit }).page()).items;
 }
@@ -112,7 +112,7 @@ export function fullQuotasFor({ state, fullQuotas }: CatalogService, actor: Acto
     (user) => user === actor.user || may(actor, 'manageUsers'),
   );
   return users.slice(0, fullQuotasMax).map((user) => {
-    const { filler } = fullQuotas.describe(user, isShownTo(state, actor))!;
+    const { filler } = fullQuotas.describe(user, isVisibleTo(state, actor))!;
     return { user, sentence: fullQuotaText(user, fillerText(filler)) };
   });
 }
@@ -124,7 +124,7 @@ export function fullQuotasFor({ state, fullQuotas }: CatalogService, actor: Acto
 export function hiddenFrom(
   catalog: CatalogService,
   actor: Actor,
-  isShown = isShownTo(catalog.state, actor),
+  isShown = isVisibleTo(catalog.state, actor),
 ) {
   const { ports } = catalog;
   const hidden = new Map(

@@ -14,9 +14,9 @@ import {
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { recalledChanges } from '../../core/diagnosis/recalled-figures.ts';
-import { type Work, whatChanged } from '../../core/diagnosis/what-changed.ts';
+import { detectChanges, type PartitionWork } from '../../core/diagnosis/what-changed.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { meanRunMsOf } from '../../runtime/lists/partition-counts.ts';
@@ -112,10 +112,13 @@ export function diagnosedHealth(
   return { ...health, featureLevel: catalog.state.featureLevel };
 }
 
-function changesOf(work: readonly Work[], { counts, symptoms: { held } }: Health): Symptoms {
+function changesOf(
+  work: readonly PartitionWork[],
+  { counts, symptoms: { held } }: Health,
+): Symptoms {
   return {
-    changes: counts.ready > 0 ? whatChanged(work) : undefined,
-    changesSinceHeld: held && whatChanged(work, held.since),
+    changes: counts.ready > 0 ? detectChanges(work) : undefined,
+    changesSinceHeld: held && detectChanges(work, held.since),
   };
 }
 
@@ -132,7 +135,7 @@ function fullQuotaOf(
   if (fullQuotas.users.size === 0) {
     return undefined;
   }
-  const isShown = isShownTo(state, actor);
+  const isShown = isVisibleTo(state, actor);
   const topic = state.topics.get(firstLevel(record.filter));
   const own = fullQuotas.describe(payerOf(record), isShown);
   if (own && record.maker) {

@@ -12,7 +12,7 @@ import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { asUncorrected, copyKeyPrefix, originOf } from '../../core/dedup/moved-jobs.ts';
+import { asUncorrected, copyKeyPrefix, jobOriginOf } from '../../core/dedup/moved-jobs.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
@@ -130,7 +130,7 @@ function copyOf(move: Move, target: QueueRecord, { offset, bytes }: ReadRow): IM
   const copy = toEntry(outgoing, { stream: target.id, address: '', isPrivate: false }, actor.user);
   copy.tokenHash = actor.token ? hashText(actor.token.id) : null;
 
-  const job = originOf(source, { message: entry.message!, offset, sentAt: publishedAt });
+  const job = jobOriginOf(source, { message: entry.message!, offset, sentAt: publishedAt });
   copy.job = job?.queue === target.name ? asReturning(move, target, job) : job;
 
   if (needsKey(target)) {

@@ -9,7 +9,7 @@ import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { allowed } from '../../core/catalog/resource-access.ts';
+import { authorized } from '../../core/catalog/resource-access.ts';
 import { notUnique } from '../../core/partition/cancelling.ts';
 import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
 import type { CatalogService } from '../directory.ts';
@@ -92,12 +92,12 @@ export class JobsByPrefix {
     const { state } = this.#catalog;
     const mayDelete = may(actor, 'deleteMessage', queue) && may(actor, 'browse', queue);
     if (!mayDelete && queue.options.sendersCancel) {
-      allowed(state, actor, 'send', queue);
+      authorized(state, actor, 'send', queue);
       return 'sender';
     }
 
-    allowed(state, actor, 'deleteMessage', queue);
-    allowed(state, actor, 'browse', queue);
+    authorized(state, actor, 'deleteMessage', queue);
+    authorized(state, actor, 'browse', queue);
     return 'manager';
   }
 

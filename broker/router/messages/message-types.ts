@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { HoldScope } from '../../../proto/holds.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { DeliveryOptions } from '../../../proto/options.ts';
-import type { Refused, SettleOutcome } from '../../core/partition/partition-input.ts';
+import type { RefusedOutcome, SettleOutcome } from '../../core/partition/partition-input.ts';
 import type {
   BrowseState,
   DeliveryProgress,
@@ -208,7 +208,7 @@ export interface SettleRequest {
 }
 
 export type SettleResult =
-  | Exclude<SettleOutcome, Refused>
+  | Exclude<SettleOutcome, RefusedOutcome>
   | (Refusal & { readonly cancelled?: boolean; readonly acked?: true });
 
 export interface BrowseMessages {

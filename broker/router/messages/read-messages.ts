@@ -8,7 +8,7 @@ import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isMoveKey } from '../../core/groups/moved-letters.ts';
@@ -406,7 +406,7 @@ export async function messageStatus(
       'This id is from another broker, or its message was lost in a restore or a recovery.';
     throw new BrokerError('message_not_found', { detail });
   }
-  const isShown = isShownTo(catalog.state, actor);
+  const isShown = isVisibleTo(catalog.state, actor);
   const isSeen = ({ kind, name }: (typeof groups)[number]) => {
     const record = catalog.records(kind).get(name);
     return record === undefined || isShown(record);

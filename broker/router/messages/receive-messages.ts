@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Grant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import { memoryFor } from '../../core/dispatch/waiter-rooms.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Requests } from '../../runtime/partition/partition-runner.ts';
@@ -14,7 +14,7 @@ import type { ReceiveRequest } from './message-types.ts';
 
 export interface Granted {
   readonly partition: number;
-  readonly grant: Grant;
+  readonly grant: LeaseGrant;
 }
 
 interface Consumer extends ReceiveRequest {
@@ -407,7 +407,7 @@ async function receiveIn(
   return grants.map((grant) => ({ partition: port.partition, grant }));
 }
 
-function bytesOfGrants(grants: readonly Grant[]): number {
+function bytesOfGrants(grants: readonly LeaseGrant[]): number {
   let bytes = 0;
   for (const { lease } of grants) {
     bytes += lease.size;

@@ -7,9 +7,9 @@ import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-
 import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { may, whyRefused } from '../../core/catalog/may.ts';
+import { explainRefusal, may } from '../../core/catalog/may.ts';
 import type {
-  Producer,
+  ProducerIdentity,
   PublishMessage,
   PublishOutcome,
 } from '../../core/partition/partition-input.ts';
@@ -27,7 +27,7 @@ import { limitReplacing } from './own-messages.ts';
  */
 interface PartitionBatch {
   readonly port: PartitionPort;
-  readonly producer: Producer | undefined;
+  readonly producer: ProducerIdentity | undefined;
   readonly messages: PublishMessage[];
   readonly indexes: number[];
   /** Whether a message may replace only a job of its own user. */
@@ -48,7 +48,7 @@ interface Send {
   readonly actor: Actor;
   readonly messages: readonly MessageToSend[];
   readonly identity: SendIdentity;
-  readonly producer: Producer | undefined;
+  readonly producer: ProducerIdentity | undefined;
   readonly results: SendResult[];
 }
 
@@ -162,7 +162,7 @@ function whyForbidden(
   const address = topic && addressOf(topic);
   return record === undefined || may(actor, 'send', record, address)
     ? undefined
-    : whyRefused(actor, 'send', record, address);
+    : explainRefusal(actor, 'send', record, address);
 }
 
 export const addressOf = ({ name, path }: { name: string; path: string }) =>
@@ -338,7 +338,7 @@ function withPermissions(
  * Whether a message without a valid destination must still go to a partition, so that the
  * producer's sequence numbers there have no gap.
  */
-function usesUpSequence({ topic }: MessageToSend, producer: Producer | undefined): boolean {
+function usesUpSequence({ topic }: MessageToSend, producer: ProducerIdentity | undefined): boolean {
   // A topic message with an Idempotency-Key does not: its partition is unknown until the topic
   // exists.
   return producer !== undefined && !(producer.oneShot && topic !== undefined);
@@ -351,7 +351,7 @@ function usesUpSequence({ topic }: MessageToSend, producer: Producer | undefined
 function publishReplacing(
   { catalog, actor }: Send,
   batch: PartitionBatch,
-  producer: Producer | undefined,
+  producer: ProducerIdentity | undefined,
 ) {
   return limitReplacing(catalog, actor, batch.port, batch.messages).then(
     (messages) => batch.port.request({ type: 'publish', messages, producer }),
@@ -372,7 +372,7 @@ function batchFor(
   batches: Map<string | number, PartitionBatch>,
   port: PartitionPort,
   { topic }: MessageToSend,
-  producer: Producer | undefined,
+  producer: ProducerIdentity | undefined,
 ): PartitionBatch {
   // With an Idempotency-Key each topic is numbered separately, under its name. So a topic that is
   // created or deleted between two tries does not shift other numbers, and a recreated topic gets
@@ -447,7 +447,7 @@ export function producerOf(
   { user }: Actor,
   messages: readonly MessageToSend[],
   { producerId, idempotencyKey }: SendIdentity,
-): Producer | undefined {
+): ProducerIdentity | undefined {
   if (producerId !== undefined) {
     return { id: producerId, oneShot: false, fingerprint: 0 };
   }

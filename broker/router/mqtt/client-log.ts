@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
-import { type ClientRecord, clientName, clientOf } from '../../core/mqtt/client-record.ts';
+import { type ClientRecord, clientName, clientRecordOf } from '../../core/mqtt/client-record.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
@@ -77,7 +77,7 @@ export class ClientLog {
     const before = known
       ? sessionBytes(this.catalog, { ...known, filters: [], partitions: [] })
       : 0;
-    const growth = sessionBytes(this.catalog, clientOf({ connection }, 0)) - before;
+    const growth = sessionBytes(this.catalog, clientRecordOf({ connection }, 0)) - before;
     using _growth = this.runtime.memory.definitions.hold(connection.user!, Math.max(0, growth));
     await this.append({ clientAttached: connection });
     const previous = this.catalog.clients.get(name);

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/budget.ts';
 import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
 import {
   type ClientRecord,
@@ -277,7 +277,7 @@ export class ClientSession {
    */
   #admission(
     removed: readonly string[],
-    growth: Holding,
+    growth: BudgetReservation,
     onRefused?: OnRefused,
   ): (added: SessionFilter) => boolean {
     const { catalog } = this.#host.log;

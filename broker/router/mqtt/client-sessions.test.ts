@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { qos0Rules } from '../../core/mqtt/inboxes.ts';
-import { coreFilters } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/filter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, ben, lineOf, passUntil, publish, withLimits } from '../test/mqtt-calls.ts';
 import type { ClientSession } from './client-session.ts';
@@ -15,7 +15,7 @@ const filterOf = (filter: string) => ({
   qos: 1,
   flags: 0,
   subscriptionId: 0,
-  routes: coreFilters(filter)!,
+  routes: canonicalFiltersOf(filter)!,
 });
 const codeOf = (work: Promise<unknown>) =>
   work.then(

@@ -9,17 +9,17 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may, publicTopics, type Thing } from '../../core/catalog/may.ts';
+import { type Actor, may, publicTopics, type Resource } from '../../core/catalog/may.ts';
 import {
-  mustReadPart,
   type ReadablePart,
   readableParts,
-  routesOf,
+  readerRoutesOf,
+  requireReadableParts,
 } from '../../core/catalog/readers.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
-import { coreFilters, isAddress, withPrivatePrefix } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf, isAddress, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
 import type { CatalogService } from '../directory.ts';
 import { contentProblem } from '../input-checks.ts';
@@ -190,7 +190,7 @@ export class MqttTopics {
 
   /** Throws `forbidden` unless the actor may read at least a part of the filter. */
   mustRead(actor: Actor, filter: string): void {
-    mustReadPart(actor, 'browse', this.#topicOf(filter), filter);
+    requireReadableParts(actor, 'browse', this.#topicOf(filter), filter);
   }
 
   /**
@@ -206,7 +206,7 @@ export class MqttTopics {
    * `limit_reached`.
    */
   async prepare(actor: Actor, filter: string, use: TopicPurpose = 'browse'): Promise<void> {
-    if (coreFilters(filter) === undefined) {
+    if (canonicalFiltersOf(filter) === undefined) {
       throw new BrokerError('invalid_filter');
     }
     const topic = topicOfMqttFilter(filter);
@@ -229,7 +229,7 @@ export class MqttTopics {
    * filter.
    */
   routesOf(actor: Actor, filter: string): string[] {
-    return routesOf(
+    return readerRoutesOf(
       this.#catalog.state,
       actor,
       this.#topicOf(filter),
@@ -244,7 +244,7 @@ export class MqttTopics {
   }
 
   /** The topic that a filter reads. Undefined if the filter begins with a wildcard. */
-  #topicOf(filter: string): Thing | undefined {
+  #topicOf(filter: string): Resource | undefined {
     const name = topicOfMqttFilter(filter);
     return name === undefined ? undefined : this.#automatic.thingOf(name);
   }

@@ -11,7 +11,7 @@ import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';
+import { type Actor, may, requireAllowed } from '../../core/catalog/may.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
@@ -398,7 +398,7 @@ export class RoutedClients implements ClientCalls {
    */
   #mustManage(actor: Actor, user: string | undefined): void {
     this.#catalog.mustServe();
-    mustBeAllowed(actor, user === actor.user ? 'manageOwnClients' : 'manageClients');
+    requireAllowed(actor, user === actor.user ? 'manageOwnClients' : 'manageClients');
   }
 
   #nameOf(actor: Actor, typedUser: string, client: string): string {

@@ -3,7 +3,7 @@ import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/
 import { groupOptions } from '../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { definedAnew, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
+import { type SubscriptionRecord, versionBumpEntry } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { readableRoutes, storedFilterOf, widenedRoutes } from '../../core/catalog/share-routes.ts';
@@ -262,7 +262,7 @@ export class ShareGroups {
       return;
     }
     const catalog = this.#catalog;
-    await catalog.append({ groupDefined: { ...definedAnew(record).groupDefined, ...change } });
+    await catalog.append({ groupDefined: { ...versionBumpEntry(record).groupDefined, ...change } });
     await catalog.propagate(catalog.state.subscriptions.get(record.name) ?? record);
   }
 

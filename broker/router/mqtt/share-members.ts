@@ -7,7 +7,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
 import { storedFilterOf } from '../../core/catalog/share-routes.ts';
 import { shareOwner } from '../../core/groups/group-definition.ts';
-import { coreFilters, topicOfFilter } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf, topicOfFilter } from '../../core/routing/filter.ts';
 
 /**
  * Acts for the owner of the subscriptions behind `$share` filters, so that clients need permissions
@@ -52,7 +52,7 @@ export function namesakeOf(
 ): SubscriptionRecord | undefined {
   const { group, filter } = parseShare(share)!;
   const record = subscriptions.get(group);
-  return record?.filter === coreFilters(filter)?.[0] ? record : undefined;
+  return record?.filter === canonicalFiltersOf(filter)?.[0] ? record : undefined;
 }
 
 /**

@@ -42,7 +42,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { coversRoute, privateRoutesOf } from '../../core/catalog/share-routes.ts';
 import { parseLease } from '../../core/dispatch/lease-token.ts';
-import { coreFilters, withPrivatePrefix } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/filter.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import type { CatalogService } from '../directory.ts';
 import { leaseKeyOf } from '../groups/routed-groups.ts';
@@ -99,7 +99,10 @@ export class SharedSubscriptions {
   ): Promise<SharedSubscription> {
     const catalog = this.#catalog;
     const { group, filter } = parseShare(share)!;
-    if (coreFilters(filter) === undefined || Buffer.byteLength(group) > limits.addressBytesMax) {
+    if (
+      canonicalFiltersOf(filter) === undefined ||
+      Buffer.byteLength(group) > limits.addressBytesMax
+    ) {
       throw new BrokerError('invalid_filter');
     }
 

@@ -1,10 +1,10 @@
 // Decides whether a token may take over an MQTT session of its user.
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
-import { covers, patternLevels } from '../../core/catalog/address-grants.ts';
+import { patternCovers, patternLevels } from '../../core/catalog/address-grants.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { type Actor, hasPermission, may } from '../../core/catalog/may.ts';
 import { toMqttFilter } from '../../core/catalog/readers.ts';
-import { coreFilters, evenPrivate } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf, evenPrivate } from '../../core/routing/filter.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 
 export type TopicPermissions = Pick<MqttTopics, 'mayPublish' | 'coversFilter'>;
@@ -41,7 +41,7 @@ export function mayTakeOver(
   const isCovered = ({ filter: text, routes = [] }: Holdings['filters'][number]) => {
     const { group = '', filter = text } = parseShare(text) ?? {};
     const named = catalog.subscriptions.get(group);
-    if (named !== undefined && named.filter === coreFilters(filter)?.[0]) {
+    if (named !== undefined && named.filter === canonicalFiltersOf(filter)?.[0]) {
       return may(claimant, 'receive', { ...named, kind: 'queue' });
     }
     // A filter may be wider than the permissions of its client. Its routes say what the session
@@ -67,5 +67,7 @@ function isInScope(topics: TopicPermissions, claimant: Actor, filter: string): b
   if (pattern === null) {
     return topics.coversFilter(claimant, filter);
   }
-  return hasPermission(claimant.scope!, 'browse') && covers(pattern, claimant, filter.split('/'));
+  return (
+    hasPermission(claimant.scope!, 'browse') && patternCovers(pattern, claimant, filter.split('/'))
+  );
 }

@@ -3,7 +3,7 @@ import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record
 import { quotaRefusal } from '../../core/catalog/quotas.ts';
 import { withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import type { ClientRecord } from '../../core/mqtt/client-record.ts';
-import type { Refused } from '../../core/partition/partition-input.ts';
+import type { RefusedOutcome } from '../../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 
 /**
@@ -130,7 +130,7 @@ export class FullQuotas {
   /**
    * The refusal of a message at a full quota. Every sender reads it, so it names nothing private.
    */
-  refusal(user: string): Refused {
+  refusal(user: string): RefusedOutcome {
     const { state } = this.#runtime.catalog.log;
     const { max, filler } = this.describe(
       user,

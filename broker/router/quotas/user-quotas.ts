@@ -4,10 +4,10 @@ import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { payerOf, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
+import { type Actor, requireAllowed } from '../../core/catalog/may.ts';
 import { quotaRefusal, type UserSummary, userView } from '../../core/catalog/quotas.ts';
 import type { Payer } from '../../core/partition/over-quota.ts';
-import type { Refused } from '../../core/partition/partition-input.ts';
+import type { RefusedOutcome } from '../../core/partition/partition-input.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { StoredPart } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
@@ -90,7 +90,7 @@ export class UserQuotas {
     this.#catalog.mustServe();
     await this.#catalog.catchUp().catch(ignoreRefusal);
     const user = this.#catalog.state.users.find(name === 'me' ? actor.user : name);
-    mustBeAllowed(actor, user?.name === actor.user ? 'seeOwnQuotas' : 'manageUsers');
+    requireAllowed(actor, user?.name === actor.user ? 'seeOwnQuotas' : 'manageUsers');
     if (user === undefined) {
       throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
     }
@@ -167,7 +167,7 @@ export class UserQuotas {
       }
     }
     catalog.fullQuotas.update(largestUses);
-    const full = new Map<Payer, Refused>();
+    const full = new Map<Payer, RefusedOutcome>();
     for (const user of largestUses.keys()) {
       full.set(user, catalog.fullQuotas.refusal(user));
       for (const { payer } of partsByUser.get(user)!) {

@@ -2,10 +2,10 @@ import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { mustTakeName } from '../../core/catalog/creation.ts';
+import { requireMayUseName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { mayCreate } from '../../core/catalog/resource-access.ts';
-import { orderOf, replacesToken } from '../../core/catalog/standing-orders.ts';
+import { requireMayCreate } from '../../core/catalog/resource-access.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/standing-orders.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import {
   messageOfRun,
@@ -14,10 +14,10 @@ import {
 } from '../../core/schedules/schedule-record.ts';
 import {
   destinationOf,
+  explainScheduleRefusal,
   mayUseSchedule,
-  queueOf,
+  queueOfSchedule,
   type ScheduleAction,
-  whyScheduleRefused,
 } from '../../core/schedules/schedule-rights.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
@@ -56,13 +56,13 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const blank = scheduleOf({ name, queue, owner: actor.user, createdAt: now });
     const changed = changedSchedule(blank, schedule, now, catalog.state.schedules.get(name));
     // A schedule stays after its token has ended, so the permission to publish is not enough.
-    mayCreate(actor, queue);
+    requireMayCreate(actor, queue);
     const queueId = catalog.find(actor, 'send', 'queue', queue).id;
     const scheduleDefined = { ...changed, ...ties(catalog, queueId, actor.token?.id) };
     if (catalog.state.schedules.get(name)) {
       throw new BrokerError('schedule_exists');
     }
-    mustTakeName(catalog.state, actor, name);
+    requireMayUseName(catalog.state, actor, name);
     if (catalog.state.schedules.size >= limits.schedulesMax) {
       const detail = `The cluster has ${limits.schedulesMax} schedules (schedulesMax).`;
       throw new BrokerError('limit_reached', { detail });
@@ -151,7 +151,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     await this.#catchUp();
     const record = this.#find(actor, 'pause', name);
     const queue = catalog.find(actor, 'send', 'queue', record.queue);
-    if (queueOf(catalog.state, record) === undefined) {
+    if (queueOfSchedule(catalog.state, record) === undefined) {
       const detail =
         'The queue of this schedule was deleted. Resume the schedule to use the new queue of that name.';
       throw new BrokerError('queue_not_found', { detail });
@@ -179,7 +179,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
   #tiesAfter(actor: Actor, before: ScheduleRecord, isPause: boolean, resumes: boolean) {
     const catalog = this.#catalog;
     const { state } = catalog;
-    let queue = queueOf(state, before);
+    let queue = queueOfSchedule(state, before);
     if (resumes) {
       queue ??= catalog.find(actor, 'send', 'queue', before.queue);
     }
@@ -200,7 +200,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
       throw new BrokerError('schedule_not_found');
     }
     if (!mayUseSchedule(state, actor, action, record)) {
-      throw new BrokerError('forbidden', { detail: whyScheduleRefused(state, actor, record) });
+      throw new BrokerError('forbidden', { detail: explainScheduleRefusal(state, actor, record) });
     }
     return record;
   }
@@ -237,7 +237,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
         this.#portOf(record).partition,
       );
       const may = (action: ScheduleAction) => mayUseSchedule(state, actor, action, record);
-      const isReplaced = replacesToken(state, actor, orderOf(state, record, 'schedule'));
+      const isReplaced = replacesToken(state, actor, delegationOf(state, record, 'schedule'));
       const outdated = isReplaced && may('alter') && { tokenOutdated: true };
       return { ...view, ...(stopped && { stopped }), ...outdated, ...(!may('browse') && hidden) };
     });

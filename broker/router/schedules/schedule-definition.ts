@@ -6,8 +6,8 @@ import { runHeaders } from '../../../proto/schedule-options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {
   isSameTiming,
+  type Recurrence,
   type ScheduleRecord,
-  type Timing,
 } from '../../core/schedules/schedule-record.ts';
 import { ambiguityOf, firstCronTime } from '../../runtime/schedules/cron-times.ts';
 import { checkFields, contentProblem, invalidField } from '../input-checks.ts';
@@ -53,7 +53,7 @@ export function changedSchedule(
 
 const contradiction = (detail: string) => new BrokerError('invalid_options', { detail });
 
-function timingOf(before: Timing, { cron, timezone, everyMs }: SchedulePatch): Timing {
+function timingOf(before: Recurrence, { cron, timezone, everyMs }: SchedulePatch): Recurrence {
   if (cron !== undefined && everyMs !== undefined) {
     throw contradiction('Give cron or an interval, not both.');
   }
@@ -74,7 +74,7 @@ function timingOf(before: Timing, { cron, timezone, everyMs }: SchedulePatch): T
   };
 }
 
-const firstTime = ({ cron, timezone, everyMs }: Timing, now: number): number =>
+const firstTime = ({ cron, timezone, everyMs }: Recurrence, now: number): number =>
   everyMs > 0 ? now + everyMs : firstCronTime(cron, timezone, now);
 
 /** Validates the message of a schedule, and returns its stored form. */

@@ -6,7 +6,7 @@ import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { mustReadPart, readableParts, toMqttFilter } from '../../core/catalog/readers.ts';
+import { readableParts, requireReadableParts, toMqttFilter } from '../../core/catalog/readers.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
@@ -108,7 +108,7 @@ export class AddressTree {
     }
     const topic = this.#catalog.find(actor, 'see', 'topic', firstLevel(under));
     if (!may(actor, 'browse', topic)) {
-      mustReadPart(actor, 'browse', topic, whole(topic));
+      requireReadableParts(actor, 'browse', topic, whole(topic));
     }
     return [topic];
   }

@@ -5,8 +5,8 @@ import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/op
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { topicToBe } from '../../core/catalog/creation.ts';
-import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
+import { existingOrAutoTopic } from '../../core/catalog/creation.ts';
+import { type Actor, may, type Resource } from '../../core/catalog/may.ts';
 import type { CatalogService } from '../directory.ts';
 
 const options = withDefaults(topicOptions, {
@@ -34,8 +34,8 @@ export class AutomaticTopics {
    * The topic of this name, on which permissions are checked. A missing topic counts as `publisher`
    * would create it.
    */
-  thingOf(name: string, publisher?: Actor): Thing {
-    return topicToBe(this.#catalog.state, name, publisher);
+  thingOf(name: string, publisher?: Actor): Resource {
+    return existingOrAutoTopic(this.#catalog.state, name, publisher);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { Holding } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/budget.ts';
 import type { Sighting, TopicSpan } from '../../runtime/topics/address-queries.ts';
 import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
@@ -58,7 +58,7 @@ export class AddressIndex {
   readonly parts: readonly PartitionIndexer[];
   /** Whether an address was left out for lack of memory. */
   isFull = false;
-  readonly memory: Holding;
+  readonly memory: BudgetReservation;
   readonly #byKey = new Map<string, IndexedAddress>();
   #all: IndexedAddress[] = [];
   #sorted: IndexedAddress[] | undefined;

@@ -11,7 +11,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadablePart } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
-import { coreFilters } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
@@ -397,7 +397,7 @@ export class LiveReader {
   #scansOf(actor: Actor, { filter, isGranted }: ReadablePart): RetainedScan[] {
     const catalog = this.#catalog;
     const name = topicOfMqttFilter(filter);
-    const filters = coreFilters(filter);
+    const filters = canonicalFiltersOf(filter);
     if (filters === undefined) {
       return [];
     }

@@ -4,7 +4,11 @@ import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
-import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
+import type {
+  ProducerIdentity,
+  PublishOutcome,
+  RefusedOutcome,
+} from '../../core/partition/partition-input.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { CatalogService } from '../directory.ts';
 import type { SendResult } from '../messages/message-types.ts';
@@ -59,7 +63,7 @@ const storedQos0 = 1;
 const lineOf = ({ message }: QueuedMessage) =>
   `${message.stream} ${message.publishedBy}/${message.client}`;
 
-const newProducer = (): Producer => ({
+const newProducer = (): ProducerIdentity => ({
   id: randomBytes(12).toString('base64url'),
   oneShot: false,
   fingerprint: 0,
@@ -281,7 +285,7 @@ export class PublishQueue {
   #refuseSome(
     batch: readonly QueuedMessage[],
     matches: (queued: QueuedMessage) => boolean,
-    refused: Refused,
+    refused: RefusedOutcome,
   ): void {
     refuseAll([...batch.filter(matches), ...this.#batches.remove(matches)], refused);
   }
@@ -298,7 +302,7 @@ function forget(queued: QueuedMessage): void {
   queued.message = placeholder;
 }
 
-function refuseAll(messages: readonly QueuedMessage[], { refused, detail }: Refused): true {
+function refuseAll(messages: readonly QueuedMessage[], { refused, detail }: RefusedOutcome): true {
   for (const queued of messages) {
     finish(queued, refusal(refused, detail));
   }

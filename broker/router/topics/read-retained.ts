@@ -3,7 +3,7 @@ import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/may.ts';
-import { mustReadPart, narrowedFilter, toMqttFilter } from '../../core/catalog/readers.ts';
+import { narrowedFilter, requireReadableParts, toMqttFilter } from '../../core/catalog/readers.ts';
 import {
   formatLevels,
   type Levels,
@@ -124,7 +124,7 @@ function selectionOf(catalog: CatalogService, actor: Actor, levels: Levels) {
     const topic = catalog.find(actor, 'see', 'topic', name);
     return { topics: new Map([[name, topic]]), ...narrowedFilter(actor, topic, levels) };
   }
-  const isGranted = mustReadPart(actor, 'browse', undefined, toMqttFilter(levels)).some(
+  const isGranted = requireReadableParts(actor, 'browse', undefined, toMqttFilter(levels)).some(
     (part) => part.isGranted,
   );
   const topics = wildcardTopics(catalog, actor, isGranted).filter((topic) =>

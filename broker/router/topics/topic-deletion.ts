@@ -8,7 +8,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { isAllowed, isShownTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
+import { isAllowed, isVisibleTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
 import { type CatalogService, isInternalUser } from '../directory.ts';
 import { groupViews } from '../lists/views.ts';
 import { ignoreRefusal } from './retry.ts';
@@ -31,7 +31,7 @@ export async function previewDeletion(
   const topic = catalog.find(actor, 'delete', 'topic', name);
   const readers = state.subscriptions.withKey(name);
   const protectors = protectorsOf(state, topic);
-  const shown = readers.filter(isShownTo(state, actor));
+  const shown = readers.filter(isVisibleTo(state, actor));
   const refusal = refusalOfOption(state, actor, topic, protectors);
   const summary = {
     subscriptions: readers.length,
@@ -139,7 +139,7 @@ function mustBeDeletable(
     return;
   }
 
-  const shown = protectors.find(isShownTo(state, actor));
+  const shown = protectors.find(isVisibleTo(state, actor));
   const reason = shown
     ? `The subscription ${shown.name} reads it.`
     : 'A subscription that you may not see reads it.';

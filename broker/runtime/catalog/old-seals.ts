@@ -1,5 +1,5 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { definedAnew } from '../../core/catalog/catalog-record.ts';
+import { versionBumpEntry } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
@@ -61,6 +61,6 @@ export class OldSeals {
     this.#ending.add(id);
     const done = () => this.#ending.delete(id);
     // A failed append is retried at a later tick.
-    this.#appendToCatalog(definedAnew(record)).then(done, done);
+    this.#appendToCatalog(versionBumpEntry(record)).then(done, done);
   }
 }

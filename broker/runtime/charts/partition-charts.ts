@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { DataPartitionState } from '../../core/groups/group-fold.ts';
-import { failedTries } from '../../core/partition/activity.ts';
+import { failedAttemptsOf } from '../../core/partition/activity.ts';
 import { liveAmountReplacedBy } from '../../core/partition/limited-groups.ts';
 import {
   addFailure,
@@ -216,7 +216,7 @@ export class ChartedPartitionState extends DataPartitionState {
   ): void {
     const { total, byId } = this.charts;
     const done = entry.settled?.outcome === Outcome.ACKED ? (entry.settled.count ?? 0) : 0;
-    const failures = failedTries(entry.returned?.messages ?? entry.settled?.dead);
+    const failures = failedAttemptsOf(entry.returned?.messages ?? entry.settled?.dead);
     if (marker || accepted || growth || done || failures.length > 0) {
       const series = this.#series(id);
       series.in += accepted;

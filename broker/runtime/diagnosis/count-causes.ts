@@ -4,7 +4,7 @@ import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/erro
 import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { Exception } from '../../core/groups/exception-set.ts';
+import type { StateRow } from '../../core/groups/exception-set.ts';
 import type { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
@@ -32,7 +32,7 @@ export class CauseTally {
   readonly state: FailedState;
   /** The number of all messages in the state. */
   readonly total: number;
-  readonly chosen: readonly Exception[];
+  readonly chosen: readonly StateRow[];
   /** The chosen messages whose errors were read, or were found to be gone. */
   readonly failed: FailedMessage[] = [];
   readonly #causes = new Map<string, { error: string; count: number; lastAt: number }>();

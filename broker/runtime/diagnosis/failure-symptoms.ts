@@ -6,7 +6,7 @@ import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import type { Tries } from '../../../proto/diagnosis/tries.ts';
 import { limits } from '../../../proto/limits.ts';
-import { FailureShare } from '../../core/diagnosis/failure-share.ts';
+import { FailureRatio } from '../../core/diagnosis/failure-share.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { openIncident } from '../../core/groups/incident-records.ts';
 import { hasReadyRetry } from '../../core/groups/postponed-messages.ts';
@@ -63,7 +63,7 @@ export function failureSymptoms(source: QuerySource, group: DeliveryGroup): Symp
   const meters = leader?.activity.meters.get(group.id);
   const failed = meters?.failed?.rate(now) ?? 0;
   const acked = meters?.out.rate(now) ?? 0;
-  const share = meters?.share ?? new FailureShare(meters?.out.total ?? 0, acked, now);
+  const share = meters?.share ?? new FailureRatio(meters?.out.total ?? 0, acked, now);
   const sampled = (group.retrying.count > 0 && errorsCache.get(group)?.errors) || [];
   const lateAcks = leader?.attempts.lateAcksOf(group.id, now);
 

@@ -7,7 +7,7 @@ import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { needsDeadTo } from '../../core/groups/moved-letters.ts';
 import { isScheduled } from '../../core/groups/postponed-messages.ts';
-import type { Meters } from '../../core/partition/activity.ts';
+import type { TrafficMeters } from '../../core/partition/activity.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { endWaitsOf } from '../messages/message-ends.ts';
 import type { QuerySource } from '../queries/query-source.ts';
@@ -180,7 +180,7 @@ function awaitedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup
   return offset === undefined ? {} : { awaited: { message: formatMessageId(partition, offset) } };
 }
 
-function lastUses(meters: Meters | undefined): Symptoms {
+function lastUses(meters: TrafficMeters | undefined): Symptoms {
   const sent = meters?.in.lastAt;
   const acked = meters?.out.lastAt;
   return {

@@ -4,7 +4,7 @@
 import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { maxLeasedOf } from '../../core/dispatch/delivery-limits.ts';
-import { endOf, wholeGroup } from '../../core/dispatch/holds.ts';
+import { holdEndOf, wholeGroup } from '../../core/dispatch/holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { postponedAt } from '../../core/groups/postponed-messages.ts';
 import type { LimitReport } from '../../core/partition/limit-report.ts';
@@ -129,13 +129,13 @@ function presentHold({ leader }: QuerySource, group: DeliveryGroup) {
     return undefined;
   }
 
-  const holds = [...byKey.values()].sort((a, b) => endOf(b) - endOf(a));
+  const holds = [...byKey.values()].sort((a, b) => holdEndOf(b) - holdEndOf(a));
   const shown = byKey.get(wholeGroup) ?? holds[0]!;
   const [offset] = shown.nacked;
   const keys = shown.key !== wholeGroup && { keys: holds.length };
   return {
     since: shown.since,
-    until: endOf(shown),
+    until: holdEndOf(shown),
     worker: shown.worker,
     offset: offset!,
     ...keys,

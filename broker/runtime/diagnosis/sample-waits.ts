@@ -6,7 +6,7 @@ import {
   earlierFrom,
   finishedRuns,
   mergeSets,
-  type Run,
+  type SampledRun,
   type SampledSet,
   setLengthMax,
   spreadOver,
@@ -185,7 +185,7 @@ class WaitSets {
     return this.#withTraits(chooseFinished(runs, question, this.#lengthMax), 2);
   }
 
-  async #withTraits(runs: readonly (Run & { readonly offset: number })[], sets: number) {
+  async #withTraits(runs: readonly (SampledRun & { readonly offset: number })[], sets: number) {
     const offsets = runs.map(({ offset }) => offset);
     const read = await this.#sampler(sets).readFairly(offsets, () => true);
     return runs.flatMap(({ offset, worker, ...run }) => {

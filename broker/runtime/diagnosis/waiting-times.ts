@@ -2,8 +2,12 @@
 // for findings.
 
 import { type Contact, isSilent, type Waiting } from '../../../proto/diagnosis/lateness.ts';
-import { contactOf, type Observed, waitingOf } from '../../core/diagnosis/waiting.ts';
-import type { Work } from '../../core/diagnosis/what-changed.ts';
+import {
+  type ObservedGroup,
+  waitSignalsOf,
+  workerContactOf,
+} from '../../core/diagnosis/waiting.ts';
+import type { PartitionWork } from '../../core/diagnosis/what-changed.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, stagedCount } from '../../core/groups/postponed-messages.ts';
 import { waitingInOrder } from '../messages/find-offsets.ts';
@@ -142,7 +146,7 @@ function firstPublishedBy(leader: Leader, group: DeliveryGroup): number {
   return oldestAt ?? (leader.activity.meters.get(group.id)?.in.lastAt || leader.activity.since);
 }
 
-function observe(leader: Leader, id: number, now: number): Observed {
+function observe(leader: Leader, id: number, now: number): ObservedGroup {
   const { timekeeping, activity } = leader;
   return {
     state: timekeeping.stateOf(id),
@@ -167,17 +171,17 @@ export function timingSymptoms(
   const hasContact = observed.timings !== undefined || leader.isInUse(group.id);
   return {
     ...(since !== undefined && {
-      waiting: waitingOf(observed, since, sentAt, !group.index?.order.live),
+      waiting: waitSignalsOf(observed, since, sentAt, !group.index?.order.live),
     }),
-    ...(hasContact && { contact: contactOf(observed) }),
+    ...(hasContact && { contact: workerContactOf(observed) }),
   };
 }
 
 /** Whether the holders of a group's leases have neither polled nor settled for long. */
 export const areHoldersSilent = (leader: Leader, id: number, now: number): boolean =>
-  isSilent(contactOf(observe(leader, id, now)), now);
+  isSilent(workerContactOf(observe(leader, id, now)), now);
 
 /** A group's work over time, if this leader keeps it. */
-export function workOf({ leader, now }: QuerySource, id: number): Work | undefined {
+export function workOf({ leader, now }: QuerySource, id: number): PartitionWork | undefined {
   return leader?.timekeeping.of(id)?.log?.work(leader.timekeeping.stateOf(id), now);
 }

@@ -1,4 +1,4 @@
-import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
 import type { EventLog } from './event-log.ts';
 
 const checkIntervalMs = 2_000;
@@ -36,7 +36,7 @@ export class ActivityWatch {
 
   /** `calmMs` is the time since the node or its store last stalled. */
   tick(
-    runners: readonly { readonly machine: QueuePartition | undefined }[],
+    runners: readonly { readonly machine: PartitionLeader | undefined }[],
     steadyNow: number,
     date: number,
     calmMs = Number.POSITIVE_INFINITY,
@@ -81,7 +81,7 @@ export class ActivityWatch {
     }
   }
 
-  #collect({ activity, log }: QueuePartition, now: number): void {
+  #collect({ activity, log }: PartitionLeader, now: number): void {
     for (const [id, count] of activity.newDeadLetters) {
       const group = log.state.groups.get(id);
       if (group === undefined) {

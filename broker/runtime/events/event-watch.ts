@@ -2,8 +2,8 @@ import { eventText } from '../../../proto/event-table.ts';
 import { type Filler, fillerText } from '../../../proto/quotas.ts';
 import type { ControllerSeat, RegisteredNodes } from '../../cluster/coordinator.ts';
 import {
+  type InSyncMember,
   isMember,
-  type Member,
   type PartitionRecord,
   type VersionedRecord,
 } from '../../core/replica/partition-record.ts';
@@ -323,7 +323,7 @@ class PlacementWatch {
   /** Reports when a node with lagging replicas is up and catching up, and when it has caught up. */
   #checkReplicas(
     records: readonly PartitionRecord[],
-    member: Member,
+    member: InSyncMember,
     isUp: boolean,
     now: number,
   ): void {

@@ -1,4 +1,4 @@
-import type { Budget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/budget.ts';
 import type { FeedBuffer, FeedEntry } from './feed-buffer.ts';
 
 /**
@@ -7,12 +7,12 @@ import type { FeedBuffer, FeedEntry } from './feed-buffer.ts';
  * does not depend on the number of feeds or users.
  */
 export class BufferedMessages {
-  readonly #budget: Budget;
+  readonly #budget: MemoryBudget;
   readonly #arrivals = new Map<string, Arrivals>();
   /** The users who have messages, by the `sizeClassOf` their bytes. */
   readonly #usersBySize = Array.from({ length: 33 }, () => new Set<string>());
 
-  constructor(budget: Budget) {
+  constructor(budget: MemoryBudget) {
     this.#budget = budget;
   }
 

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { Budget } from '../../core/memory/budget.ts';
+import { MemoryBudget } from '../../core/memory/budget.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import type { FeedBuffer, FeedSubject } from './feed-buffer.ts';
 import { FeedHub } from './feed-hub.ts';
@@ -17,8 +17,8 @@ const filter = (text: string): FeedSubject => ({
 function rig() {
   const clock = new TestClock();
   const notified: string[] = [];
-  const budget = new Budget('feeds', limits.feedsBytesMax);
-  const openFeeds = new Budget('openFeeds', 4 * 1024 * 1024);
+  const budget = new MemoryBudget('feeds', limits.feedsBytesMax);
+  const openFeeds = new MemoryBudget('openFeeds', 4 * 1024 * 1024);
   const hub = new FeedHub(clock, { openFeeds, feeds: budget }, ({ what, on }) =>
     notified.push(`${on ? 'watch' : 'leave'} ${what}`),
   );

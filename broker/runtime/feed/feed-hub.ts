@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
-import type { Budget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/budget.ts';
 import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts';
 import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
@@ -27,13 +27,13 @@ export class FeedHub {
   readonly #byGroup = new Map<number, FeedBuffer>();
   readonly #byFilter = new Map<string, FeedBuffer>();
   readonly #filters = new FilterTrie<FeedBuffer>();
-  readonly #budget: Budget;
+  readonly #budget: MemoryBudget;
   readonly #messages: BufferedMessages;
   #sweepAt = 0;
 
   constructor(
     clock: Pick<Clock, 'steady'>,
-    memory: { readonly openFeeds: Budget; readonly feeds: Budget },
+    memory: { readonly openFeeds: MemoryBudget; readonly feeds: MemoryBudget },
     notifyPartitions: (input: InputOf<'watch'>) => void,
   ) {
     this.#clock = clock;

@@ -6,7 +6,7 @@ const replicas = ['n1', 'n2', 'n3'];
 const idle = { all: [], data: [], totals: [], closed: { delivered: 7, redelivered: 2 } };
 const leader = (isServing: boolean, inSync: string[]) => ({
   isServing,
-  leading: { view: { record: { replicas, inSync } }, catchUps: { progress: [] } },
+  leading: { view: { record: { replicas, inSync } }, catchUpTracker: { progress: [] } },
 });
 
 test('a partition that is missing a replica is counted by its leader, even if that leader cannot serve yet', () => {

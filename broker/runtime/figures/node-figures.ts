@@ -35,9 +35,9 @@ export function partitionStats(hosted: HostedPartitions, replicationFactor: numb
      * cannot serve yet.
      */
     underReplicated: leaders.filter(
-      ({ view: { record }, catchUps }) =>
+      ({ view: { record }, catchUpTracker }) =>
         record.inSync.length < plannedReplicas(record, replicationFactor) ||
-        catchUps.progress.some(isStalled),
+        catchUpTracker.progress.some(isStalled),
     ).length,
     messages,
     /** The size of the in-memory state of all replicas on this node. */

@@ -3,10 +3,10 @@ import { sumOf } from '../../../proto/sum.ts';
 import { nameMatcher } from '../../../proto/text/name-matcher.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { isShownTo } from '../../core/catalog/resource-access.ts';
+import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
-import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
 import { consumerNames, meanRunMsOf } from '../lists/partition-counts.ts';
 import { isBefore, Nearest } from '../lists/rank-queues.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
@@ -172,9 +172,9 @@ interface Load {
 const anyone: Actor = { user: '', admin: false };
 
 /** Returns a test of whether the metrics may name a group to this caller. */
-export function isNamedFor(catalog: Parameters<typeof isShownTo>[0], caller = anyone) {
-  const isOpen = isShownTo(catalog, anyone);
-  const isShown = isShownTo(catalog, caller);
+export function isNamedFor(catalog: Parameters<typeof isVisibleTo>[0], caller = anyone) {
+  const isOpen = isVisibleTo(catalog, anyone);
+  const isShown = isVisibleTo(catalog, caller);
   return (record: GroupRecord) => isOpen(record) || isShown(record);
 }
 
@@ -218,7 +218,7 @@ async function chooseGroups(
   const subscriptions = new Map<number, Load>();
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
   const hiddenConsumers = new Set<string>();
-  const count = (machine: QueuePartition, group: DeliveryGroup) => {
+  const count = (machine: PartitionLeader, group: DeliveryGroup) => {
     const record = catalog.groupById(group.id);
     if (record === undefined) {
       return;

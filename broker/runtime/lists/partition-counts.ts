@@ -4,7 +4,7 @@ import { isOpen } from '../../core/groups/incident-records.ts';
 import { encodePostponeRule, type PostponeRule } from '../../core/groups/postpone-rule.ts';
 import {
   earlierCount,
-  type Leased,
+  type LeasedOffsets,
   postponedCount,
   readyCount,
   scheduledCount,
@@ -95,8 +95,8 @@ function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): Gro
     consumers: consumerNames(leader, id, now),
     filling: fillFrom !== undefined,
     seeking: seek !== undefined,
-    ...(meters?.ackTimes &&
-      now - meters.out.lastAt < ackTimesKeptMs && { ackTimes: meters.ackTimes.weights }),
+    ...(meters?.ackLatencyHistogram &&
+      now - meters.out.lastAt < ackTimesKeptMs && { ackTimes: meters.ackLatencyHistogram.weights }),
     ...(meanRunMs !== undefined && { meanRunMs }),
   };
 }
@@ -143,7 +143,7 @@ export function meanRunMsOf(parts: readonly GroupPart[]): number | undefined {
   return means.length === 0 ? undefined : Math.round(sumOf(means) / means.length);
 }
 
-function countsOf(group: DeliveryGroup, leases: Leased | undefined): GroupCounts {
+function countsOf(group: DeliveryGroup, leases: LeasedOffsets | undefined): GroupCounts {
   return {
     accepted: group.accepted,
     ready: readyCount(group, leases),

@@ -13,7 +13,7 @@ import type {
 import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
+import type { ControllerDecision, NodeReport } from '../../core/controller/controller-view.ts';
 import { missingNodes, wantedReplicaCount } from '../../core/controller/counted-nodes.ts';
 import {
   type PartitionRecord,
@@ -612,7 +612,7 @@ export class Membership {
   /** Starts the driver that acts as the controller whenever this node is chosen. */
   #startController(cluster: ClusterRecord): void {
     const { clock, cluster: options, hosted } = this.#options;
-    const handOver = ({ partition, handsOver, proposal }: Decision, propose: Propose) => {
+    const handOver = ({ partition, handsOver, proposal }: ControllerDecision, propose: Propose) => {
       void this.calls.handOver(handsOver!, partition, proposal, propose);
     };
     const settings = options?.controller;

@@ -1,6 +1,6 @@
 import type { RegisteredNodes } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { chooseLeader } from '../../core/controller/elect-leader.ts';
+import { proposeChosenLeader } from '../../core/controller/elect-leader.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 
@@ -64,7 +64,7 @@ async function tryToMove(
   if (leader === node) {
     return 'done';
   }
-  const proposal = chooseLeader(versioned, node, live, change.nonce());
+  const proposal = proposeChosenLeader(versioned, node, live, change.nonce());
   if (proposal === undefined) {
     throw new BrokerError('not_in_sync');
   }

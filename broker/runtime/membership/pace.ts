@@ -1,11 +1,11 @@
-import { StarvationWatch } from '../../core/node-health/starvation-watch.ts';
+import { CpuStarvationDetector } from '../../core/node-health/starvation-watch.ts';
 import {
   needsFreshTimes,
   type SlowStore,
-  SlowStoreWatch,
+  SlowStoreDetector,
   type StoreLatency,
-  type Sync,
   slowestOf,
+  type TimedSync,
 } from '../../core/replica/store-pace.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
@@ -44,10 +44,10 @@ export class SpeedMonitor {
    * link changes nothing.
    */
   slowNodes: ReadonlySet<string> = new Set();
-  readonly cpu = new StarvationWatch(tickMs);
+  readonly cpu = new CpuStarvationDetector(tickMs);
   #slowest: ReadonlySet<string> = new Set();
   readonly #tools: SpeedMonitorDependencies;
-  readonly #watch = new SlowStoreWatch();
+  readonly #watch = new SlowStoreDetector();
 
   constructor(tools: SpeedMonitorDependencies) {
     this.#tools = tools;
@@ -122,7 +122,7 @@ export class SpeedMonitor {
   }
 
   /** A typical write to this node's store, without the time that it may have waited for the CPU. */
-  get #typicalSync(): Sync | undefined {
+  get #typicalSync(): TimedSync | undefined {
     const sync = this.#tools.syncs.typical;
     if (sync === undefined || !this.cpu.isStarved) {
       return sync;

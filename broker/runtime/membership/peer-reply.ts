@@ -1,9 +1,9 @@
 import { encodeEach } from '../../../proto/log/encode-entries.ts';
 import { Message } from '../../../proto/log/log-messages.ts';
-import type { Grant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 
-interface EncodedGrant extends Omit<Grant, 'message'> {
+interface EncodedGrant extends Omit<LeaseGrant, 'message'> {
   /** The message, encoded as in the log. */
   readonly message: Uint8Array;
 }

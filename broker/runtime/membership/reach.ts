@@ -3,13 +3,13 @@ import { listWords } from '../../../proto/text/list-words.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { zoneMatesOf, zonesOf } from '../../core/controller/zones.ts';
-import { CutOffWatch, cutOffMs } from '../../core/reach/cut-off-watch.ts';
-import { LinkWatch } from '../../core/reach/link-watch.ts';
+import { cutOffMs, IsolationDetector } from '../../core/reach/cut-off-watch.ts';
+import { LinkMonitor } from '../../core/reach/link-watch.ts';
 import {
-  bridgeTo,
+  type ConnectivityView,
   isSeenByPeer,
-  type PeerReach,
-  type Surroundings,
+  type PeerConnectivity,
+  relayPeerTo,
 } from '../../core/reach/surroundings.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
@@ -47,12 +47,12 @@ export type Contact = Pick<Reach, 'isCutOff' | 'mustBeInContact' | 'onCutOff'>;
  */
 export class Reach {
   readonly #tools: ReachTools;
-  readonly #links = new LinkWatch();
-  readonly #watch = new CutOffWatch();
+  readonly #links = new LinkMonitor();
+  readonly #watch = new IsolationDetector();
   readonly #listeners = new Set<() => void>();
   #stage: 'idle' | 'starting' | 'watching' = 'idle';
   /** The peers that were seen at the last `check`. */
-  #peers: Surroundings['peers'] = new Map();
+  #peers: ConnectivityView['peers'] = new Map();
   #askedAt = Number.NEGATIVE_INFINITY;
   /** When the current cut was reported. */
   #cutAt: number | undefined;
@@ -76,7 +76,7 @@ export class Reach {
   }
 
   /** The facts for this node's next heartbeat. */
-  get forHeartbeat(): PeerReach {
+  get forHeartbeat(): PeerConnectivity {
     const overdue = this.#overdue;
     const heard = [...this.#peers.keys()].filter((node) => !overdue.includes(node));
     const uncallable = heard.filter((node) => !this.#peers.get(node)!.isCallable);
@@ -119,7 +119,7 @@ export class Reach {
 
   /** A peer that can call `node`, if this node's own link to it is broken. */
   detourTo(node: string): string | undefined {
-    return this.#links.broken.includes(node) ? bridgeTo(this.#around, node) : undefined;
+    return this.#links.broken.includes(node) ? relayPeerTo(this.#around, node) : undefined;
   }
 
   /**
@@ -172,7 +172,7 @@ export class Reach {
     this.#peers = cluster.network.vitals;
     const around = this.#around;
     this.#links.check(around, now, membership.speed.cpu.timerFactor);
-    hosted.limitShrinking(this.#links.mayShrink);
+    hosted.limitShrinking(this.#links.shrinkScope);
     if (this.#stage === 'idle') {
       return;
     }
@@ -187,7 +187,7 @@ export class Reach {
     this.#reportCut(now);
   }
 
-  get #around(): Surroundings {
+  get #around(): ConnectivityView {
     const { name, membership, hosted } = this.#tools;
     return {
       self: name,

@@ -18,7 +18,7 @@
 import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { PeerResponse } from '../../cluster/peer-network.ts';
-import { mayDelete, type StoredReplica } from '../../core/recovery/may-delete.ts';
+import { mayDeleteReplica, type StoredReplica } from '../../core/recovery/may-delete.ts';
 import type { CommittedLog } from '../../core/replica/divergences.ts';
 import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { EventLog } from '../events/event-log.ts';
@@ -153,7 +153,7 @@ export class RetiredReplicas {
     }
 
     const known = membership.leaders.record(partition)!;
-    const isAllowed = mayDelete({
+    const isAllowed = mayDeleteReplica({
       node,
       partition,
       record: known.record,

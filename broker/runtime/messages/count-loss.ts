@@ -4,9 +4,9 @@ import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import {
-  type DeletingOptions,
   deadKeptMs,
   expiredKeptMs,
+  type RetentionOptions,
   soonMs,
   tighteningOf,
 } from '../../core/groups/deleting-options.ts';
@@ -62,10 +62,10 @@ export async function groupLoss(
 }
 
 /** Counts the messages that would expire soon, or before they are due. */
-function countExpiring(source: QuerySource, group: DeliveryGroup, after: DeletingOptions) {
+function countExpiring(source: QuerySource, group: DeliveryGroup, after: RetentionOptions) {
   const { now } = source;
   return countWaiting(source, group, (offset, { timestamp }) => {
-    const deletedAt = (options: DeletingOptions) => {
+    const deletedAt = (options: RetentionOptions) => {
       const deadline = group.expiries.deadlineOf(offset, timestamp ?? 0, options.ttlMs);
       return Math.max(now, deadline) + expiredKeptMs(options);
     };
@@ -81,7 +81,7 @@ function countExpiring(source: QuerySource, group: DeliveryGroup, after: Deletin
 async function countExcess(
   source: QuerySource,
   group: DeliveryGroup,
-  { maxLength, maxBytes }: DeletingOptions,
+  { maxLength, maxBytes }: RetentionOptions,
 ): Promise<CountRange> {
   const tooMany = maxLength === 0 ? 0 : Math.max(0, group.live - maxLength);
   const byLength = exactly(Math.min(tooMany, group.live - leasedIn(source, group)));
@@ -99,7 +99,7 @@ async function countExcess(
 }
 
 /** Counts the dead letters whose time would be over soon. The entry of a death has its time. */
-function countOldDead(source: QuerySource, { dead }: DeliveryGroup, after: DeletingOptions) {
+function countOldDead(source: QuerySource, { dead }: DeliveryGroup, after: RetentionOptions) {
   const deaths = Array.from(dead.earliest(readMax.rows), (offset) => dead.get(offset)!.at);
   const latest = source.now + soonMs - deadKeptMs(after);
   return countEntries(source, deaths, dead.count, (_, { timestamp }) => (timestamp ?? 0) <= latest);

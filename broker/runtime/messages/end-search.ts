@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import { Entry, type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type { MessageEnd, MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
@@ -66,7 +66,7 @@ export class EndSearch {
   ) {
     const until = source.log.highWatermark;
     let left = wanted;
-    let from = Math.max(firstKept(source.log), Math.min(...wanted.map((one) => one.from)));
+    let from = Math.max(historyStartOf(source.log), Math.min(...wanted.map((one) => one.from)));
     while (from < until && left.length > 0) {
       const block = Math.floor(from / blockEntries);
       const to = Math.min(until, (block + 1) * blockEntries);
@@ -104,7 +104,7 @@ export class EndSearch {
     if (to - from < blockEntries) {
       return;
     }
-    const firstBlock = Math.floor(firstKept(source.log) / blockEntries);
+    const firstBlock = Math.floor(historyStartOf(source.log) / blockEntries);
     for (const block of this.#spans.keys()) {
       if (block < firstBlock) {
         this.#spans.delete(block);

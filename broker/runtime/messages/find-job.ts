@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { HistoryIdSearch } from './history-ids.ts';
@@ -41,7 +41,7 @@ export async function findJob(
   // still be read.
   const isLastKept =
     last?.offset !== undefined &&
-    (last.offset >= firstKept(source.log) || polled?.entry(last.offset));
+    (last.offset >= historyStartOf(source.log) || polled?.entry(last.offset));
   const offset = isLastKept
     ? Math.max(found.offset ?? 0, last.offset!)
     : (found.offset ?? last?.offset);

@@ -1,7 +1,7 @@
 import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
 import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
@@ -26,7 +26,7 @@ export async function finishedMessages(
     const slice = await lastCandidates(
       source,
       query.group,
-      { from: firstKept(source.log), below },
+      { from: historyStartOf(source.log), below },
       count,
     );
     const offsets = slice.offsets;
@@ -111,7 +111,7 @@ async function withEntries(
 
 /** The date from which a partition's history is complete, in ms. 0 if nothing was trimmed yet. */
 export async function historyStart({ log, partition, storage, now }: QuerySource): Promise<number> {
-  const first = firstKept(log);
+  const first = historyStartOf(log);
   if (first === 0) {
     return 0;
   }

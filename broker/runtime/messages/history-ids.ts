@@ -6,7 +6,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import type { Range } from './find-offsets.ts';
@@ -58,7 +58,7 @@ function hashesOf({ leader, log }: QuerySource): BlockHashes {
   if (leader !== undefined) {
     memories.set(leader, hashes);
   }
-  hashes.forgetBelow(firstKept(log));
+  hashes.forgetBelow(historyStartOf(log));
   return hashes;
 }
 
@@ -98,7 +98,7 @@ export class HistoryIdSearch {
     const hash = hashText(this.#dedupId);
     for (let { below } = range; ; ) {
       await source.timeSlicer.giveWay();
-      const first = Math.max(range.from, firstKept(source.log));
+      const first = Math.max(range.from, historyStartOf(source.log));
       if (below <= Math.max(first, groupIn(source, this.#queue).start)) {
         return {};
       }
@@ -121,7 +121,7 @@ export class HistoryIdSearch {
    */
   async #readBlock({ from, below }: Range): Promise<Outcome | undefined> {
     const hashes: number[] = [];
-    const kept = { from: Math.max(from, firstKept(this.#source.log)), below };
+    const kept = { from: Math.max(from, historyStartOf(this.#source.log)), below };
     for await (const { offset, size, id } of idsBackwards(this.#source, this.#queue, kept)) {
       if (id === this.#dedupId) {
         return { offset };

@@ -4,7 +4,7 @@ import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { lastOffsets, type Range } from './find-offsets.ts';
 
@@ -16,7 +16,7 @@ const examinedMax = { read: 4_096, call: 16_384 };
  * each ended.
  */
 export const historyFrom = ({ log }: QuerySource, group: DeliveryGroup): number =>
-  Math.max(firstKept(log), group.start);
+  Math.max(historyStartOf(log), group.start);
 
 /**
  * The offsets in [from, until) with a message of the queue, or of a topic that the subscription may

@@ -1,7 +1,7 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { KeyOrder } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
@@ -27,6 +27,6 @@ export function idHolderOf(
     return { idHeldBy: formatMessageId(partition, holder.offset) };
   }
 
-  const acked = keptIds.find(group.id, dedupId, firstKept(log));
+  const acked = keptIds.find(group.id, dedupId, historyStartOf(log));
   return acked && { idKeptBy: formatMessageId(partition, acked.offset) };
 }

@@ -3,7 +3,7 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import type { EndReport, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { EndSearch, endOfOutcome } from './end-search.ts';
@@ -26,7 +26,7 @@ class LeaderMemory {
     for (const one of asked) {
       if (one.origin && isLive(log, one)) {
         this.awaited.set(one.offset, one);
-      } else if (one.offset >= firstKept(log)) {
+      } else if (one.offset >= historyStartOf(log)) {
         this.awaited.delete(one.offset);
       }
     }
@@ -237,7 +237,7 @@ function endWithoutEntry(
   queue: number | undefined,
   from: number,
 ): EndReport['end'] {
-  if (queue === undefined || from < firstKept(log)) {
+  if (queue === undefined || from < historyStartOf(log)) {
     return 'result_gone';
   }
   return { state: 'dropped', reason: log.state.groups.has(queue) ? 'purged' : 'deleted' };

@@ -5,7 +5,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type DataPartitionState, messageSize } from '../../core/groups/group-fold.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type {
   MessageEvent,
@@ -312,7 +312,7 @@ function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number
     isReplaced: group.ended.outcomeAt(offset) === Outcome.DROPPED_CANCELLED,
     events: [],
     isOver,
-    isIncomplete: !isOver && firstKept(log) > offset + 1,
+    isIncomplete: !isOver && historyStartOf(log) > offset + 1,
   };
 }
 
@@ -327,13 +327,13 @@ async function messageHistory(
   offset: number,
 ): Promise<readonly Pick<StatusInGroup, 'events' | 'eventsMissing'>[]> {
   const until = searches[0]?.until ?? 0;
-  const begin = Math.max(offset + 1, firstKept(source.log));
+  const begin = Math.max(offset + 1, historyStartOf(source.log));
   const replacedIn = searches.find(({ isReplaced }) => isReplaced)?.group;
   const end = Math.min(until, begin + examinedMax);
   await scanEntries(searches, offset, readNonMessages(source, begin, end, replacedIn));
   for (const search of searches.filter(({ isOver }) => !isOver)) {
     // Entries may have been pruned while others were read.
-    search.isIncomplete ||= end < until || firstKept(source.log) > begin;
+    search.isIncomplete ||= end < until || historyStartOf(source.log) > begin;
     // The partition's state knows the entry that made a dead letter, even beyond the scan limit.
     if (search.deadLetterEntry !== undefined) {
       await scanEntries([search], offset, readEntries(source, [search.deadLetterEntry]));

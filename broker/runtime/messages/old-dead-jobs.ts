@@ -2,7 +2,7 @@
 // lists the dead letters but not their ids, so they are read. The leader remembers a hash of each
 // id that it has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
@@ -44,7 +44,7 @@ export async function findOldDeadJob(
 ): Promise<QueryResults['job']> {
   const { group, dedupId, below = Number.POSITIVE_INFINITY } = query;
   const { dead } = groupIn(source, group);
-  let index = dead.indexFrom(Math.min(below, firstKept(source.log)));
+  let index = dead.indexFrom(Math.min(below, historyStartOf(source.log)));
   if (index === 0) {
     return {};
   }

@@ -1,4 +1,4 @@
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import { publishTimeOf } from '../queries/paced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
@@ -50,6 +50,6 @@ function firstJobFrom(source: QuerySource, group: number, offset: number): numbe
 
   // Kept ids are not sorted by their jobs' offsets, so each entry of the history stands in for one.
   const hasKeptIds = source.log.state.keptIds.has(group);
-  const acked = hasKeptIds ? Math.max(offset, firstKept(source.log)) : none;
+  const acked = hasKeptIds ? Math.max(offset, historyStartOf(source.log)) : none;
   return Math.min(holder, letter, acked);
 }

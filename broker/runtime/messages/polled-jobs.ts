@@ -1,7 +1,7 @@
 // A job that is older than the history is deleted soon after its end. A page that polls it must
 // still see that end.
 import { limits } from '../../../proto/limits.ts';
-import { firstKept } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/first-kept.ts';
 import type { MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
@@ -53,7 +53,7 @@ class PolledJobs {
   /** The last search for an id. Undefined unless the history would still show any newer job. */
   lastSearch(log: QuerySource['log'], group: number, dedupId: string): Search | undefined {
     const found = this.#found.get(`${group}/${dedupId}`);
-    return found !== undefined && found.at >= firstKept(log) ? found : undefined;
+    return found !== undefined && found.at >= historyStartOf(log) ? found : undefined;
   }
 
   keepSearch(group: number, dedupId: string, search: Search): void {

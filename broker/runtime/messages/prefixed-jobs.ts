@@ -2,7 +2,7 @@
 // memory, so the ids of the candidates are read from the log.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import { ownershipTest } from '../../core/partition/cancelling.ts';
+import { ownershipPredicate } from '../../core/partition/cancelling.ts';
 import { batchSize } from '../queries/paced-reader.ts';
 import type { PrefixedJob, PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
@@ -61,7 +61,7 @@ function candidates(source: QuerySource, query: PrefixedJobsQuery, from: number,
     return { offsets: [], end: below };
   }
 
-  const isOwn = ownershipTest(query);
+  const isOwn = ownershipPredicate(query);
   const { offsets, end } = uniqueIds.prefixes.candidates(query.prefix, from, below, stepMax);
   return { offsets: offsets.filter((offset) => isOwn(uniqueIds.get(offset)!)), end };
 }

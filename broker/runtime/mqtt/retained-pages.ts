@@ -1,7 +1,7 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import type { Retained, RetainedIndex } from '../../core/mqtt/retained-addresses.ts';
-import { addressTest } from '../../core/routing/address-test.ts';
+import type { RetainedIndex, RetainedMessage } from '../../core/mqtt/retained-addresses.ts';
+import { addressMatcher } from '../../core/routing/address-test.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
@@ -15,7 +15,7 @@ const searchedPerAddress = 256;
 const pageBytesMax = 2 * 1024 * 1024;
 
 type Page = QueryResults['retained'];
-type Found = Retained & { readonly topic: number };
+type Found = RetainedMessage & { readonly topic: number };
 
 /**
  * Reads a page of retained messages in the order of their addresses. A short or empty page need not
@@ -73,7 +73,7 @@ function replacementOf({ log, earliest }: QuerySource, { topic, address, offset 
     : [{ ...current, topic }];
 }
 
-const isExpired = ({ expiresAt }: Retained, now: number): boolean =>
+const isExpired = ({ expiresAt }: RetainedMessage, now: number): boolean =>
   expiresAt > 0 && expiresAt <= now;
 
 function findPage(
@@ -81,7 +81,7 @@ function findPage(
   query: QueryOf<'retained'>,
 ): { found: Found[]; next: Page['next'] } {
   const { topics, filter, from, limit } = query;
-  const isWanted = addressTest(filter);
+  const isWanted = addressMatcher(filter);
   if (isWanted === undefined) {
     throw new BrokerError('invalid_filter');
   }

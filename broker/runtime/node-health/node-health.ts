@@ -4,8 +4,8 @@ import {
   type NodeProblem,
   sicknessesOf,
 } from '../../../proto/diagnosis/node-problems.ts';
-import { OutageWatch, type PeerHealth } from '../../core/node-health/outage-watch.ts';
-import { StoreWatch } from '../../core/node-health/store-watch.ts';
+import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-watch.ts';
+import { StoreMonitor } from '../../core/node-health/store-watch.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { NodeBasics } from '../membership/enter-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
@@ -40,8 +40,8 @@ export class NodeHealth {
   readonly #node: WatchedNode;
   readonly #tools: HealthTools;
   readonly #checkIntervalMs: number;
-  readonly #outages: OutageWatch;
-  readonly #store = new StoreWatch();
+  readonly #outages: OutageDetector;
+  readonly #store = new StoreMonitor();
   /** The functions that end the waits of `unlessStoreHangs`. */
   readonly #readers = new Set<(nothing: undefined) => void>();
   /** The problems that this node has found in itself, and reports to its peers. */
@@ -52,7 +52,7 @@ export class NodeHealth {
     this.#node = node;
     this.#tools = tools;
     this.#checkIntervalMs = tools.cluster === undefined ? restMs : checkIntervalMs;
-    this.#outages = new OutageWatch(tools.name, this.#checkIntervalMs, tools.clock.steady());
+    this.#outages = new OutageDetector(tools.name, this.#checkIntervalMs, tools.clock.steady());
   }
 
   /**

@@ -14,14 +14,14 @@ import type { PartitionState } from '../../../storage-adapters/storage-adapter.t
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
+import { CatalogLeader } from '../../core/catalog/catalog-partition.ts';
 import { senderRuleFor } from '../../core/dedup/sender-tables.ts';
 import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { StateMachine } from '../../core/log/fold.ts';
 import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
-import { QueuePartition } from '../../core/partition/queue-partition.ts';
-import type { MayShrink } from '../../core/reach/link-watch.ts';
+import { PartitionLeader } from '../../core/partition/queue-partition.ts';
+import type { ShrinkScope } from '../../core/reach/link-watch.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { forSlowResponses } from '../../core/replica/replica-settings.ts';
@@ -61,7 +61,7 @@ export class HostedPartitions {
    * Message counters, one set for each term as a partition's leader. Old sets are kept so that
    * metrics never go down.
    */
-  readonly totals: QueuePartition['totals'][] = [];
+  readonly totals: PartitionLeader['totals'][] = [];
   /** The number of replicas that were closed since the start, and their deliveries. */
   readonly closed = { replicas: 0, delivered: 0, redelivered: 0 };
   /** The number of snapshots being fetched now. */
@@ -73,7 +73,7 @@ export class HostedPartitions {
   readonly #maintenance: Maintenance;
   readonly #space: SpaceWatch;
   readonly #network: PeerNetwork | undefined;
-  #mayShrink: MayShrink = 'all';
+  #shrinkScope: ShrinkScope = 'all';
   #settings: ReplicaInput;
   #slowNodes: ReplicaInput = { type: 'slowNodes', nodes: new Set(), slowest: new Set() };
 
@@ -103,7 +103,7 @@ export class HostedPartitions {
 
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog(new CatalogState(), stored),
-      newMachine: (log: PartitionLog<CatalogState>) => new CatalogPartition(log),
+      newMachine: (log: PartitionLog<CatalogState>) => new CatalogLeader(log),
     };
     this.catalog = new PartitionRunner(catalogPartition, factory, this.#tools);
   }
@@ -188,11 +188,11 @@ export class HostedPartitions {
   }
 
   /** Sets the partitions whose leaders may remove failed replicas from the in-sync set. */
-  limitShrinking(mayShrink: MayShrink): void {
-    if (mayShrink === this.#mayShrink) {
+  limitShrinking(shrinkScope: ShrinkScope): void {
+    if (shrinkScope === this.#shrinkScope) {
       return;
     }
-    this.#mayShrink = mayShrink;
+    this.#shrinkScope = shrinkScope;
     for (const runner of this.all) {
       this.#notifyMayShrink(runner);
     }
@@ -200,7 +200,7 @@ export class HostedPartitions {
 
   #notifyMayShrink(runner: CatalogRunner | QueueRunner): void {
     const mayShrink =
-      this.#mayShrink === 'all' || (this.#mayShrink === 'catalog' && runner === this.catalog);
+      this.#shrinkScope === 'all' || (this.#shrinkScope === 'catalog' && runner === this.catalog);
     runner.notifyReplica({ type: 'mayShrink', mayShrink });
   }
 
@@ -211,7 +211,7 @@ export class HostedPartitions {
 
   /** The progress of each replica outside the in-sync set. Empty unless this node is the leader. */
   catchUps(partition: number): ReplicaCatchUp[] {
-    return this.runnerOf(partition)?.leading?.catchUps.progress ?? [];
+    return this.runnerOf(partition)?.leading?.catchUpTracker.progress ?? [];
   }
 
   /** The offset from which this leader keeps its log for followers that catch up, or infinity. */
@@ -221,7 +221,7 @@ export class HostedPartitions {
     if (leading === undefined || vitals === undefined) {
       return Number.POSITIVE_INFINITY;
     }
-    return leading.catchUps.neededFrom((node) => vitals.has(node));
+    return leading.catchUpTracker.neededFrom((node) => vitals.has(node));
   }
 
   /** Whether this node leads a partition, and another member of it is low on space. */
@@ -291,7 +291,7 @@ export class HostedPartitions {
       newLog: (stored: StoredLog) => {
         const storesTimeOrder = () => this.catalog.log.state.featureLevel >= timeOrderFeatureLevel;
         const state = Object.assign(new ChartedPartitionState(), { storesTimeOrder });
-        state.exceptionParts.isAllowed = () =>
+        state.stateTableBlocks.isAllowed = () =>
           this.catalog.log.state.featureLevel >= exceptionPartsFeatureLevel;
         return this.#newLog<DataPartitionState>(state, stored);
       },
@@ -299,7 +299,7 @@ export class HostedPartitions {
         const drawTermNonce = () => this.#drawTermNonce(log.state);
         const featureLevel = () => this.catalog.log.state.featureLevel;
         const payloadBytesMax = () => payloadBytesMaxAt(featureLevel());
-        const machine = new QueuePartition(log, {
+        const machine = new PartitionLeader(log, {
           dedupRule,
           senderRule,
           drawTermNonce,

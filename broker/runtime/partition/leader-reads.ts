@@ -1,9 +1,9 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import type { RuleTest } from '../../core/dispatch/rule-test.ts';
+import type { RuleMatchRequest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
-import { testRule } from '../../core/search/test-rule.ts';
-import type { OlderMessages } from '../../core/topics/older-messages.ts';
+import { matchRule } from '../../core/search/test-rule.ts';
+import type { SkippableMessages } from '../../core/topics/older-messages.ts';
 import { TimeSliceQueue, TimeSlicer } from '../queries/paced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';
@@ -89,9 +89,9 @@ export async function readStored(
     });
   }
   const { offsets, inOrder, reader, test } = effect;
-  const pass = async (rows: readonly ReadRow[], rule: RuleTest) => {
+  const pass = async (rows: readonly ReadRow[], rule: RuleMatchRequest) => {
     const line = reader === 'postpone' ? lineOfSweeps : lineOfDeliveries;
-    const tested = await new TimeSlicer(undefined, line).finish(testRule(partition, rule, rows));
+    const tested = await new TimeSlicer(undefined, line).finish(matchRule(partition, rule, rows));
     onRead({ type: 'rowsRead', group, rows, reader, tested });
   };
   const cached = test && cachedRows(cache, partition, offsets);
@@ -114,7 +114,7 @@ function startOf(
   storage: StorageAdapter,
   partition: number,
   from: number,
-  { topics, time, below, state }: OlderMessages,
+  { topics, time, below, state }: SkippableMessages,
 ): Promise<number> {
   const source = { partition, storage, log: { state }, timeSlicer: new TimeSlicer() };
   return skipOlder(source, topics, time, { from, below });

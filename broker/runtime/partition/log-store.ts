@@ -3,10 +3,10 @@ import {
   type StorageAdapter,
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
-import type { PartitionLog, Write } from '../../core/log/partition-log.ts';
+import type { LogWrite, PartitionLog } from '../../core/log/partition-log.ts';
 import {
-  bytesOf,
-  endOf,
+  batchBytesOf,
+  batchEndOf,
   type RowBatch,
   rowsBefore,
   rowsFrom,
@@ -41,7 +41,7 @@ export class LogStore {
   #writesInJournal = 0;
   #onDrained: (() => void) | undefined;
   /** Log writes that are held back while a snapshot is installed. Undefined at other times. */
-  #held: Write[] | undefined;
+  #held: LogWrite[] | undefined;
 
   /**
    * Sets up the disk I/O of a partition's log. `owner` is the partition. It is notified of the
@@ -53,7 +53,7 @@ export class LogStore {
     this.#tools = tools;
   }
 
-  write(write: Write, log: PartitionLog): void {
+  write(write: LogWrite, log: PartitionLog): void {
     if (this.#held !== undefined) {
       this.#held.push(write);
       return;
@@ -142,8 +142,8 @@ export class LogStore {
    */
   trimRecent(durableEnd: number, hasFollowers: boolean): void {
     const bytesMax = hasFollowers ? recentBytesMax : 0;
-    while (this.#recentBytes > bytesMax && endOf(this.#recent[0]!) <= durableEnd) {
-      this.#recentBytes -= bytesOf(this.#recent.shift()!);
+    while (this.#recentBytes > bytesMax && batchEndOf(this.#recent[0]!) <= durableEnd) {
+      this.#recentBytes -= batchBytesOf(this.#recent.shift()!);
     }
   }
 
@@ -213,7 +213,7 @@ export class LogStore {
 
   #remember(batch: RowBatch): void {
     this.#recent.push(batch);
-    this.#recentBytes += bytesOf(batch);
+    this.#recentBytes += batchBytesOf(batch);
   }
 
   #recentFrom(from: number): RowBatch[] {
@@ -229,7 +229,7 @@ export class LogStore {
         continue;
       }
       found.push(rows);
-      bytes += bytesOf(rows);
+      bytes += batchBytesOf(rows);
       if (bytes >= followerReadLimit.bytes) {
         break;
       }

@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import type { PartitionEffect, ReplyValue } from '../../core/partition/partition-input.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { RunnerRig, settled } from '../test/runner-rig.ts';
 
 const lease: ReplyValue = {
   type: 'received',
-  grants: [{ lease: { attempt: 1 } } as unknown as Grant],
+  grants: [{ lease: { attempt: 1 } } as unknown as LeaseGrant],
 };
 const extended: ReplyValue = {
   type: 'settled',

@@ -4,7 +4,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import type { CatalogInput, CatalogPartition } from '../../core/catalog/catalog-partition.ts';
+import type { CatalogInput, CatalogLeader } from '../../core/catalog/catalog-partition.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DataPartitionState } from '../../core/groups/group-fold.ts';
@@ -21,8 +21,8 @@ import type {
   PartitionInput,
   ReplyValue,
 } from '../../core/partition/partition-input.ts';
-import type { QueuePartition } from '../../core/partition/queue-partition.ts';
-import type { Leading } from '../../core/replica/leading.ts';
+import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
+import type { LeaderRole } from '../../core/replica/leading.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
@@ -35,8 +35,8 @@ import { LogStore } from './log-store.ts';
 import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
 import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from './runner-types.ts';
 
-export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogPartition>;
-export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, QueuePartition>;
+export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;
+export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, PartitionLeader>;
 /**
  * The state machine inputs in `I` that expect a reply, without the request id that is assigned
  * later.
@@ -111,7 +111,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
    * The leader's replication state. It exists from the election on, even before the node serves
    * clients.
    */
-  get leading(): Leading | undefined {
+  get leading(): LeaderRole | undefined {
     return this.#replica?.leading;
   }
 

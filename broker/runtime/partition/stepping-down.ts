@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../../proto/limits.ts';
 import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { PlannedChange } from '../../core/partition/partition-input.ts';
+import type { PlannedLeaderChange } from '../../core/partition/partition-input.ts';
 import { countOf } from '../reply-count.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
@@ -40,7 +40,7 @@ function leasesMaxOf(runners: readonly QueueRunner[]): number {
 export async function handOverLeases(
   node: LeadingNode,
   runner: QueueRunner,
-  { change, max = leasesMaxOf([runner]) }: { change?: PlannedChange; max?: number },
+  { change, max = leasesMaxOf([runner]) }: { change?: PlannedLeaderChange; max?: number },
 ): Promise<number> {
   // A new leader may not know of its election yet. It can pass its predecessor's leases on only
   // once it serves.
@@ -56,7 +56,7 @@ export async function handOverLeases(
 export async function cancelHandOver(
   node: LeadingNode,
   runner: QueueRunner,
-  changes: readonly PlannedChange[],
+  changes: readonly PlannedLeaderChange[],
 ): Promise<void> {
   // Another node may lead by now. This one must then step down, and leave the leases in the log.
   await withinTime<void>(node.after, readMs, (done) => runner.readRecord(done));

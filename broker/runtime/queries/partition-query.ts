@@ -8,19 +8,19 @@ import type { WorkerReport } from '../../core/diagnosis/attempt-record.ts';
 import type { EffectStart } from '../../core/diagnosis/effect-starts.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/wait-sample.ts';
-import type { Work } from '../../core/diagnosis/what-changed.ts';
+import type { PartitionWork } from '../../core/diagnosis/what-changed.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import type { DeletingOptions } from '../../core/groups/deleting-options.ts';
+import type { RetentionOptions } from '../../core/groups/deleting-options.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { EncodedRule, PostponeRule } from '../../core/groups/postpone-rule.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import type {
-  Located,
+  MessageLocation,
   MessageResult,
   UnleasedState,
 } from '../../core/partition/partition-input.ts';
-import type { LeftAlone } from '../../core/partition/postponing.ts';
+import type { UnpostponedCounts } from '../../core/partition/postponing.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
@@ -208,7 +208,7 @@ export type PartitionQuery =
   /** Gets the stored incidents of a group, or of all groups. Needs feature level 9. */
   | { readonly type: 'incidents'; readonly group?: number }
   /** Counts the messages of a group that these options would delete. Needs feature level 9. */
-  | { readonly type: 'groupLoss'; readonly group: number; readonly options: DeletingOptions }
+  | { readonly type: 'groupLoss'; readonly group: number; readonly options: RetentionOptions }
   /** Counts the messages of a topic that this retention would delete. Needs feature level 9. */
   | { readonly type: 'topicLoss'; readonly topic: number; readonly retention: HistoryLimits }
   /**
@@ -389,7 +389,7 @@ export interface GroupPart {
    * The work over time. It comes with `symptoms`, if the group has messages and its leader keeps a
    * series.
    */
-  readonly work?: Work | undefined;
+  readonly work?: PartitionWork | undefined;
   /** The incidents that still last. They come with `symptoms`, from the first partition. */
   readonly openIncidents?: readonly StoredIncident[] | undefined;
   readonly errors?: ErrorCounts;
@@ -415,7 +415,7 @@ export interface PostponementPart {
   /** The part of `postponed` that waits under earlier rules. Releases before 0.7.0 omit it. */
   readonly postponedEarlier?: number;
   readonly ready: number;
-  readonly rule?: EncodedRule & { readonly hasCaughtUp: boolean; readonly left: LeftAlone };
+  readonly rule?: EncodedRule & { readonly hasCaughtUp: boolean; readonly left: UnpostponedCounts };
 }
 
 export interface OldestMessage {
@@ -665,7 +665,7 @@ export interface QueryResults extends AddressQueryResults {
   /** The query has examined the offsets below `next`, or all of them. */
   readonly unfinished: Pick<PageOf<ReadRow>, 'rows' | 'next'>;
   readonly matches: PageOf<FoundMessage>;
-  readonly matchesAmong: readonly (FoundMessage & Located)[];
+  readonly matchesAmong: readonly (FoundMessage & MessageLocation)[];
   readonly postponement: PostponementPart;
   readonly finished: PageOf<FinishedRow>;
   readonly historyStart: number;

@@ -6,7 +6,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
-import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
 import type { NodeHealth } from '../node-health/node-health.ts';
 import type { NodeHooks } from '../node-hooks.ts';
@@ -32,7 +32,7 @@ export interface QuerySource {
    */
   readonly leader:
     | Pick<
-        QueuePartition,
+        PartitionLeader,
         | 'activity'
         | 'attempts'
         | 'dispatcher'

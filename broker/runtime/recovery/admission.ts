@@ -12,13 +12,13 @@ import type {
 } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import {
-  type Announcement,
   type CoordinatorView,
   isLost,
   type JudgedStore,
   judgeStore,
+  type NodeAnnouncement,
+  type StoreVerdict,
   staleReplicasOf,
-  type Verdict,
   type WaitReason,
 } from '../../core/recovery/judge-store.ts';
 import { isRestored, type MemberMetadata, newestRecords } from '../../core/recovery/member-note.ts';
@@ -439,7 +439,7 @@ export class Admission {
     await (doubtful === undefined ? saved.catch(ignoreFullDisk) : saved);
   }
 
-  #act(verdict: Exclude<Verdict, 'join'>, view: CoordinatorView): Promise<void> {
+  #act(verdict: Exclude<StoreVerdict, 'join'>, view: CoordinatorView): Promise<void> {
     if (verdict === 'adopt') {
       return this.#adopt(view);
     }
@@ -551,7 +551,7 @@ export class Admission {
   ): Promise<void> {
     const { name: node, calls } = this.#tools;
     const { request, announcements } = view;
-    const publish = (announcement: Announcement | undefined, report?: StoreReport) =>
+    const publish = (announcement: NodeAnnouncement | undefined, report?: StoreReport) =>
       new Promise((resolve) => calls.announce(announcement, report, resolve));
     const known = announcements.find((one) => one.node === node);
     const isNeeded = reason !== undefined || request !== undefined;

@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NextCronTime } from '../../core/schedules/plan-run.ts';
-import type { ScheduleRecord, Timing } from '../../core/schedules/schedule-record.ts';
+import type { Recurrence, ScheduleRecord } from '../../core/schedules/schedule-record.ts';
 
 /**
  * The cron dialect. As in Vixie cron, a fixed time such as `30 2 * * *` runs once when daylight
@@ -61,7 +61,7 @@ export function threeTimes({ cron, timezone, everyMs, nextAt }: ScheduleRecord):
 /**
  * The error for a timing that people read in different ways. Undefined if it has only one meaning.
  */
-export function ambiguityOf({ cron, timezone }: Timing): BrokerError | undefined {
+export function ambiguityOf({ cron, timezone }: Recurrence): BrokerError | undefined {
   const help = otherDialect(cron);
   if (help) {
     return new BrokerError('invalid_cron', { detail: help });

@@ -5,7 +5,7 @@ import type {
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { GarbageRound } from '../../core/groups/garbage.ts';
+import type { PruneBatch } from '../../core/groups/garbage.ts';
 import { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { mustMoveAgain } from '../../core/groups/moved-letters.ts';
 import type { StateMachine, StatePart } from '../../core/log/fold.ts';
@@ -141,7 +141,7 @@ interface Progress {
    */
   trimRequest?: { readonly below: number; readonly at: number };
   /** Obsolete log entries that failed checkpoints left behind. The next checkpoint deletes them. */
-  readonly unpruned: GarbageRound[];
+  readonly unpruned: PruneBatch[];
   /**
    * The earliest time of the next periodic scan for messages that no topic or subscription needs
    * any more.

@@ -39,7 +39,7 @@ import type {
   PruneSlice,
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
-import type { GarbageRound } from '../../core/groups/garbage.ts';
+import type { PruneBatch } from '../../core/groups/garbage.ts';
 import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
@@ -72,7 +72,7 @@ export class Pruner {
    * Deletes obsolete messages from the compacted part of the log, and the remaining messages and
    * index blocks of deleted groups.
    */
-  async deleteGarbage({ offsets, intervals, removedGroups, floor }: GarbageRound): Promise<void> {
+  async deleteGarbage({ offsets, intervals, removedGroups, floor }: PruneBatch): Promise<void> {
     await this.#deleteRows(offsets);
 
     for (const { group, from, to } of intervals) {
@@ -100,11 +100,11 @@ export class Pruner {
    * the first offset that it still needs.
    */
   async deletePassedBlocks(
-    { knownOffsets }: DataPartitionState,
+    { offsetIndex }: DataPartitionState,
     cursors: ReadonlyMap<number, number>,
   ): Promise<void> {
     for (const [group, cursor] of cursors) {
-      if (knownOffsets.storedUntil(group) === 0) {
+      if (offsetIndex.storedUntil(group) === 0) {
         continue;
       }
 
@@ -117,8 +117,8 @@ export class Pruner {
         }
       } while (passed.length === blocksAtOnce);
 
-      if (cursor >= knownOffsets.storedUntil(group)) {
-        knownOffsets.forgetStored(group);
+      if (cursor >= offsetIndex.storedUntil(group)) {
+        offsetIndex.forgetStored(group);
       }
     }
   }

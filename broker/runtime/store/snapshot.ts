@@ -115,7 +115,7 @@ export async function* storedBlocks(
   state: DataPartitionState,
   end: number,
 ): AsyncGenerator<IndexBlock[]> {
-  for (const group of state.knownOffsets.groupsWithBlocks()) {
+  for (const group of state.offsetIndex.groupsWithBlocks()) {
     let from = 0;
     while (from < end) {
       const blocks = await storage.readBlocks(partition, group, 0, from, blocksAtOnce);

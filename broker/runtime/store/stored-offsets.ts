@@ -1,5 +1,5 @@
 import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { KnownOffsets, OffsetRun } from '../../core/groups/known-offsets.ts';
+import type { OffsetIndex, OffsetRun } from '../../core/groups/known-offsets.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**
@@ -14,7 +14,7 @@ const blocksMax = 64;
 export interface IndexedLog {
   readonly partition: number;
   readonly storage: Pick<StorageAdapter, 'readBlocks'>;
-  readonly log: { readonly state: { readonly knownOffsets: KnownOffsets } };
+  readonly log: { readonly state: { readonly offsetIndex: OffsetIndex } };
 }
 
 /**
@@ -30,13 +30,13 @@ export async function offsetsFrom(
   const { state } = log;
   let position = from;
   for (;;) {
-    const found = state.knownOffsets.after(id, position, limit);
+    const found = state.offsetIndex.after(id, position, limit);
     if (found !== 'stored') {
       return found;
     }
     // A checkpoint during the read can move offsets from memory to the store. Continue from here to
     // miss none.
-    const storedEnd = state.knownOffsets.storedUntil(id);
+    const storedEnd = state.offsetIndex.storedUntil(id);
     const stored = await storedOffsets(storage, partition, id, position, limit);
     if (stored !== undefined) {
       return stored;

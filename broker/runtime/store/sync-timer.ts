@@ -1,5 +1,5 @@
 import { isStall } from '../../core/node-health/store-watch.ts';
-import type { FinishedSync, Sync } from '../../core/replica/store-pace.ts';
+import type { FinishedSync, TimedSync } from '../../core/replica/store-pace.ts';
 import type { Clock } from '../time/clock.ts';
 
 /**
@@ -44,7 +44,7 @@ export class SyncTimer {
    * A typical recent write, or the running one if that has taken longer already. Undefined before
    * the first write.
    */
-  get typical(): Sync | undefined {
+  get typical(): TimedSync | undefined {
     const now = this.#clock.steady();
     const last = this.#finished.at(-1);
     const recent = this.#finished.filter((sync) => sync === last || now - sync.endedAt < keptMs);

@@ -2,7 +2,7 @@ import { Entry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import { addressTest } from '../../core/routing/address-test.ts';
+import { addressMatcher } from '../../core/routing/address-test.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
@@ -27,7 +27,7 @@ export async function readTopicPage(
 ): Promise<QueryResults['topicPage']> {
   const { topic, until } = query;
   const isWanted = wantedBy(query, source);
-  const { timeOrder } = topicIn(source, topic);
+  const { unorderedTimeRanges } = topicIn(source, topic);
   return buildPage(await startOf(source, query, query.from), until, async (from, page) => {
     const run = await offsetsFrom(source, topic, from, readAtOnce.rows);
     if (run === undefined) {
@@ -35,7 +35,7 @@ export async function readTopicPage(
     }
     const rows = await source.storage.readOffsets(source.partition, run.offsets, readAtOnce);
     const next = (rows.at(-1)?.offset ?? run.offsets.at(-1)!) + 1;
-    timeOrder.learn(from, next, () => latestTimeOf(rows));
+    unorderedTimeRanges.learn(from, next, () => latestTimeOf(rows));
 
     for (const { offset, bytes } of rows) {
       if (isFull(page, until)) {
@@ -166,7 +166,7 @@ function wantedBy(
   { since, filter, search }: Omit<TopicSelection, 'topic'>,
   source: QuerySource,
 ): RowSearch {
-  const isAddressed = filter === undefined ? () => true : addressTest(filter);
+  const isAddressed = filter === undefined ? () => true : addressMatcher(filter);
   if (isAddressed === undefined) {
     throw new BrokerError('invalid_filter');
   }

@@ -1,8 +1,8 @@
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Watchers } from '../../core/partition/leader-state.ts';
-import type { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { BacklogWatchers } from '../../core/partition/leader-state.ts';
+import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
 import type { After } from '../time/clock.ts';
 import {
   type Notice,
@@ -28,7 +28,7 @@ interface LeadingNode {
   readonly outage: string | undefined;
   readonly queueRunners: readonly { readonly partition: number }[];
   readonly backlogs: { workersOf(group: number): readonly WorkerIdentity[] };
-  runner(partition: number): { readonly machine: QueuePartition | undefined } | undefined;
+  runner(partition: number): { readonly machine: PartitionLeader | undefined } | undefined;
 }
 
 /** A node that watches, which may be this one. */
@@ -62,12 +62,12 @@ interface Subscription {
 /**
  * Reports to the watching nodes where a backlog begins: the leader's side of `backlog-watch.ts`.
  */
-export class BacklogNotices implements Watchers {
+export class BacklogNotices implements BacklogWatchers {
   readonly #node: LeadingNode;
   readonly #watchers = new Map<string, Watcher>();
   readonly #subscriptions = new Map<number, Subscription>();
   /** The partitions that this node led at the last check. Each term has its own machine. */
-  #led = new Map<number, QueuePartition>();
+  #led = new Map<number, PartitionLeader>();
   #repeatAt = 0;
   #isClosed = false;
 
@@ -161,7 +161,7 @@ export class BacklogNotices implements Watchers {
     }
   }
 
-  #leaderOf(partition: number): QueuePartition | undefined {
+  #leaderOf(partition: number): PartitionLeader | undefined {
     return this.#node.outage === undefined ? this.#node.runner(partition)?.machine : undefined;
   }
 
@@ -225,7 +225,7 @@ export class BacklogNotices implements Watchers {
 
   /** Repeats all notices at intervals, and when this node gains or loses a partition. */
   #repeatIfDue(now: number): void {
-    const led = new Map<number, QueuePartition>();
+    const led = new Map<number, PartitionLeader>();
     let hasNewTerm = false;
     for (const { partition } of this.#node.queueRunners) {
       const machine = this.#leaderOf(partition);

@@ -12,7 +12,7 @@ import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
 import type { Findings } from '../../core/diagnosis/known-findings.ts';
-import type { Announcement, RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import type { NodeAnnouncement, RecoveryRequest } from '../../core/recovery/judge-store.ts';
 import type { MemberMetadata } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { Timeline } from '../../core/recovery/timeline.ts';
@@ -53,7 +53,7 @@ export interface StoredTypes {
   liveZnode: LiveContents;
   timelineZnode: Timeline;
   recoveryRequestZnode: RecoveryRequest;
-  announcementZnode: Announcement;
+  announcementZnode: NodeAnnouncement;
   storeReportZnode: StoreReport;
   memberMetadata: MemberMetadata;
   incidentFindings: Findings;

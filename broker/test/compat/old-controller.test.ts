@@ -5,13 +5,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Controller } from '../../core/controller/controller.ts';
-import { DiskWorld } from '../../core/controller/test/disk-world.ts';
+import { DiskClusterModel } from '../../core/controller/test/disk-world.ts';
 import {
   assertSpreadAsFounded,
-  grownWorld,
+  grownCluster,
   startNodes,
 } from '../../core/controller/test/growth.ts';
-import { minute, type World } from '../../core/controller/test/world.ts';
+import { type ClusterModel, minute } from '../../core/controller/test/world.ts';
 import { unpackRelease } from './releases.ts';
 
 const released: { Controller: typeof Controller } = await import(
@@ -29,14 +29,14 @@ const growths = fc.record({
   partitions: fc.constantFrom(7, 32),
 });
 
-function assertAtRest(world: World, Type: typeof Controller): void {
+function assertAtRest(world: ClusterModel, Type: typeof Controller): void {
   world.newController(Type);
   assert.equal([...world.reasons(), ...world.reasons(20 * minute)], []);
 }
 
 test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', () => {
   const property = fc.property(growths, (growth) => {
-    const world = grownWorld(growth, OldController);
+    const world = grownCluster(growth, OldController);
     const placement = () => [...world.records.values()].map(({ record }) => record.replicas);
     const before = placement();
 
@@ -52,7 +52,7 @@ test('a rolling upgrade from 0.6.0 changes no replica and no preferred leader', 
 
 test('old and new controllers that take turns during a growth come to rest', () => {
   const property = fc.property(growths, fc.integer({ min: 1, max: 4 }), (growth, rounds) => {
-    const world = grownWorld(growth, OldController);
+    const world = grownCluster(growth, OldController);
     startNodes(world, world.nodes.size + 2, growth.zones);
 
     for (let term = 0; term < 60 / rounds; term++) {
@@ -72,11 +72,11 @@ test('old and new controllers that take turns during a growth come to rest', () 
 
 test('a cluster that 0.6.0 founded spreads each topic when it grows', () => {
   for (const size of [4, 5, 6, 9]) {
-    const world = grownWorld({ sizes: [3] }, OldController);
+    const world = grownCluster({ sizes: [3] }, OldController);
     world.newController();
     startNodes(world, size);
     world.settle();
-    assertSpreadAsFounded(world, grownWorld({ sizes: [size] }));
+    assertSpreadAsFounded(world, grownCluster({ sizes: [size] }));
   }
 });
 
@@ -85,7 +85,7 @@ test('the controllers of 0.7.0 and today move no replica back and forth while a 
   const previous: typeof released = await import(
     join(dist, 'broker/core/controller/controller.js')
   );
-  const world = new DiskWorld(['n1', 'n2', 'n3']);
+  const world = new DiskClusterModel(['n1', 'n2', 'n3']);
   world.featureLevel = pausedReplicasFeatureLevel - 1;
   world.fill('n3');
   world.pass(minute);

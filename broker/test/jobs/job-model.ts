@@ -4,7 +4,7 @@
 
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';
-import type { Grant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
@@ -55,7 +55,7 @@ export interface Job extends JobOptions {
   diedAt: number;
   /** The end of its latest failed attempt. */
   failedAt?: number;
-  grant?: Grant;
+  grant?: LeaseGrant;
   isPostponed?: boolean;
   /** The rule of postponement under which the job has had its wait. A failure ends that. */
   waitedUnder?: Rule | undefined;

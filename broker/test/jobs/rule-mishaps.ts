@@ -1,4 +1,4 @@
-import type { Grant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { ack, hour, postpone, queueWith } from '../../core/partition/test/rule-rig.ts';
 import { Random } from '../simulation/random.ts';
@@ -16,7 +16,7 @@ export function queueAfterMishaps(seed: number, level: number): OneQueueLeader {
   const random = new Random(seed);
   const options = { ...random.pick(orders), leaseMs: 5_000, maxAttempts: 1_000 };
   const leader = queueWith({ ...options, sliceMax: 3, featureLevel: () => level });
-  const leased: Grant[] = [];
+  const leased: LeaseGrant[] = [];
 
   const send = () =>
     leader.send({

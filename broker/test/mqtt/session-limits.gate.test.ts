@@ -1,7 +1,7 @@
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Budget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/budget.ts';
 import { withLimits } from '../../router/test/mqtt-calls.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, type MqttNode, numbers, testsOnOneNode, withMqttNode } from './mqtt-node.ts';
@@ -26,7 +26,7 @@ async function subscribeAll(client: PacketClient, filters: readonly string[]) {
 }
 
 /** Leaves a user only `bytes` of a budget, until the result is disposed. */
-function leaveOnly(budget: Budget, bytes: number, user = 'ana') {
+function leaveOnly(budget: MemoryBudget, bytes: number, user = 'ana') {
   const filler = budget.hold(user, 0);
   for (let step = 2 ** 32; step >= 1; step /= 2) {
     if (filler.hasRoom(step + bytes)) {

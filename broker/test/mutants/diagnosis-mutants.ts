@@ -4,8 +4,8 @@ import type { Mutant } from './mutant.ts';
 export const diagnosisMutants: readonly Mutant[] = [
   {
     name: 'diagnosis: a trait that chance explains is blamed',
-    find: 'chanceOfTable(table) <= falseAlarmChance / tries',
-    replace: 'chanceOfTable(table) <= tries',
+    find: 'pValueOfTable(table) <= falseAlarmChance / tries',
+    replace: 'pValueOfTable(table) <= tries',
     killer: { test: 'suspect-traits.test' },
   },
   {
@@ -16,8 +16,8 @@ export const diagnosisMutants: readonly Mutant[] = [
   },
   {
     name: 'diagnosis: the weakest suspect is named first',
-    find: 'b.lead - a.lead || rankOf(a.term)',
-    replace: 'a.lead - b.lead || rankOf(a.term)',
+    find: 'b.lead - a.lead || termRankOf(a.term)',
+    replace: 'a.lead - b.lead || termRankOf(a.term)',
     killer: { test: 'compare-waits.gate' },
   },
   {

@@ -10,7 +10,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'cut off: a node without a peer shrinks its in-sync sets',
-    find: 'hosted.limitShrinking(this.#links.mayShrink);',
+    find: 'hosted.limitShrinking(this.#links.shrinkScope);',
     replace: "hosted.limitShrinking('all');",
     killer: { test: 'scenarios/cut-links.gate' },
   },
@@ -236,7 +236,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: "rights: an owner's grant covers the namesakes of others",
-    find: '(grant.owner && grant.owner !== thing.owner) || !hasPermission(grant, action)',
+    find: '(grant.owner && grant.owner !== resource.owner) || !hasPermission(grant, action)',
     replace: '!hasPermission(grant, action)',
     killer: { test: 'random-histories.gate' },
   },
@@ -291,7 +291,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'stop: leases come back after a crash',
-    find: 'group.handOver.handedOver.length > 0',
+    find: 'group.leaseHandover.handedOver.length > 0',
     replace: 'false',
     killer: { test: 'handing-over.test' },
   },
@@ -315,8 +315,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'webhooks: every probe is a message that has failed',
-    find: 'returned.attempts > 0 || lastEnds.wasTemporaryNack({ group: this.#group.id, offset })',
-    replace: 'lastEnds === undefined',
+    find: 'returned.attempts > 0 || failureStreaks.wasTemporaryNack({ group: this.#group.id, offset })',
+    replace: 'failureStreaks === undefined',
     killer: { test: 'webhooks/failing-messages.gate' },
   },
   {

@@ -227,9 +227,9 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'access: every user can read a private queue',
-    find: "who === 'everyone' && !thing.options.private",
+    find: "who === 'everyone' && !resource.options.private",
     replace:
-      "who === 'everyone' && (!thing.options.private || (accessTable[action] as AccessRule).right === 'consume')",
+      "who === 'everyone' && (!resource.options.private || (accessTable[action] as AccessRule).right === 'consume')",
     killer: { simulator: 'cluster' },
   },
   {

@@ -22,8 +22,8 @@ export const postponingMutants: readonly Mutant[] = [
   },
   {
     name: 'postponing: a flood is released too late for the pace of the workers',
-    find: 'timeFor(rest) * safety >= lifeMs',
-    replace: 'timeFor(1) * safety >= lifeMs',
+    find: 'timeFor(rest) * safetyFactor >= lifeMs',
+    replace: 'timeFor(1) * safetyFactor >= lifeMs',
     killer: { test: 'rule-conditions.gate' },
   },
   {

@@ -8,8 +8,8 @@ import type {
 } from '../../cluster/coordinator.ts';
 import { mayRegister } from '../../core/controller/counted-nodes.ts';
 import type {
-  Announcement,
   CoordinatorView,
+  NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
@@ -113,7 +113,7 @@ export class ModelCoordinator {
   recordReads = 0;
   readonly announced = new Map<
     string,
-    Ephemeral<{ announcement: Announcement; report: StoreReport | undefined }>
+    Ephemeral<{ announcement: NodeAnnouncement; report: StoreReport | undefined }>
   >();
   #request: Ephemeral<{ request: RecoveryRequest }> | undefined;
 

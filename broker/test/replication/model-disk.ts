@@ -1,5 +1,5 @@
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
-import type { StoredLog, Write } from '../../core/log/partition-log.ts';
+import type { LogWrite, StoredLog } from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 
 /** One entry of the log. `crc` is its unique identity. */
@@ -85,7 +85,7 @@ export class ModelDisk {
     this.hasLost = true;
   }
 
-  perform(write: Write, highWatermark: number): void {
+  perform(write: LogWrite, highWatermark: number): void {
     const rows = new Map(this.state.rows);
     const epochs = new EpochStarts(this.state.starts);
     let { end } = this.state;

@@ -1,4 +1,4 @@
-import type { Write } from '../../core/log/partition-log.ts';
+import type { LogWrite } from '../../core/log/partition-log.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 import { type ModelDisk, type ReplicaRow, rowsOf } from './model-disk.ts';
@@ -20,7 +20,7 @@ export interface WriteQueueOwner {
 /** The pending writes of a process, performed in order. A crash loses them. */
 export class WriteQueue {
   readonly #owner: WriteQueueOwner;
-  readonly #writes: Write[] = [];
+  readonly #writes: LogWrite[] = [];
   /** Rows on their way to the disk. */
   readonly #rows = new Map<number, ReplicaRow>();
   #isWriting = false;
@@ -34,7 +34,7 @@ export class WriteQueue {
     return this.#writes.length === 0;
   }
 
-  push(write: Write): void {
+  push(write: LogWrite): void {
     if (write.type === 'append') {
       for (const row of rowsOf(write.batches)) {
         this.#rows.set(row.offset, row);

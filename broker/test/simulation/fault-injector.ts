@@ -1,4 +1,4 @@
-import type { Member } from '../../core/replica/partition-record.ts';
+import type { InSyncMember } from '../../core/replica/partition-record.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import type { ModelPeerNetwork, StreamMessage } from './model-peer-network.ts';
@@ -118,7 +118,7 @@ export class FaultInjector {
    */
   #mayLose(node: SimulatedNode): boolean {
     const { coordinator, nodes } = this.#world;
-    const isLost = (member: Member) => {
+    const isLost = (member: InSyncMember) => {
       const { disk } = nodes.get(member.node)!;
       return member.node !== node.name && (disk.storageId !== member.storageId || disk.hasLost);
     };

@@ -8,7 +8,7 @@ import {
   type PeerVitals,
 } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { bytesOf } from '../../core/log/row-batch.ts';
+import { batchBytesOf } from '../../core/log/row-batch.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
 import { peerSettings, withLongerPeerTimers } from '../../replication/peer-settings.ts';
@@ -151,7 +151,7 @@ export class ModelPeerNetwork {
 
   #send({ node, process }: Caller, to: string, sent: StreamMessage): void {
     const { message } = sent;
-    const bytes = message.type === 'append' ? sumOf(message.append.batches, bytesOf) : 0;
+    const bytes = message.type === 'append' ? sumOf(message.append.batches, batchBytesOf) : 0;
     const delayMs = this.speeds.delayMs(to, bytes, process.now);
 
     if (delayMs === 0) {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { coreFilters } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/filter.ts';
 import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
 import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
@@ -58,7 +58,7 @@ class Cluster extends Simulation {
       const { sessions, topics } = router as NodeRouter;
       await topics.create(this.world.actor, 'home', {});
       const session = await sessions.attach(this.world.actor, { ...settings, onEnded() {} });
-      await session.subscribe([{ ...filter, routes: coreFilters('home')! }], []);
+      await session.subscribe([{ ...filter, routes: canonicalFiltersOf('home')! }], []);
       this.#session = session.id;
 
       const pump = new SessionPump(session, ackingClient());

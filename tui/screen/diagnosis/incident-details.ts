@@ -1,6 +1,6 @@
 // The details of an incident: its fact, culprit and action, then evidence, an example and a curve.
 
-import { traitWords } from '../../../broker/core/diagnosis/trait-words.ts';
+import { describeTrait } from '../../../broker/core/diagnosis/trait-words.ts';
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
@@ -175,7 +175,7 @@ function actionLines(action: string, width: number): Line[] {
 
 /** Wraps a culprit's sentence, and stresses the words that name it, such as `customer Megacorp`. */
 const culpritLines = ({ sentence, search, name }: Culprit, width: number): Line[] =>
-  paragraphWith(sentence, width, search === undefined ? name : traitWords(search).object);
+  paragraphWith(sentence, width, search === undefined ? name : describeTrait(search).object);
 
 /** The start of an incident for the border, as precise as the width allows. */
 function sinceLabel({ connection }: Screen, { since }: IncidentRow, width: number): string {

@@ -1,7 +1,7 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Timetable } from '../../../broker/core/diagnosis/timetable.ts';
+import { InspectionSchedule } from '../../../broker/core/diagnosis/timetable.ts';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
@@ -22,7 +22,7 @@ async function pay(client: Chasqui, name: string, error: string, bad = 'JPY'): P
 }
 
 /** Keeps the node from recording findings in a slow run. The responses would use those instead. */
-const stopRecording = () => mock.method(Timetable.prototype, 'isSurveyDue', () => false);
+const stopRecording = () => mock.method(InspectionSchedule.prototype, 'isSurveyDue', () => false);
 
 test.after.each(() => mock.restoreAll());
 

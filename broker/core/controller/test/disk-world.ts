@@ -2,16 +2,16 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { PartitionRecord } from '../../replica/partition-record.ts';
-import { cluster, minute, World } from './world.ts';
+import { ClusterModel, cluster, minute } from './world.ts';
 
 export const mebibyte = 1024 * 1024;
 const minimum = limits.freeBytesReserve;
 
 /**
- * A `World` whose nodes have disks. Its leaders pause the followers that lack space, and its nodes
- * delete retired replicas (docs/internals/replication.md, rules 57, 58, 64 and 65).
+ * A `ClusterModel` whose nodes have disks. Its leaders pause the followers that lack space, and its
+ * nodes delete retired replicas (docs/internals/replication.md, rules 57, 58, 64 and 65).
  */
-export class DiskWorld extends World {
+export class DiskClusterModel extends ClusterModel {
   /** Node → the size of its disk, less what other programs take. Absent if unlimited. */
   readonly capacity = new Map<string, number>();
   /** The size of each data partition's replica. */

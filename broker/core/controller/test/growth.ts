@@ -1,9 +1,9 @@
 import * as assert from 'uvu/assert';
 import { Controller } from '../controller.ts';
-import { World, withoutReports } from './world.ts';
+import { ClusterModel, withoutReports } from './world.ts';
 
 /** The life of a cluster. Its nodes are n1, n2 and so on. */
-export interface Growth {
+export interface ClusterGrowth {
   /** The number of nodes at the founding, and after each step. */
   readonly sizes: readonly number[];
   /** The number of zones, which the nodes join round robin. Default: no zones. */
@@ -12,7 +12,7 @@ export interface Growth {
 }
 
 /** Starts the nodes up to n`size`. */
-export function startNodes(world: World, size: number, zones = 0): void {
+export function startNodes(world: ClusterModel, size: number, zones = 0): void {
   for (let number = world.nodes.size + 1; number <= size; number++) {
     world.live(`n${number}`);
     if (zones > 0) {
@@ -22,8 +22,11 @@ export function startNodes(world: World, size: number, zones = 0): void {
 }
 
 /** Founds a cluster and grows it. The moves end after each step. */
-export function grownWorld({ sizes, zones, partitions = 32 }: Growth, Type = Controller): World {
-  const world = new World({ partitions, copies: 3, minInSync: Math.min(2, sizes[0]!) });
+export function grownCluster(
+  { sizes, zones, partitions = 32 }: ClusterGrowth,
+  Type = Controller,
+): ClusterModel {
+  const world = new ClusterModel({ partitions, copies: 3, minInSync: Math.min(2, sizes[0]!) });
   world.newController(Type, withoutReports);
   for (const size of sizes) {
     startNodes(world, size, zones);
@@ -37,7 +40,7 @@ export function grownWorld({ sizes, zones, partitions = 32 }: Growth, Type = Con
  * spread. It covers the topics of 2 to 32 partitions at every start.
  */
 export function topicExcess(
-  { records }: World,
+  { records }: ClusterModel,
   kind: 'replicas' | 'leaders',
 ): { readonly mean: number; readonly worst: number } {
   const ring = Array.from({ length: records.size - 1 }, (_, index) => {
@@ -64,7 +67,7 @@ export function topicExcess(
 }
 
 /** Asserts that the topics are spread nearly as well as in a cluster that was founded so. */
-export function assertSpreadAsFounded(world: World, founded: World): void {
+export function assertSpreadAsFounded(world: ClusterModel, founded: ClusterModel): void {
   for (const kind of ['replicas', 'leaders'] as const) {
     const excess = topicExcess(world, kind);
     const best = topicExcess(founded, kind);

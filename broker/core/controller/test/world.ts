@@ -7,9 +7,13 @@ import {
   type VersionedRecord,
 } from '../../replica/partition-record.ts';
 import { Controller } from '../controller.ts';
-import { controllerSettings, type Decision, type NodeReport } from '../controller-view.ts';
+import {
+  type ControllerDecision,
+  controllerSettings,
+  type NodeReport,
+} from '../controller-view.ts';
 import type { LiveNode } from '../elect-leader.ts';
-import { chooseLeader } from '../elect-leader.ts';
+import { proposeChosenLeader } from '../elect-leader.ts';
 
 export type Node = Omit<LiveNode, 'isSuspected'>;
 
@@ -19,12 +23,12 @@ export const cluster = { partitions: 5, copies: 3, minInSync: 2 };
 export const withoutReports = { ...controllerSettings, logsWithinMs: 0 };
 
 /** A model of nodes and records to which a controller's decisions are applied. */
-export class World {
+export class ClusterModel {
   readonly nodes = new Map<string, Node>();
   /** The nodes that are down and draining. */
   readonly drained = new Set<string>();
   readonly records = new Map<number, VersionedRecord>();
-  readonly decided: Decision[] = [];
+  readonly decided: ControllerDecision[] = [];
   readonly zones = new Map<string, string>();
   featureLevel = supportedFeatureLevel;
   now = 0;
@@ -66,7 +70,7 @@ export class World {
     this.#controller.reported(node, { ...nothing, ...changes });
   }
 
-  decide(): Decision[] {
+  decide(): ControllerDecision[] {
     this.#controller.nodesRead(new Map(this.nodes), new Map(this.zones), this.now);
     const down = [...this.drained].map((node) => [node, { isDraining: true }] as const);
     this.#controller.drainsRead(
@@ -80,7 +84,7 @@ export class World {
   }
 
   /** Runs one round of decisions and applies them. */
-  round(passMs = 0): Decision[] {
+  round(passMs = 0): ControllerDecision[] {
     this.now += passMs;
     const decisions = this.decide();
     assert.is(
@@ -134,7 +138,7 @@ export class World {
 
   /** Moves a leader as `cluster lead` does. */
   choose(partition: number, node: string): void {
-    const { version, record } = chooseLeader(
+    const { version, record } = proposeChosenLeader(
       this.records.get(partition)!,
       node,
       this.nodes.get(node)!,
@@ -143,7 +147,7 @@ export class World {
     this.records.set(partition, { version: version + 1, record });
   }
 
-  #apply({ partition, proposal, reason }: Decision): void {
+  #apply({ partition, proposal, reason }: ControllerDecision): void {
     const before = this.records.get(partition);
     assert.is(proposal.version, before?.version ?? 0);
     for (const { node, incarnation } of proposal.alive) {
@@ -191,8 +195,8 @@ export const recordOf = (
   ...changes,
 });
 
-export const bornWorld = (nodes: readonly string[], of = cluster): World => {
-  const world = new World(of);
+export const createClusterModel = (nodes: readonly string[], of = cluster): ClusterModel => {
+  const world = new ClusterModel(of);
   for (const node of nodes) {
     world.live(node);
   }
@@ -201,7 +205,7 @@ export const bornWorld = (nodes: readonly string[], of = cluster): World => {
 };
 
 /** Runs `work`, and lists each replica that it has begun to make, as `partition node`. */
-export function replicasMadeBy(world: World, work: () => void): string[] {
+export function replicasMadeBy(world: ClusterModel, work: () => void): string[] {
   const placed = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
   world.decided.length = 0;
   work();

@@ -4,7 +4,7 @@ import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { finishAtOnce } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import type { Lease } from '../../dispatch/lease.ts';
-import { AttemptRecord } from '../attempt-record.ts';
+import { AttemptHistory } from '../attempt-record.ts';
 import { compareWaits } from '../compare-waits.ts';
 import { traitsOf } from '../message-traits.ts';
 import {
@@ -39,7 +39,7 @@ const identityOf = ({ worker }: Attempt) => ({ user: 'u', consumer: worker });
 
 /** The leader's record of attempts, which has thinned the older ones. */
 function recordedAttempts({ events }: SimulatedQueue) {
-  const record = new AttemptRecord();
+  const record = new AttemptHistory();
   for (const event of events) {
     if (event.type === 'failover') {
       record.clear();

@@ -5,8 +5,8 @@ import { between, type Random } from './random-queues.ts';
 import {
   type Content,
   type Job,
-  type Plan,
   type PlannedWorker,
+  type QueuePlan,
   sendTimes,
   start,
 } from './simulated-queue.ts';
@@ -133,7 +133,7 @@ class Usual {
     until = this.now,
     factor = 1,
     partAt?: (at: number) => number,
-  ): Plan['sends'] {
+  ): QueuePlan['sends'] {
     const bursts = (factor * this.perSecond * 2) / (1 + this.#burstMax);
     return sendTimes(this.random, from, until, bursts, partAt).flatMap((sentAt) => {
       const customer = Math.floor(40 * this.random() ** 2);
@@ -143,7 +143,7 @@ class Usual {
   }
 
   /** Marks a share of the messages. */
-  marked(sends: Plan['sends'], marker: Marker, share = 1): Plan['sends'] {
+  marked(sends: QueuePlan['sends'], marker: Marker, share = 1): QueuePlan['sends'] {
     return sends.map((send) =>
       this.random() < share ? { ...marker.put(send), sentAt: send.sentAt } : send,
     );
@@ -151,11 +151,11 @@ class Usual {
 
   /** `factorOf` says how many times longer than usual a job takes. */
   plan(
-    changes: Partial<Plan> = {},
+    changes: Partial<QueuePlan> = {},
     factorOf = (_job: Job, _at: number, _worker: string) => 1,
-  ): Plan {
+  ): QueuePlan {
     const meanFactor = Math.exp(this.#sigma ** 2 / 2);
-    const runMs: Plan['runMs'] = (job, at, worker) =>
+    const runMs: QueuePlan['runMs'] = (job, at, worker) =>
       (factorOf(job, at, worker) * this.usualMs * spread(this.random, this.#sigma)) / meanFactor;
     return {
       now: this.now,
@@ -188,9 +188,9 @@ class Usual {
 }
 
 /** A plan, and the time at which its incident begins. */
-export type Planned = Plan & { readonly changeAt: number };
+export type Planned = QueuePlan & { readonly changeAt: number };
 
-function plans(table: Record<string, (usual: Usual, marker: Marker) => Plan>) {
+function plans(table: Record<string, (usual: Usual, marker: Marker) => QueuePlan>) {
   const planner =
     (make: (typeof table)[string]) =>
     (random: Random, marker = pick(random, markers)) => {

@@ -2,15 +2,15 @@
 // what changed.
 import type { Changes } from '../../../../proto/diagnosis/changes.ts';
 import { isSilent, type Lateness, latenessOf } from '../../../../proto/diagnosis/lateness.ts';
-import { Timings } from '../timings.ts';
-import { contactOf, waitingOf } from '../waiting.ts';
-import { whatChanged } from '../what-changed.ts';
-import type { GroupState, RunningJob } from '../work-log.ts';
+import { PartitionTimings } from '../timings.ts';
+import { waitSignalsOf, workerContactOf } from '../waiting.ts';
+import { detectChanges } from '../what-changed.ts';
+import type { GroupWorkState, RunningJob } from '../work-log.ts';
 import {
   type Attempt,
   type Job,
-  type Plan,
   type QueueEvent,
+  type QueuePlan,
   simulate,
   start,
 } from './simulated-queue.ts';
@@ -39,7 +39,7 @@ const identityOf = (consumer: string) => ({ user: 'u', consumer });
 
 /** Observes the queue every `observeMs`, and at its end. */
 export function replay(
-  plan: Plan,
+  plan: QueuePlan,
   isExtending: Extends,
   observeMs = 30_000,
   { events } = simulate(plan),
@@ -62,18 +62,18 @@ export function replay(
   return observations;
 }
 
-class Leader implements GroupState {
+class Leader implements GroupWorkState {
   readonly waiters = new Map<string, ReturnType<typeof identityOf>>();
   readonly leases = new Map<Attempt, RunningJob>();
-  readonly #plan: Plan;
+  readonly #plan: QueuePlan;
   readonly #isFirstInFirstOut: boolean;
   /** The ready jobs, oldest first. */
   #ready = new Set<Job>();
-  #timings = new Timings();
+  #timings = new PartitionTimings();
   #since = start;
   #sentAt = 0;
 
-  constructor(plan: Plan) {
+  constructor(plan: QueuePlan) {
     this.#plan = plan;
     this.#isFirstInFirstOut = !plan.isOrdered && !plan.sends.some(({ priority }) => priority);
   }
@@ -127,11 +127,11 @@ class Leader implements GroupState {
     const waiting =
       since === undefined
         ? undefined
-        : waitingOf(observed, since, this.#sentAt, this.#isFirstInFirstOut);
-    const areHoldersSilent = this.leases.size > 0 && isSilent(contactOf(observed), at);
+        : waitSignalsOf(observed, since, this.#sentAt, this.#isFirstInFirstOut);
+    const areHoldersSilent = this.leases.size > 0 && isSilent(workerContactOf(observed), at);
     const isConsumed = !areHoldersSilent && this.leases.size + this.waiters.size > 0;
     const late = latenessOf(waiting, undefined, isConsumed, at);
-    const changes = timings?.log && whatChanged([timings.log.work(this, at)]);
+    const changes = timings?.log && detectChanges([timings.log.work(this, at)]);
     return { at, ready: this.ready, waitedMs: at - (since ?? at), late, areHoldersSilent, changes };
   }
 
@@ -159,7 +159,7 @@ class Leader implements GroupState {
     this.#ready = new Set([...Array.from(this.leases.keys(), ({ job }) => job), ...this.#ready]);
     this.leases.clear();
     this.waiters.clear();
-    this.#timings = new Timings();
+    this.#timings = new PartitionTimings();
     this.#since = at;
   }
 }

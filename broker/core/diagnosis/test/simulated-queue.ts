@@ -35,7 +35,7 @@ export interface PlannedWorker {
   readonly until?: number;
 }
 
-export interface Plan {
+export interface QueuePlan {
   /** The time of the diagnosis. */
   readonly now: number;
   readonly sends: readonly (Content & { readonly sentAt: number })[];
@@ -75,7 +75,7 @@ export interface SimulatedQueue {
 export const start = 1_896_098_400_000;
 const pollMs = 5_000;
 
-export const simulate = (plan: Plan): SimulatedQueue => new Simulation(plan).run();
+export const simulate = (plan: QueuePlan): SimulatedQueue => new Simulation(plan).run();
 
 /**
  * The times of sends that happen independently of each other, at a rate that may change but is at
@@ -106,7 +106,7 @@ interface Worker extends PlannedWorker {
 }
 
 class Simulation {
-  readonly #plan: Plan;
+  readonly #plan: QueuePlan;
   readonly #jobs: Job[];
   readonly #workers: Worker[];
   readonly #events: QueueEvent[] = [];
@@ -119,7 +119,7 @@ class Simulation {
   #now = start;
   #nextWorker = 0;
 
-  constructor(plan: Plan) {
+  constructor(plan: QueuePlan) {
     this.#plan = plan;
     const sends = plan.sends
       .filter(({ sentAt }) => sentAt <= plan.now)

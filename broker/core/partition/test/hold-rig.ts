@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../../proto/holds.ts';
-import type { Grant } from '../../dispatch/lease.ts';
+import type { LeaseGrant } from '../../dispatch/lease.ts';
 import type { GroupOptions } from '../../groups/group-options.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';
 
@@ -19,7 +19,7 @@ export function nack(
   leader: OneQueueLeader,
   hold: HoldScope,
   delayMs: number,
-  grants?: readonly Grant[],
+  grants?: readonly LeaseGrant[],
 ) {
   const action = { kind: 'nack', temporary: true, error: '', delayMs, hold } as const;
   const response = leader.settle(grants ?? leader.receive(1), action);
@@ -27,7 +27,7 @@ export function nack(
   return Object(response.type === 'settled' && response.outcomes.at(-1));
 }
 
-export const keysOf = (grants: readonly Grant[]) =>
+export const keysOf = (grants: readonly LeaseGrant[]) =>
   grants.map(({ message }) => message.key).join('');
 
 /** Fails unless a consumer that waits from now on gets its first message after `ms`. */

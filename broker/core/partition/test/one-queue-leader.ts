@@ -1,10 +1,10 @@
 import { Entry, type IRetry } from '../../../../proto/log/log-messages.ts';
 import { hashText } from '../../../../proto/log/partition-hash.ts';
 import { jobOwnerOf } from '../../dedup/unique-ids.ts';
-import type { Grant } from '../../dispatch/lease.ts';
+import type { LeaseGrant } from '../../dispatch/lease.ts';
 import { messageSize } from '../../groups/group-fold.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../groups/group-options.ts';
-import type { PartitionSizes } from '../leader-state.ts';
+import type { PartitionLimits } from '../leader-state.ts';
 import type { PublishMessage, ReplyValue, SettleAction } from '../partition-input.ts';
 import { applyOne, TestLeader } from './test-leader.ts';
 
@@ -14,7 +14,7 @@ const group = 1;
 export class OneQueueLeader extends TestLeader {
   #definitions = 0;
 
-  constructor(options: Partial<GroupOptions & PartitionSizes> = {}) {
+  constructor(options: Partial<GroupOptions & PartitionLimits> = {}) {
     const {
       deadMax = 10,
       sliceMax,
@@ -46,7 +46,7 @@ export class OneQueueLeader extends TestLeader {
   }
 
   /** All grants of all leaders so far, oldest first. */
-  get leased(): readonly Grant[] {
+  get leased(): readonly LeaseGrant[] {
     return this.responses.flatMap((value) => (value?.type === 'received' ? value.grants : []));
   }
 
@@ -111,7 +111,7 @@ export class OneQueueLeader extends TestLeader {
     return this.ask({ type: 'publish', messages: items, producer: undefined });
   }
 
-  receive(max: number): readonly Grant[] {
+  receive(max: number): readonly LeaseGrant[] {
     const wanted = { max, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' };
     // If every message that was read had expired, the next tick responds.
     const value = this.ask({ type: 'receive', group, ...wanted }) ?? this.#responseAfter(64);
@@ -119,17 +119,17 @@ export class OneQueueLeader extends TestLeader {
   }
 
   /** Sends `count` messages and receives them. */
-  lease(count: number): readonly Grant[] {
+  lease(count: number): readonly LeaseGrant[] {
     this.send(...Array.from({ length: count }, () => ({})));
     return this.receive(count);
   }
 
-  settle(grants: readonly Grant[], action: SettleAction): ReplyValue {
+  settle(grants: readonly LeaseGrant[], action: SettleAction): ReplyValue {
     const items = grants.map(({ lease }) => ({ claim: lease, action }));
     return this.ask({ type: 'settle', group, items, by: 'u' });
   }
 
-  reject(grants: readonly Grant[]): ReplyValue {
+  reject(grants: readonly LeaseGrant[]): ReplyValue {
     return this.settle(grants, { kind: 'reject', reason: 'r' });
   }
 
@@ -205,5 +205,5 @@ export class OneQueueLeader extends TestLeader {
   }
 }
 
-export const offsetsOf = (grants: readonly Grant[]): number[] =>
+export const offsetsOf = (grants: readonly LeaseGrant[]): number[] =>
   grants.map(({ lease }) => lease.offset);

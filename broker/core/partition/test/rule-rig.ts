@@ -1,5 +1,5 @@
 // Shortcuts for the tests of postponing: a flood, other messages and workers.
-import type { Grant } from '../../dispatch/lease.ts';
+import type { LeaseGrant } from '../../dispatch/lease.ts';
 import { postponedCount, readyCount } from '../../groups/postponed-messages.ts';
 import type { InputOf } from '../partition-input.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';
@@ -11,7 +11,7 @@ export const other = { user: 'other' };
 export const ack = { kind: 'ack' } as const;
 
 export const times = <T>(count: number, one: T): T[] => Array.from({ length: count }, () => one);
-export const sendersOf = (grants: readonly Grant[]) =>
+export const sendersOf = (grants: readonly LeaseGrant[]) =>
   grants.map(({ message }) => message.publishedBy);
 export const queueWith = (options: ConstructorParameters<typeof OneQueueLeader>[0] = {}) =>
   new OneQueueLeader({ leaseMs: hour, ...options });
@@ -27,8 +27,8 @@ export function counts({ group, partition }: OneQueueLeader) {
 }
 
 /** Receives and acks one message at a time, until there is none. Returns them. */
-export function drain(leader: OneQueueLeader, max = Number.POSITIVE_INFINITY): Grant[] {
-  const all: Grant[] = [];
+export function drain(leader: OneQueueLeader, max = Number.POSITIVE_INFINITY): LeaseGrant[] {
+  const all: LeaseGrant[] = [];
   while (all.length < max) {
     const grants = leader.receive(1);
     if (grants.length === 0) {
@@ -51,7 +51,7 @@ export function runWorkers(
 ) {
   const begun: { at: number; sender: string }[] = [];
   const start = leader.now;
-  let running: Grant[] = [];
+  let running: LeaseGrant[] = [];
   let polls = 0;
   const received = (reply: (typeof leader.responses)[number]) => {
     polls -= 1;

@@ -6,10 +6,10 @@ import { DataPartitionState } from '../../groups/group-fold.ts';
 import type { OffsetBlock, OffsetRun } from '../../groups/known-offsets.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
 import { unpackOffsets } from '../../packed/offset-pack.ts';
-import { testRule } from '../../search/test-rule.ts';
-import type { PartitionSizes } from '../leader-state.ts';
+import { matchRule } from '../../search/test-rule.ts';
+import type { PartitionLimits } from '../leader-state.ts';
 import type { EffectOf, PartitionEffect, PartitionInput, ReplyValue } from '../partition-input.ts';
-import { QueuePartition } from '../queue-partition.ts';
+import { PartitionLeader } from '../queue-partition.ts';
 
 type Request = PartitionInput extends infer I
   ? I extends { readonly id: number }
@@ -17,7 +17,7 @@ type Request = PartitionInput extends infer I
     : never
   : never;
 
-interface Options extends Partial<PartitionSizes> {
+interface Options extends Partial<PartitionLimits> {
   /** Writes and reads wait until the test performs them. */
   readonly isManual?: boolean;
   /** The number of rows that one `readLog` returns. */
@@ -32,7 +32,7 @@ interface Options extends Partial<PartitionSizes> {
  */
 export class TestLeader {
   now = 1_000_000;
-  partition!: QueuePartition;
+  partition!: PartitionLeader;
   delaysWrites: boolean;
   delaysReads: boolean;
   /** The stored entries. */
@@ -198,7 +198,7 @@ export class TestLeader {
     log.beginLeaderEpoch((this.partition?.log.leaderEpoch ?? 0) + 1, this.now);
     this.#write(log.takeBatch()!.entries);
     log.advance(log.logEnd, () => {});
-    this.partition = new QueuePartition(log, this.#options);
+    this.partition = new PartitionLeader(log, this.#options);
     this.#perform(this.partition.becomeLeader(this.now, this.doubtMs));
   }
 
@@ -299,7 +299,7 @@ export class TestLeader {
     if (effect.type === 'rows') {
       const kept = effect.offsets.filter((offset) => this.isKept(offset));
       const rows = kept.slice(0, rowsMax).map((offset) => ({ offset, bytes: this.rows[offset]! }));
-      const tested = effect.test && { tested: finishAtOnce(testRule(1, effect.test, rows)) };
+      const tested = effect.test && { tested: finishAtOnce(matchRule(1, effect.test, rows)) };
       return { ...effect, type: 'rowsRead', rows, ...tested };
     }
     const { group, from, until } = effect;

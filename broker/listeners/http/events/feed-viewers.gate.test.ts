@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import { rejection } from '../../../../tui/client/test/rejection.ts';
-import type { Budget } from '../../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../../core/memory/budget.ts';
 import type { Call } from '../../../test/rig/call-app.ts';
 import { type Follower, followEvents } from '../../../test/rig/follow-events.ts';
 import { refusalOf } from '../../../test/rig/refusal-of.ts';
@@ -54,7 +54,7 @@ const withShop = (body: (shop: Shop) => Promise<void>) =>
   });
 
 /** Fills a budget in the name of other users, until `app` has capacity for only these bytes. */
-const leaveCapacity = (budget: Budget, bytes: number) =>
+const leaveCapacity = (budget: MemoryBudget, bytes: number) =>
   budget.add('others', Math.floor((budget.roomOf('app') - bytes) / 0.75));
 
 const twentyCallsBytes = 20 * 16_000;

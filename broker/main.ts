@@ -8,7 +8,7 @@ import { clusterDefaults, type SettingFields } from '../proto/node-settings.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
 import { findAdmin } from './auth/accounts.ts';
 import type { HashCost } from './auth/password-hasher.ts';
-import { coordinateAlone } from './cluster/standalone/standalone-coordinator.ts';
+import { createStandaloneCoordinator } from './cluster/standalone/standalone-coordinator.ts';
 import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
 import { CertificateRenewal } from './config/certificate-renewal.ts';
 import type { ClusterSettings } from './config/cluster-settings.ts';
@@ -19,7 +19,7 @@ import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
-import { keepCharts } from './runtime/charts/keep-charts.ts';
+import { persistCharts } from './runtime/charts/keep-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
 import { queueStats } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
@@ -36,20 +36,20 @@ import { outageText } from './runtime/store/space-watch.ts';
 import type { StoreGuard } from './runtime/store/store-guard.ts';
 import { isUnavailable } from './runtime/store/store-loss.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
-import { ExpiryWatch } from './runtime/time/expiry-watch.ts';
-import { keepTime } from './runtime/time/keep-time.ts';
+import { CredentialExpiryMonitor } from './runtime/time/expiry-watch.ts';
+import { followMachineClock } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
 import { createLog } from './start/create-log.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
-import { keepNode, type RunningNode } from './start/keep-node.ts';
+import { type RunningNode, superviseNode } from './start/keep-node.ts';
 import { stderrOutput } from './start/log-output.ts';
-import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
+import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { prepareStore, type StoreSettings } from './start/prepare-store.ts';
 import { releaseStartMemory } from './start/release-start-memory.ts';
-import { readFiles, readPeerTls } from './start/setting-files.ts';
+import { readPeerTls, readSettingFiles } from './start/setting-files.ts';
 import { isInUse } from './start/stand-by.ts';
-import { WaitingPages } from './start/waiting-pages.ts';
+import { StartupStatusServer } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
 import { Webhooks } from './webhooks/webhooks.ts';
 
@@ -107,7 +107,7 @@ export function startNode(
   storage?: StorageAdapter,
   signal?: AbortSignal,
 ): Promise<RunningNode> {
-  return keepNode(settings.listen, signal, {
+  return superviseNode(settings.listen, signal, {
     isCurable: (error) => isCurable(error, settings, storage),
     start: (listen, stop, after) => runOnce({ ...settings, listen }, storage, stop, after),
   });
@@ -142,7 +142,7 @@ async function runOnce(
     if (isDamagedFile(after)) {
       const onWaiting = (reason: string) => {
         events.record('node_waits', { reason });
-        node.waitingPages.show(() => reason);
+        node.startupStatusServer.show(() => reason);
       };
       events.record('store_set_aside', {
         file: (await setDamagedStoreAside(settings, onWaiting, node.clock, signal)) ?? '',
@@ -159,7 +159,7 @@ async function runOnce(
     node.stopping.abort();
     node.certificates.close();
     await recordFailure(node.guard, node.clock, error);
-    await Promise.all([node.runtime.close(), node.waitingPages.close(), node.eventsSaved()]);
+    await Promise.all([node.runtime.close(), node.startupStatusServer.close(), node.eventsSaved()]);
     await node.charts.close();
     node.stopWatching();
     throw error;
@@ -184,11 +184,11 @@ async function assembleNode(
   if (settings.cluster !== undefined || settings.standby) {
     await loadListeners();
   }
-  const files = readFiles(settings);
+  const files = readSettingFiles(settings);
   await prepareDataDirectory(settings.data);
 
-  const waitingPages = new WaitingPages({ ...settings, now: () => clock.now() }, log);
-  const storeTools = { log, waitingPages, signal, replacement: storage };
+  const startupStatusServer = new StartupStatusServer({ ...settings, now: () => clock.now() }, log);
+  const storeTools = { log, startupStatusServer, signal, replacement: storage };
   const { storage: usedStorage, guard, stopping } = await prepareStore(settings, storeTools);
 
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
@@ -241,7 +241,7 @@ async function assembleNode(
       about,
       certificates,
       guard,
-      waitingPages,
+      startupStatusServer,
     })),
     acceptAlone: guard?.acceptAlone,
     acceptLoss: guard?.acceptLoss,
@@ -257,8 +257,17 @@ async function assembleNode(
     }),
     onFailure,
   });
-  const charts = await keepCharts(runtime, clock, settings.data);
-  const services = { clock, log, guard, runtime, metrics, certificates, waitingPages, charts };
+  const charts = await persistCharts(runtime, clock, settings.data);
+  const services = {
+    clock,
+    log,
+    guard,
+    runtime,
+    metrics,
+    certificates,
+    startupStatusServer,
+    charts,
+  };
   const watches = startWatches(settings, services);
   return {
     ...services,
@@ -287,7 +296,7 @@ function startWatches(
   { plugins = [] }: NodeSettings,
   { clock, log, certificates, runtime, metrics }: Watched,
 ) {
-  const expiries = new ExpiryWatch(clock, runtime.events);
+  const expiries = new CredentialExpiryMonitor(clock, runtime.events);
   expiries.certificates = () => certificates.inUse;
   // This check comes before the start, because a cluster node with an ended certificate never
   // serves.
@@ -295,7 +304,7 @@ function startWatches(
   runtime.addHooks({ expiries: () => expiries.near });
   metrics.health = { logOutput: stderrOutput(), expiries };
   const stops = [
-    keepTime(clock, runtime.events),
+    followMachineClock(clock, runtime.events),
     runtime.health.watch(),
     reportPluginCrashes(plugins, log),
     expiries.close,
@@ -329,7 +338,7 @@ interface Tools {
     'clusterId' | 'timelineId' | 'freeBytes' | 'reach' | 'health'
   >;
   readonly guard: StoreGuard | undefined;
-  readonly waitingPages: WaitingPages;
+  readonly startupStatusServer: StartupStatusServer;
   readonly certificates: CertificateRenewal;
 }
 
@@ -338,11 +347,11 @@ const initialPartitions = ({ partitions }: NodeSettings) => partitions ?? limits
 /** Creates the coordinator and, in a cluster, the peer network. */
 async function openCoordination(
   settings: NodeSettings,
-  { log, clock, onFailure, about, certificates, guard, waitingPages }: Tools,
+  { log, clock, onFailure, about, certificates, guard, startupStatusServer }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
   const { node, cluster, insecure } = settings;
   if (cluster === undefined) {
-    return { coordinator: coordinateAlone };
+    return { coordinator: createStandaloneCoordinator };
   }
   const { peerListen, peerAdvertise, zone, secret, expectNodes, copies, minInSync, tls } = cluster;
   // Loaded late, so that a standalone node starts faster.
@@ -391,7 +400,7 @@ async function openCoordination(
       replica: timers.replica,
       coordinatorUrl: cluster.coordinator,
       forgetFailure: guard?.forgetFailure,
-      onWaiting: (reason) => waitingPages.show(() => reason),
+      onWaiting: (reason) => startupStatusServer.show(() => reason),
       given: cluster.given,
       keepAside: (storage, partitions) =>
         exportReplicas(storage, partitions, settings.data, new Date(clock.now())),
@@ -413,12 +422,12 @@ async function startRuntime({
   runtime,
   log,
   failed,
-  waitingPages,
+  startupStatusServer,
 }: NodeParts): Promise<void> {
   const stopLogging = clock.every(waitingMs, () => {
     log.info(waitingFor(settings, runtime));
     if (awaitedCatalogMembers(runtime).length > 0) {
-      waitingPages.show(() => waitingFor(settings, runtime));
+      startupStatusServer.show(() => waitingFor(settings, runtime));
     }
   });
   try {
@@ -526,9 +535,9 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
   // The file must exist before a listener can report that the node is ready.
   if (settings.localAdmin) {
-    await keepAdminToken(auth, runtime, data, log);
+    await maintainAdminToken(auth, runtime, data, log);
   }
-  await node.waitingPages.close();
+  await node.startupStatusServer.close();
   const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   await maintainNodeFile(node);

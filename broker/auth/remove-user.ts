@@ -5,7 +5,7 @@ import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { clientsOf } from '../core/catalog/removed-user.ts';
 import { sleep } from '../runtime/time/clock.ts';
-import { agreeMs } from '../runtime/time/compare-clocks.ts';
+import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import { affectedOf, dependingOn, setUpBy } from './dependent-definitions.ts';
 
@@ -18,10 +18,10 @@ const endingMax = 200;
 const listedMax = 5;
 /**
  * The least age of a deletion before the name is freed. An account counts as the sender of messages
- * from `agreeMs` before its creation, and the clocks may differ by `agreeMs` too. One more second
- * covers sends that were under way.
+ * from `allowedSkewMs` before its creation, and the clocks may differ by `allowedSkewMs` too. One
+ * more second covers sends that were under way.
  */
-export const freeAfterMs = 2 * agreeMs + 1_000;
+export const freeAfterMs = 2 * allowedSkewMs + 1_000;
 
 /**
  * The steady time at which this process deleted a user. Other deletions count as having just

@@ -9,7 +9,7 @@ import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
-import type { Requests } from '../runtime/partition/partition-runner.ts';
+import type { RequestInputs } from '../runtime/partition/partition-runner.ts';
 import type { PartitionQuery, TrafficSpan } from '../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { PeerClock } from '../runtime/time/compare-clocks.ts';
@@ -32,7 +32,7 @@ interface PeerFeedQuery {
  * An MQTT client that has connected to a node: its `user/client`, its network address and the time
  * in ms.
  */
-export interface NewConnection {
+export interface NewMqttConnection {
   readonly name: string;
   readonly from: string;
   readonly at: number;
@@ -47,7 +47,7 @@ export interface NewConnection {
  * Asks a node for the names (`user/client`) of its MQTT connections, for facts about some, or to
  * close them.
  */
-export type ClientsQuestion =
+export type ClientsQuery =
   | {
       readonly what: 'names';
       readonly user: string | undefined;
@@ -85,7 +85,7 @@ export type PeerCall =
   | {
       readonly type: 'request';
       readonly partition: number;
-      readonly input: Requests<PartitionInput>;
+      readonly input: RequestInputs<PartitionInput>;
     }
   /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
@@ -96,12 +96,12 @@ export type PeerCall =
    * offset.
    */
   | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
-  | { readonly type: 'clients'; readonly question: ClientsQuestion }
+  | { readonly type: 'clients'; readonly question: ClientsQuery }
   /**
    * Tells a node that these MQTT clients have connected elsewhere, so that it closes their old
    * connections.
    */
-  | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
+  | { readonly type: 'takeOver'; readonly connections: readonly NewMqttConnection[] }
   /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
   /**
@@ -139,7 +139,7 @@ export type PeerCall =
 export type PeerResponse = PeerReply | object | number | undefined;
 
 /** A node's handlers for incoming peer traffic. */
-export interface PeerEnd {
+export interface PeerHandlers {
   /**
    * Handles a replication message. Messages arrive in order, or are lost together with the
    * connection.
@@ -177,7 +177,7 @@ export class PeerUnreachable extends Error {
   }
 }
 
-/** A peer's clocks, free disk space, reach and health, from its last heartbeat. */
+/** A peer's clocks, free disk space, connectivity and health, from its last heartbeat. */
 export interface PeerVitals extends PeerClock, LivePeer, Heartbeat {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
@@ -192,7 +192,7 @@ export interface PeerVitals extends PeerClock, LivePeer, Heartbeat {
 export interface PeerNetwork {
   /** The last heartbeat of each connected node. */
   readonly vitals: ReadonlyMap<string, PeerVitals>;
-  open(end: PeerEnd): void;
+  open(end: PeerHandlers): void;
   /**
    * Stops all traffic with other nodes. Resolves when the responses to finished calls have been
    * sent.

@@ -5,7 +5,7 @@ import type { ReportEvent } from '../../proto/event-table.ts';
 import { isPemText, readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
 import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
-export interface Renewable {
+export interface RenewableCertificate {
   readonly key: string;
   /**
    * The files with certificates, by the names of their options. The first is the node's own, the
@@ -28,7 +28,7 @@ export class CertificateRenewal {
   readonly #log: Pick<Logger, 'info'>;
   readonly #recordEvent: ReportEvent;
   readonly #pollMs: number;
-  readonly #renewables: Renewable[] = [];
+  readonly #renewables: RenewableCertificate[] = [];
   readonly #watched: { readonly file: string; readonly renew: () => void }[] = [];
   /** The loaded certificates by their setting, which several listeners may share. */
   readonly #loaded = new Map<string, readonly X509Certificate[]>();
@@ -45,7 +45,7 @@ export class CertificateRenewal {
    * Reloads a certificate whenever one of its files changes. A half-written pair of files is
    * refused.
    */
-  add(renewable: Renewable): void {
+  add(renewable: RenewableCertificate): void {
     this.#renewables.push(renewable);
     for (const [use, setting] of Object.entries(renewable.certificates)) {
       if (setting) {
@@ -98,7 +98,7 @@ export class CertificateRenewal {
   }
 
   /** Reloads the files, and reports each changed one. A refusal names the file `suspect`. */
-  #renew(renewable: Renewable, suspect: string): Outcome {
+  #renew(renewable: RenewableCertificate, suspect: string): Outcome {
     try {
       renewable.reload();
     } catch (error) {
@@ -134,7 +134,7 @@ export class CertificateRenewal {
 const fingerprintOf = (certificate: X509Certificate): string => certificate.fingerprint256;
 
 /** The files with certificates, beginning with the node's own. */
-const filesOf = ({ certificates }: Renewable): string[] =>
+const filesOf = ({ certificates }: RenewableCertificate): string[] =>
   Object.values(certificates).flatMap((setting) => (setting && !isPemText(setting) ? setting : []));
 
 /**

@@ -1,8 +1,8 @@
 import { sumOf } from '../../proto/sum.ts';
-import type { Metric } from './metric-table.ts';
+import type { MetricDefinition } from './metric-table.ts';
 
 /** The observations of one set of labels. */
-export class Series {
+export class HistogramSeries {
   readonly #bounds: readonly number[];
   /** The number of observations in each bucket alone. The last bucket has no upper bound. */
   readonly counts: number[];
@@ -29,18 +29,18 @@ export class Series {
  */
 export class Histogram {
   readonly name: string;
-  readonly #metric: Metric;
-  readonly #series = new Map<string, Series>();
+  readonly #metric: MetricDefinition;
+  readonly #series = new Map<string, HistogramSeries>();
 
-  constructor(name: string, metric: Metric) {
+  constructor(name: string, metric: MetricDefinition) {
     this.name = name;
     this.#metric = metric;
   }
 
   /** Returns the series with these values of the labels, which have spaces between them. */
-  of(values = ''): Series {
+  of(values = ''): HistogramSeries {
     if (!this.#series.has(values)) {
-      this.#series.set(values, new Series(this.#metric.buckets!));
+      this.#series.set(values, new HistogramSeries(this.#metric.buckets!));
     }
     return this.#series.get(values)!;
   }

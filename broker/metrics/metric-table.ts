@@ -1,4 +1,4 @@
-export interface Metric {
+export interface MetricDefinition {
   readonly type: 'counter' | 'gauge' | 'histogram';
   /** The description that Prometheus and `docs/codes.md#metrics` show. */
   readonly help: string;
@@ -248,7 +248,7 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: 'Process start time, in Unix seconds.',
   },
-} as const satisfies Readonly<Record<string, Metric>>;
+} as const satisfies Readonly<Record<string, MetricDefinition>>;
 
 const groupLabels = ['kind', 'name'] as const;
 
@@ -322,4 +322,4 @@ export const queueMetricTable = {
     help: 'Messages acked. Omitted for the name private.',
     labels: groupLabels,
   },
-} as const satisfies Readonly<Record<string, Metric>>;
+} as const satisfies Readonly<Record<string, MetricDefinition>>;

@@ -7,9 +7,9 @@ import type {
   TroubleStats,
 } from '../runtime/figures/queue-figures.ts';
 import type { NodeStats } from '../runtime/node-runtime.ts';
-import type { ExpiryWatch } from '../runtime/time/expiry-watch.ts';
+import type { CredentialExpiryMonitor } from '../runtime/time/expiry-watch.ts';
 import { Histogram } from './histogram.ts';
-import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
+import { type MetricDefinition, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';
 
 /**
@@ -26,7 +26,7 @@ const metricClasses = {
 
 type Counter = Prometheus.Counter<string>;
 type Gauge = Prometheus.Gauge<string>;
-type Table = Readonly<Record<string, Metric>>;
+type Table = Readonly<Record<string, MetricDefinition>>;
 type MetricOfType = { counter: Counter; gauge: Gauge; histogram: Histogram };
 type Metrics<T extends Table> = { readonly [Name in keyof T]: MetricOfType[T[Name]['type']] };
 
@@ -56,7 +56,7 @@ interface WebhookStats {
 
 interface HealthStats {
   readonly logOutput: { readonly droppedLines: number };
-  readonly expiries: Pick<ExpiryWatch, 'earliestEnds' | 'expiringTokens'>;
+  readonly expiries: Pick<CredentialExpiryMonitor, 'earliestEnds' | 'expiringTokens'>;
 }
 
 interface ExaminerStats {

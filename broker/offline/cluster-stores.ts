@@ -3,7 +3,7 @@ import { isDatabaseUrl } from '../../proto/text/database-url.ts';
 import { countTables, createDatabase } from '../../storage-adapters/dialects/create-databases.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { storedCluster } from '../runtime/membership/stored-cluster.ts';
+import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';
 import { readStoreFile } from '../runtime/store/store-file.ts';
 import { lastStoreUnless, StoreRefusal } from '../runtime/store/store-guard.ts';
 import { readStoppedStore } from './stopped-store.ts';
@@ -102,7 +102,7 @@ async function inspect(node: NodeStore): Promise<InspectedStore> {
 /** Reads the id of a store's cluster. Undefined if there is no store that this release can read. */
 async function readCluster(store: string): Promise<string | undefined> {
   try {
-    return (await readStoppedStore(store, storedCluster))?.id;
+    return (await readStoppedStore(store, readStoredCluster))?.id;
   } catch (error) {
     if (error instanceof StorageError && error.code === 'invalid') {
       return undefined;

@@ -8,7 +8,7 @@ import {
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
 import { toBatches } from '../core/log/row-batch.ts';
-import { groupsAt, storedBlocks } from '../runtime/store/snapshot.ts';
+import { restorePartitionState, storedBlocks } from '../runtime/store/snapshot.ts';
 import { heldReplicasOf } from '../runtime/store/store-notes.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
 import { readStoppedStore } from './stopped-store.ts';
@@ -107,7 +107,7 @@ export async function copyPartition(
     }
   }
   if (checkpoint !== undefined) {
-    const fold = groupsAt(partition, checkpoint);
+    const fold = restorePartitionState(partition, checkpoint);
     const blocks: IndexBlock[] = [];
     if (fold) {
       for await (const some of storedBlocks(source, partition, fold, checkpoint.offset)) {

@@ -6,7 +6,7 @@ import type { CoordinatorView } from '../core/recovery/judge-store.ts';
 import type { RecoveryPlan } from '../core/recovery/plan-recovery.ts';
 import { RecoveryRefusal } from '../core/recovery/survey-stores.ts';
 import {
-  carryOut,
+  applyRecoveryPlan,
   prepareRecovery,
   type RecoveryOptions,
 } from '../runtime/recovery/recover-cluster.ts';
@@ -78,7 +78,7 @@ export function openOperatorSession(
         }),
       );
     },
-    carryOut: (plan: RecoveryPlan) => unlessEnded(carryOut(plan, calls)),
+    carryOut: (plan: RecoveryPlan) => unlessEnded(applyRecoveryPlan(plan, calls)),
     [Symbol.dispose]() {
       signal?.removeEventListener('abort', abort);
       coordinator.close();

@@ -27,7 +27,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { prepareDataDirectory } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-file.ts';
-import { markAsBackup, markAsGoneBack } from '../runtime/store/store-notes.ts';
+import { markAsBackup, markAsRolledBack } from '../runtime/store/store-notes.ts';
 import { withExistingStore } from './stopped-store.ts';
 import { giveToOwner, renameDatabase, requireSqliteFile, unusedName } from './store-files.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';
@@ -98,7 +98,7 @@ async function verifyBackup(backup: string, { signal, onProgress }: RestoreOptio
 /** A restored store is a backup, and has gone back in time. */
 async function markAsRestored(storage: StorageAdapter, identity: StorageIdentity): Promise<void> {
   await markAsBackup(storage, identity);
-  await markAsGoneBack(storage, identity);
+  await markAsRolledBack(storage, identity);
 }
 
 async function forgetOldStore(data: string): Promise<void> {

@@ -2,9 +2,9 @@ import { sumOf } from '../../proto/sum.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
-import { storedCluster } from '../runtime/membership/stored-cluster.ts';
+import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';
 import { findMove, lastStoreUnless, otherStoreOf } from '../runtime/store/store-guard.ts';
-import { heldReplicasOf, markAsGoneBack } from '../runtime/store/store-notes.ts';
+import { heldReplicasOf, markAsRolledBack } from '../runtime/store/store-notes.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
 
@@ -69,7 +69,7 @@ export type StoreDescription = Awaited<ReturnType<typeof describeStore>>;
 /** Describes the store of a stopped node. Rejects with `StorageError`. */
 export function describeStore(url: string) {
   return readStoppedStore(url, async (storage, identity) => {
-    const cluster = await storedCluster(storage, identity);
+    const cluster = await readStoredCluster(storage, identity);
     return {
       storageId: identity.storageId,
       /** A single node has a cluster id too. Undefined if no node has served from the store. */
@@ -97,7 +97,7 @@ export interface RenewedStore {
  */
 export function renewStore(url: string): Promise<RenewedStore> {
   return withExistingStore(url, async (storage, identity) => {
-    await markAsGoneBack(storage, identity);
+    await markAsRolledBack(storage, identity);
     const storageId = await storage.renewStorageId();
     return { storageId, before: identity.storageId, copies: heldReplicasOf(identity).length };
   });

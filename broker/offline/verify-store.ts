@@ -49,7 +49,7 @@ export function verifyStore(
  * The recorded failure or loss that keeps the node of this data directory from starting, with its
  * code for `--accept-storage`.
  */
-export async function failureOf(store: string, data: string) {
+export async function recordedFailureOf(store: string, data: string) {
   const loss = await readStoppedStore(store, async (_, { loss }) => loss);
   if (loss !== undefined) {
     return { reason: loss.reason, code: loss.code, isLoss: true };

@@ -12,7 +12,7 @@ import type {
 } from '../core/partition/partition-input.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import { fromClaim } from './call-codec.ts';
-import { decoded, Malformed, numberOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf } from './malformed-input.ts';
 import {
   CallAnswer,
   type ICallAnswer,
@@ -111,7 +111,7 @@ function toGrant({
 export function decodeResponse(
   bytes: Uint8Array,
 ): { readonly value: PeerResponse } | { readonly error: BrokerError } {
-  return decoded(() => {
+  return decodeOrThrow(() => {
     const response: ICallAnswer = CallAnswer.decode(bytes);
     return response.error ? { error: fromCallError(response.error) } : { value: toValue(response) };
   });

@@ -11,7 +11,7 @@ import type {
 } from '../core/partition/partition-input.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
-import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import {
   CallRequest,
   type ICallRequest,
@@ -138,7 +138,7 @@ function toItem({ claim, action }: SettleItem): ISettleItem {
 
 /** Decodes a call from another node. Throws `Malformed` if the bytes are invalid. */
 export function decodeCall(bytes: Uint8Array): PeerCall {
-  return decoded(() => toCall(CallRequest.decode(bytes)));
+  return decodeOrThrow(() => toCall(CallRequest.decode(bytes)));
 }
 
 function toRelease(release: NonNullable<ICallRequest['releaseReplica']>): PeerCall {

@@ -1,5 +1,5 @@
 import { PeerUnreachable } from '../cluster/peer-network.ts';
-import { type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
+import { type LinkDependencies, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
 
 /**
  * Finds out whether calls to a peer work. Its heartbeats do not show that, because either node may
@@ -13,7 +13,7 @@ export class CallProbe {
    * link.
    */
   readonly #pings: OutgoingCalls;
-  readonly #settings: LinkTools['settings'];
+  readonly #settings: LinkDependencies['settings'];
   readonly #stopTimer: () => void;
   /**
    * Intervals since the last response. Counting ticks keeps a stall of this process from looking
@@ -27,7 +27,7 @@ export class CallProbe {
    * Starts to probe. `calls` carries the real calls: the probe keeps it connected, and fails it
    * with the peer.
    */
-  constructor(target: PeerTarget, tools: LinkTools, calls: OutgoingCalls) {
+  constructor(target: PeerTarget, tools: LinkDependencies, calls: OutgoingCalls) {
     this.#calls = calls;
     this.#pings = new OutgoingCalls(target, tools, () => {});
     this.#settings = tools.settings;

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nextTick } from '../../tui/client/transport/timers.ts';
-import { CallWire } from './call-wire.ts';
+import { CallMultiplexer } from './call-wire.ts';
 import { CallFrame } from './peer-messages.ts';
 import { peerSettings } from './peer-settings.ts';
 
@@ -24,12 +24,12 @@ function connectWires(changes: Partial<typeof settings> = {}) {
     malformed: () => events.push('malformed'),
   };
   const write = (bytes: Buffer, taken: () => void) => frames.push({ bytes, taken });
-  const sender = new CallWire({ write }, owner, { ...settings, ...changes });
+  const sender = new CallMultiplexer({ write }, owner, { ...settings, ...changes });
   const writeBack = (bytes: Buffer, taken: () => void) => {
     sender.take(bytes);
     taken();
   };
-  const receiver = new CallWire({ write: writeBack }, owner, settings);
+  const receiver = new CallMultiplexer({ write: writeBack }, owner, settings);
 
   const deliver = async (framesMax = Number.POSITIVE_INFINITY) => {
     await nextTick();

@@ -1,8 +1,8 @@
 import { BusyMap } from '../../proto/busy-map.ts';
 import { encodeReusing } from '../../proto/log/encode-entries.ts';
 import { PartJoiner } from './frame-codec.ts';
-import { decoded, Malformed } from './malformed-input.ts';
-import { PartWindow } from './part-window.ts';
+import { decodeOrThrow, Malformed } from './malformed-input.ts';
+import { CongestionWindow } from './part-window.ts';
 import { CallFrame } from './peer-messages.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
@@ -20,7 +20,7 @@ interface Unsent {
   isWithdrawn: boolean;
 }
 
-export interface CallWireOwner {
+export interface MultiplexerOwner {
   /** Handles a whole request or response. */
   received(id: number, body: Uint8Array): void;
   /** Called when the caller wants the response now. */
@@ -42,25 +42,29 @@ export interface CallWireOwner {
  * time, and the rest waits here. Each frame has the waiting small bodies. While the window is open,
  * it also has one part each of the oldest large ones.
  */
-export class CallWire {
+export class CallMultiplexer {
   readonly #connection: Pick<StreamWire, 'write'>;
-  readonly #owner: CallWireOwner;
+  readonly #owner: MultiplexerOwner;
   readonly #settings: PeerSettings;
   readonly #small = new BusyMap<number, Unsent>();
   readonly #large = new BusyMap<number, Unsent>();
   readonly #joiners = new BusyMap<number, PartJoiner>();
-  readonly #window: PartWindow;
+  readonly #window: CongestionWindow;
   /** The next frame, if it has notices. It gets its bodies when it is written. */
   #next: CallFrame | undefined;
   #waitingBytes = 0;
   #isWriting = false;
   #isClosed = false;
 
-  constructor(connection: Pick<StreamWire, 'write'>, owner: CallWireOwner, settings: PeerSettings) {
+  constructor(
+    connection: Pick<StreamWire, 'write'>,
+    owner: MultiplexerOwner,
+    settings: PeerSettings,
+  ) {
     this.#connection = connection;
     this.#owner = owner;
     this.#settings = settings;
-    this.#window = new PartWindow(settings);
+    this.#window = new CongestionWindow(settings);
   }
 
   /** The memory of the bodies that wait to be sent. */
@@ -135,7 +139,7 @@ export class CallWire {
     }
 
     try {
-      this.#takeFrame(decoded(() => CallFrame.decode(bytes)));
+      this.#takeFrame(decodeOrThrow(() => CallFrame.decode(bytes)));
     } catch (error) {
       if (!(error instanceof Malformed)) {
         throw error;

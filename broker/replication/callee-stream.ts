@@ -1,7 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { status } from '@grpc/grpc-js';
 import { BusyMap } from '../../proto/busy-map.ts';
-import { CallWire } from './call-wire.ts';
+import { CallMultiplexer } from './call-wire.ts';
 import { Malformed } from './malformed-input.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
@@ -16,7 +16,7 @@ export interface CalleeOwner {
 export class CalleeStream {
   readonly #stream: Readable & Writable;
   readonly #owner: CalleeOwner;
-  readonly #wire: CallWire;
+  readonly #wire: CallMultiplexer;
   /** The running calls whose responses the caller still accepts. */
   readonly #running = new BusyMap<number, AbortController>();
   #isFinishing = false;
@@ -24,7 +24,7 @@ export class CalleeStream {
   constructor(stream: Readable & Writable, owner: CalleeOwner, settings: PeerSettings) {
     this.#stream = stream;
     this.#owner = owner;
-    this.#wire = new CallWire(
+    this.#wire = new CallMultiplexer(
       stream,
       {
         received: (id, request) => this.#start(id, request),

@@ -8,13 +8,18 @@ import {
 import { BusyMap } from '../../proto/busy-map.ts';
 import { PeerUnreachable } from '../cluster/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { CallWire } from './call-wire.ts';
-import { checkWelcome, introduce, type PeerIdentity, watchCluster } from './peer-identity.ts';
-import { peerService, raw } from './peer-service.ts';
+import { CallMultiplexer } from './call-wire.ts';
+import {
+  checkHandshakeResponse,
+  identityMetadata,
+  type PeerIdentity,
+  sameClusterPredicate,
+} from './peer-identity.ts';
+import { passThrough, peerService } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
 
 /** A call to another node that waits for its response. */
-export interface OpenCall {
+export interface PendingPeerCall {
   readonly response: Promise<Uint8Array>;
   /** Asks the peer to respond now. The response may hold messages that it has leased meanwhile. */
   withdraw(): void;
@@ -39,7 +44,7 @@ export class CallerStream {
   readonly #node: string;
   readonly #after: After;
   readonly #stream: ClientDuplexStream<Buffer, Buffer>;
-  readonly #wire: CallWire;
+  readonly #wire: CallMultiplexer;
   readonly #waiters = new BusyMap<number, Waiter>();
   readonly #isSameCluster: () => boolean;
   /** `unsupported`: the peer runs a release before 0.7.0. `retired`: only responses still come. */
@@ -49,11 +54,16 @@ export class CallerStream {
   constructor(client: Client, node: string, { identity, settings, after }: CallerTools) {
     this.#node = node;
     this.#after = after;
-    this.#isSameCluster = watchCluster(identity);
+    this.#isSameCluster = sameClusterPredicate(identity);
 
-    const introduction = introduce(identity, node);
-    this.#stream = client.makeBidiStreamRequest(peerService.calls.path, raw, raw, introduction);
-    this.#wire = new CallWire(
+    const introduction = identityMetadata(identity, node);
+    this.#stream = client.makeBidiStreamRequest(
+      peerService.calls.path,
+      passThrough,
+      passThrough,
+      introduction,
+    );
+    this.#wire = new CallMultiplexer(
       this.#stream,
       {
         received: (id, response) => this.#remove(id)?.resolve(response),
@@ -85,7 +95,7 @@ export class CallerStream {
   }
 
   /** Sends an encoded request. The stream must be open. */
-  call(request: Uint8Array, timeoutMs: number): OpenCall {
+  call(request: Uint8Array, timeoutMs: number): PendingPeerCall {
     const id = ++this.#lastId;
     const cancel = () => this.#fail(id, !this.#wire.isUnsent(id));
     const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
@@ -113,7 +123,7 @@ export class CallerStream {
     }
 
     try {
-      checkWelcome(welcome, identity, this.#node);
+      checkHandshakeResponse(welcome, identity, this.#node);
       this.#state = 'open';
     } catch (refusal) {
       this.#end(refusal);

@@ -10,7 +10,7 @@ import { decodeFrame, encodeMessage } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
 import { Frame } from './peer-messages.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
-import { ChunkDecoder, encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
+import { ChunkDecoder, encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';
 import { peerCall, peerMessage, plain, reply, snapshotChunk } from './test/peer-arbitraries.ts';
 
 /** Compares by content only, because decoded bytes are `Buffer` views. */
@@ -158,7 +158,7 @@ test('every chunk of a snapshot arrives as it was, a large checkpoint in pieces'
 });
 
 test('a sender of a snapshot that gives up says why', () => {
-  const refusal = encodeGivenUp(new BrokerError('partition_unavailable'));
+  const refusal = encodeSnapshotError(new BrokerError('partition_unavailable'));
   assert.throws(
     () => new ChunkDecoder().decode(refusal),
     (error: unknown) => error instanceof BrokerError && error.code === 'partition_unavailable',

@@ -7,7 +7,7 @@ import type { PeerConnectivity } from '../core/reach/surroundings.ts';
 import type { AppendRequest, PeerMessage } from '../core/replica/peer-message.ts';
 import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { ReportedClocks } from '../runtime/time/compare-clocks.ts';
-import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import {
   AppendMessage,
   Frame,
@@ -19,7 +19,9 @@ import {
   RowBatchMessage,
 } from './peer-messages.ts';
 
-/** The content of a heartbeat between nodes: the sender's clocks, free disk space and reach. */
+/**
+ * The content of a heartbeat between nodes: the sender's clocks, free disk space and connectivity.
+ */
 export interface Vitals extends ReportedClocks {
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
@@ -91,7 +93,7 @@ export function* partsOf(whole: Uint8Array, bytesMax: number) {
  * with `bytes`.
  */
 export function decodeFrame(bytes: Uint8Array) {
-  return decoded(() => {
+  return decodeOrThrow(() => {
     const reader = protobuf.Reader.create(bytes);
     reader.discardUnknown = true;
     const { messages, heartbeat, part } = Frame.decode(reader);

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import {
   type PeerCall,
-  type PeerEnd,
+  type PeerHandlers,
   type PeerNetwork,
   type PeerResponse,
   PeerUnreachable,
@@ -14,7 +14,7 @@ import type { StoreLatency } from '../core/replica/store-pace.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import { type LinkTools, OutgoingCalls } from './outgoing-calls.ts';
+import { type LinkDependencies, OutgoingCalls } from './outgoing-calls.ts';
 import { formatPeerAddress, PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
 import { PeerRefusal } from './peer-identity.ts';
@@ -22,7 +22,7 @@ import { PeerLink } from './peer-link.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings, withLongerPeerTimers } from './peer-settings.ts';
 import type { BeginStream } from './peer-stream.ts';
-import { SharedFrames } from './shared-frames.ts';
+import { FrameCache } from './shared-frames.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;
@@ -74,7 +74,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
    * requested.
    */
   readonly listening: string;
-  readonly #tools: LinkTools;
+  readonly #tools: LinkDependencies;
   readonly #usualSettings: PeerSettings;
   readonly #log: GrpcPeerOptions['log'];
   readonly #server: PeerServer;
@@ -82,7 +82,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
   /** Connection problems that have been logged already. */
   readonly #refusals = new Set<string>();
   #known: ReadonlyMap<string, string> = new Map();
-  #end: PeerEnd | undefined;
+  #end: PeerHandlers | undefined;
 
   /**
    * Starts the gRPC server for other nodes, and resolves when they can connect. Rejects with
@@ -108,7 +108,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
       pace: options.pace?.(),
       health: options.health?.(),
     });
-    const tools = { settings, clock, vitals, after: options.after, frames: new SharedFrames() };
+    const tools = { settings, clock, vitals, after: options.after, frames: new FrameCache() };
     const server = new PeerServer(tools, credentials);
     const port = await server.listen(wanted);
     const listening = formatPeerAddress({ ...wanted, port });
@@ -120,7 +120,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   private constructor(
     listening: string,
-    tools: LinkTools,
+    tools: LinkDependencies,
     server: PeerServer,
     log: GrpcPeerOptions['log'],
   ) {
@@ -139,7 +139,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
     return new Map(said);
   }
 
-  open(end: PeerEnd): void {
+  open(end: PeerHandlers): void {
     this.#end = end;
     this.#server.open({
       identity: this.#tools.identity,

@@ -44,7 +44,7 @@ export function scalarsOf<Message extends object>(message: Message): Scalars<Mes
 }
 
 /** Runs a decoder and turns any error into `Malformed`. */
-export function decoded<T>(decode: () => T): T {
+export function decodeOrThrow<T>(decode: () => T): T {
   try {
     return decode();
   } catch (error) {

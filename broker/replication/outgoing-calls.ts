@@ -13,22 +13,28 @@ import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { decodeResponse } from './answer-codec.ts';
 import { encodeCall } from './call-codec.ts';
-import { CallerStream, type OpenCall } from './caller-stream.ts';
+import { CallerStream, type PendingPeerCall } from './caller-stream.ts';
 import { PartJoiner } from './frame-codec.ts';
-import { decoded, Malformed } from './malformed-input.ts';
+import { decodeOrThrow, Malformed } from './malformed-input.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import {
-  introduce,
+  identityMetadata,
   type PeerIdentity,
   type PeerRefusal,
   refusalIn,
   tooManyCalls,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
-import { asBuffer, clientOptions, forSnapshots, peerService, raw } from './peer-service.ts';
+import {
+  asBuffer,
+  clientOptions,
+  passThrough,
+  peerService,
+  snapshotSettings,
+} from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
-import type { StreamTools } from './peer-stream.ts';
+import type { StreamDependencies } from './peer-stream.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
 
 export interface PeerTarget {
@@ -36,7 +42,7 @@ export interface PeerTarget {
   readonly address: string;
 }
 
-export interface LinkTools extends StreamTools {
+export interface LinkDependencies extends StreamDependencies {
   readonly clock: NodeClock;
   readonly identity: PeerIdentity;
   readonly credentials: PeerCredentials;
@@ -63,14 +69,14 @@ const callsForClients: ReadonlySet<PeerCall['type']> = new Set([
  */
 class PeerChannel {
   readonly #target: PeerTarget;
-  readonly #tools: LinkTools;
+  readonly #tools: LinkDependencies;
   #client: Client | undefined;
   #stream: CallerStream | undefined;
   #connecting: Promise<Client> | undefined;
   #failedAt = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
-  constructor(target: PeerTarget, tools: LinkTools) {
+  constructor(target: PeerTarget, tools: LinkDependencies) {
     this.#target = target;
     this.#tools = tools;
   }
@@ -179,10 +185,10 @@ type Settle = (error: ServiceError | null, bytes?: Buffer) => void;
 /** Sends gRPC requests to one other node, and tracks them until they get responses. */
 export class OutgoingCalls {
   readonly #target: PeerTarget;
-  readonly #tools: LinkTools;
+  readonly #tools: LinkDependencies;
   readonly #refused: (refusal: PeerRefusal) => void;
   readonly #channel: PeerChannel;
-  readonly #underWay = new Set<OpenCall>();
+  readonly #underWay = new Set<PendingPeerCall>();
   #count = 0;
   /** The size of the pending requests. */
   #bytes = 0;
@@ -192,7 +198,11 @@ export class OutgoingCalls {
    */
   #isSilent = false;
 
-  constructor(target: PeerTarget, tools: LinkTools, refused: (refusal: PeerRefusal) => void) {
+  constructor(
+    target: PeerTarget,
+    tools: LinkDependencies,
+    refused: (refusal: PeerRefusal) => void,
+  ) {
     this.#refused = refused;
     this.#target = target;
     this.#tools = tools;
@@ -289,9 +299,14 @@ export class OutgoingCalls {
    * Sends a request as a gRPC call of its own, which costs several times as much CPU time. Older
    * peers get all calls in this way, and the others until they have accepted the call stream.
    */
-  #askAlone(client: Client, request: Buffer, timeoutMs: number, isCancellable: boolean): OpenCall {
+  #askAlone(
+    client: Client,
+    request: Buffer,
+    timeoutMs: number,
+    isCancellable: boolean,
+  ): PendingPeerCall {
     const { identity, clock } = this.#tools;
-    const introduction = introduce(identity, this.#target.node);
+    const introduction = identityMetadata(identity, this.#target.node);
     const options = { deadline: clock.machineNow() + timeoutMs };
     const { promise: response, resolve, reject } = Promise.withResolvers<Buffer>();
     const settle: Settle = (error, bytes) =>
@@ -299,12 +314,27 @@ export class OutgoingCalls {
 
     if (!isCancellable) {
       const { path } = peerService.ask;
-      const call = client.makeUnaryRequest(path, raw, raw, request, introduction, options, settle);
+      const call = client.makeUnaryRequest(
+        path,
+        passThrough,
+        passThrough,
+        request,
+        introduction,
+        options,
+        settle,
+      );
       return { response, withdraw: () => {}, cancel: () => call.cancel() };
     }
 
     const { path } = peerService.askWhileWanted;
-    const call = client.makeClientStreamRequest(path, raw, raw, introduction, options, settle);
+    const call = client.makeClientStreamRequest(
+      path,
+      passThrough,
+      passThrough,
+      introduction,
+      options,
+      settle,
+    );
     // `settle` gets the same error.
     call.on('error', () => {});
     call.write(request);
@@ -312,7 +342,7 @@ export class OutgoingCalls {
   }
 
   /** Waits for the response to a call. After `signal` has aborted, it waits only briefly. */
-  async #responseOf(call: OpenCall, signal: AbortSignal | undefined): Promise<Uint8Array> {
+  async #responseOf(call: PendingPeerCall, signal: AbortSignal | undefined): Promise<Uint8Array> {
     const { after, settings } = this.#tools;
     let stopTimer = () => {};
     // Cancelling at once would lose the messages that the peer has leased meanwhile.
@@ -405,10 +435,10 @@ export async function* fetchSnapshot(
   target: PeerTarget,
   partition: number,
   abandoned: AbortSignal,
-  tools: LinkTools,
+  tools: LinkDependencies,
 ): AsyncGenerator<SnapshotChunk> {
   const { node } = target;
-  const channel = new PeerChannel(target, { ...tools, settings: forSnapshots(tools.settings) });
+  const channel = new PeerChannel(target, { ...tools, settings: snapshotSettings(tools.settings) });
   using _closing = addAbortListener(abandoned, () => channel.close());
 
   try {
@@ -418,11 +448,11 @@ export async function* fetchSnapshot(
 
     const client = await channel.connect();
     const request = asBuffer(SnapshotRequest.encode({ partition }).finish());
-    const introduction = introduce(tools.identity, node);
+    const introduction = identityMetadata(tools.identity, node);
     const call = client.makeServerStreamRequest(
       peerService.snapshot.path,
-      raw,
-      raw,
+      passThrough,
+      passThrough,
       request,
       introduction,
     );
@@ -442,7 +472,7 @@ type SnapshotStream = ClientReadableStream<Buffer>;
 async function* chunksOf(
   call: SnapshotStream,
   abandoned: AbortSignal,
-  tools: LinkTools,
+  tools: LinkDependencies,
 ): AsyncGenerator<SnapshotChunk> {
   const { after, settings } = tools;
   const cancel = () => call.cancel();
@@ -465,7 +495,7 @@ async function* chunksOf(
         break;
       }
 
-      const { bytes, isLast } = decoded(() => Part.decode(next.value));
+      const { bytes, isLast } = decodeOrThrow(() => Part.decode(next.value));
       const piece = joiner.add(bytes, isLast);
       const chunk = piece && decoder.decode(piece);
       if (chunk !== undefined) {

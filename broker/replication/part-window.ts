@@ -5,7 +5,7 @@ import type { PeerSettings } from './peer-settings.ts';
  * would hold many seconds of them, and small calls would wait behind those. The window grows with
  * each fast confirmation, and halves after a slow one.
  */
-export class PartWindow {
+export class CongestionWindow {
   readonly #settings: PeerSettings;
   /** When each unconfirmed frame was sent, by the monotonic clock. */
   readonly #sentAt: number[] = [];

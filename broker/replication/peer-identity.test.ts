@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
-  type Caller,
-  checkWelcome,
-  identify,
-  introduce,
+  checkHandshakeResponse,
+  identifyCaller,
+  identityMetadata,
+  type PeerCaller,
   type PeerIdentity,
   PeerRefusal,
 } from './peer-identity.ts';
@@ -26,12 +26,12 @@ const isOtherHistory = (error: unknown) =>
 
 test('nodes of one history accept each other', () => {
   for (const history of ['', 'h1']) {
-    const metadata = introduce(peer('a', history), 'b');
-    assert.equal(identify({ metadata } as Caller, peer('b', history)), {
+    const metadata = identityMetadata(peer('a', history), 'b');
+    assert.equal(identifyCaller({ metadata } as PeerCaller, peer('b', history)), {
       from: 'a',
       address: 'a:7001',
     });
-    assert.not.throws(() => checkWelcome(metadata, peer('b', history), 'a'));
+    assert.not.throws(() => checkHandshakeResponse(metadata, peer('b', history), 'a'));
   }
 });
 
@@ -41,16 +41,19 @@ test('a node refuses calls and handshake responses from another history of its c
     ['', 'h1'],
     ['h1', ''],
   ] as const) {
-    const metadata = introduce(peer('a', theirs), 'b');
-    assert.throws(() => identify({ metadata } as Caller, peer('b', mine)), isOtherHistory);
-    assert.throws(() => checkWelcome(metadata, peer('b', mine), 'a'), isOtherHistory);
+    const metadata = identityMetadata(peer('a', theirs), 'b');
+    assert.throws(
+      () => identifyCaller({ metadata } as PeerCaller, peer('b', mine)),
+      isOtherHistory,
+    );
+    assert.throws(() => checkHandshakeResponse(metadata, peer('b', mine), 'a'), isOtherHistory);
   }
 });
 
 test('a node of an older release, which names no history, is accepted', () => {
-  const metadata = introduce(peer('a', ''), 'b');
+  const metadata = identityMetadata(peer('a', ''), 'b');
   metadata.remove('chasqui-history');
-  assert.is(identify({ metadata } as Caller, peer('b', 'h1')).from, 'a');
+  assert.is(identifyCaller({ metadata } as PeerCaller, peer('b', 'h1')).from, 'a');
 });
 
 test.run();

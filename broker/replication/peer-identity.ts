@@ -36,7 +36,7 @@ export interface PeerIdentity {
   readonly isSecure: boolean;
 }
 
-export type Caller = Pick<
+export type PeerCaller = Pick<
   ServerUnaryCall<Buffer, Buffer>,
   'metadata' | 'getAuthContext' | 'getPeer'
 >;
@@ -45,7 +45,7 @@ export type Caller = Pick<
  * Builds the metadata of each call, stream and handshake response: protocol version, cluster,
  * sender and recipient.
  */
-export function introduce(
+export function identityMetadata(
   { node, address, clusterId, timelineId }: PeerIdentity,
   to: string,
 ): Metadata {
@@ -63,8 +63,8 @@ export function introduce(
  * Checks a caller's metadata and certificate, and returns its name and address. Throws
  * `PeerRefusal`.
  */
-export function identify(
-  caller: Caller,
+export function identifyCaller(
+  caller: PeerCaller,
   me: PeerIdentity,
 ): { readonly from: string; readonly address: string } {
   const { metadata } = caller;
@@ -85,7 +85,11 @@ export function identify(
 /**
  * Checks that a stream's handshake got its response from the expected node. Throws `PeerRefusal`.
  */
-export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: string): void {
+export function checkHandshakeResponse(
+  metadata: Metadata,
+  me: PeerIdentity,
+  expected: string,
+): void {
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);
   if (from !== expected) {
@@ -97,10 +101,10 @@ export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: str
 }
 
 /**
- * Returns a test of whether this node still has its present cluster and timeline. An introduction
- * holds only so long.
+ * Returns a predicate for whether this node still has its present cluster and timeline. An
+ * introduction holds only so long.
  */
-export function watchCluster({ clusterId, timelineId }: PeerIdentity): () => boolean {
+export function sameClusterPredicate({ clusterId, timelineId }: PeerIdentity): () => boolean {
   const cluster = clusterId();
   const timeline = timelineId?.();
   return () => clusterId() === cluster && timelineId?.() === timeline;

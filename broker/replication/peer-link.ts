@@ -5,13 +5,23 @@ import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { CallProbe } from './call-probe.ts';
 import type { Vitals } from './frame-codec.ts';
-import { fetchSnapshot, type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
+import {
+  fetchSnapshot,
+  type LinkDependencies,
+  OutgoingCalls,
+  type PeerTarget,
+} from './outgoing-calls.ts';
 import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
-import { checkWelcome, introduce, PeerRefusal, refusalIn } from './peer-identity.ts';
-import { clientOptions, peerService, raw } from './peer-service.ts';
+import {
+  checkHandshakeResponse,
+  identityMetadata,
+  PeerRefusal,
+  refusalIn,
+} from './peer-identity.ts';
+import { clientOptions, passThrough, peerService } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
 
-export interface LinkOwner {
+export interface PeerLinkOwner {
   receive(partition: number, message: PeerMessage): void;
   connected(): void;
   busy(): void;
@@ -32,8 +42,8 @@ export class PeerLink {
   #lastVitals: Omit<PeerVitals, 'isCallable'> | undefined;
   #probe: CallProbe | undefined;
   readonly #target: PeerTarget;
-  readonly #tools: LinkTools;
-  readonly #owner: LinkOwner;
+  readonly #tools: LinkDependencies;
+  readonly #owner: PeerLinkOwner;
   /**
    * Cancels the running attempt to open a replication stream, or the delay before the next attempt.
    */
@@ -45,7 +55,7 @@ export class PeerLink {
   #stream: PeerStream | undefined;
   #abandoned = new AbortController();
 
-  constructor(target: PeerTarget, tools: LinkTools, owner: LinkOwner) {
+  constructor(target: PeerTarget, tools: LinkDependencies, owner: PeerLinkOwner) {
     this.#target = target;
     this.#tools = tools;
     this.#owner = owner;
@@ -189,7 +199,7 @@ type AttemptEnd = PeerRefusal | string | undefined;
  */
 function openStream(
   { node, address }: PeerTarget,
-  tools: LinkTools,
+  tools: LinkDependencies,
   opened: (begin: BeginStream) => void,
   ended: (why: AttemptEnd) => void,
 ): () => void {
@@ -207,9 +217,9 @@ function openStream(
   const client = new Client(address, channel, clientOptions(settings));
   const call = client.makeBidiStreamRequest(
     peerService.exchange.path,
-    raw,
-    raw,
-    introduce(identity, node),
+    passThrough,
+    passThrough,
+    identityMetadata(identity, node),
   );
 
   const stopTimer = after(settings.connectMs, () => end('The handshake timed out.'));
@@ -238,7 +248,7 @@ function openStream(
     stopTimer();
 
     try {
-      checkWelcome(metadata, identity, node);
+      checkHandshakeResponse(metadata, identity, node);
     } catch (error) {
       if (!(error instanceof PeerRefusal)) {
         throw error;

@@ -9,7 +9,7 @@ import {
   type sendUnaryData,
   status,
 } from '@grpc/grpc-js';
-import type { PeerEnd } from '../cluster/peer-network.ts';
+import type { PeerHandlers } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { encodeError, encodeResponse } from './answer-codec.ts';
@@ -20,23 +20,23 @@ import { Malformed } from './malformed-input.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import {
-  type Caller,
-  identify,
-  introduce,
+  identifyCaller,
+  identityMetadata,
+  type PeerCaller,
   type PeerIdentity,
   PeerRefusal,
+  sameClusterPredicate,
   tooManyCalls,
   toStatus,
-  watchCluster,
 } from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
-import { type BeginStream, PeerStream, type StreamTools } from './peer-stream.ts';
-import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
+import { type BeginStream, PeerStream, type StreamDependencies } from './peer-stream.ts';
+import { encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {
   readonly identity: PeerIdentity;
-  readonly end: PeerEnd;
+  readonly end: PeerHandlers;
   /** Whether the coordinator lists this node. */
   isRegistered(node: string): boolean;
   /** Accepts a peer's replication stream by calling `begin`, or throws `PeerRefusal`. */
@@ -50,14 +50,14 @@ export interface PeerServerOwner {
   failed(from: string, error: unknown): void;
 }
 
-export interface PeerServerTools extends StreamTools {
+export interface PeerServerDependencies extends StreamDependencies {
   readonly after: After;
 }
 
 /** The gRPC server for other nodes. It refuses every request until its `open` method is called. */
 export class PeerServer {
   readonly #server: Server;
-  readonly #tools: PeerServerTools;
+  readonly #tools: PeerServerDependencies;
   /** The pending incoming calls of each peer, kept to limit their number and to abort them. */
   readonly #calls = new Map<string, Set<AbortController>>();
   readonly #callStreams = new Set<CalleeStream>();
@@ -76,7 +76,7 @@ export class PeerServer {
   #owner: PeerServerOwner | undefined;
   #isClosed = false;
 
-  constructor(tools: PeerServerTools, credentials: PeerCredentials) {
+  constructor(tools: PeerServerDependencies, credentials: PeerCredentials) {
     this.#tools = tools;
     this.#server = new Server(serverOptions(tools.settings));
     raiseWindow(this.#server);
@@ -183,7 +183,7 @@ export class PeerServer {
   }
 
   /** Authenticates the calling node, and returns its name and address. Throws `PeerRefusal`. */
-  #admit(caller: Caller): ReturnType<typeof identify> {
+  #admit(caller: PeerCaller): ReturnType<typeof identifyCaller> {
     if (this.#unused.size > 0) {
       this.#markUsed(caller.getPeer());
     }
@@ -191,7 +191,7 @@ export class PeerServer {
     if (this.#owner === undefined || this.#isClosed) {
       throw new PeerRefusal('not_ready', 'The node is not ready yet, or does not run any more.');
     }
-    return identify(caller, this.#owner.identity);
+    return identifyCaller(caller, this.#owner.identity);
   }
 
   /**
@@ -218,7 +218,7 @@ export class PeerServer {
     try {
       const { from, address } = this.#admit(call);
       this.#owner!.opened(from, address, (owner) => {
-        call.sendMetadata(introduce(this.#owner!.identity, from));
+        call.sendMetadata(identityMetadata(this.#owner!.identity, from));
         const stream = new PeerStream({ write: call.write.bind(call), close }, owner, this.#tools);
         call.on('data', (bytes: Buffer) => stream.take(bytes));
         call.on('end', () => stream.end('broken', 'The other node ended it.'));
@@ -235,12 +235,12 @@ export class PeerServer {
     try {
       const { from } = this.#admit(call);
       const { identity } = this.#owner!;
-      call.sendMetadata(introduce(identity, from));
+      call.sendMetadata(identityMetadata(identity, from));
 
       const stream = new CalleeStream(
         call,
         {
-          isAdmitted: watchCluster(identity),
+          isAdmitted: sameClusterPredicate(identity),
           handle: (request, controller) => this.#handleStreamCall(from, request, controller),
         },
         this.#tools.settings,
@@ -269,7 +269,7 @@ export class PeerServer {
 
   /** Handles a call that has a gRPC call of its own. */
   #handleCall(
-    caller: Caller,
+    caller: PeerCaller,
     bytes: Buffer,
     response: sendUnaryData<Buffer>,
     onEnd: (abort: () => void) => void,
@@ -414,7 +414,7 @@ export class PeerServer {
       }
     } catch (error) {
       const failure = this.#errorFor(from, error, 'The node that sends the snapshot failed.');
-      await send(encodeGivenUp(failure));
+      await send(encodeSnapshotError(failure));
     }
     call.end();
   }

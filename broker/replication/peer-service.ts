@@ -17,7 +17,7 @@ setLogVerbosity(logVerbosity.NONE);
  * A gRPC serializer that passes bytes through. Callers do their own encoding, so that they can
  * handle decoding errors and check sizes before sending.
  */
-export const raw = (bytes: Buffer): Buffer => bytes;
+export const passThrough = (bytes: Buffer): Buffer => bytes;
 
 const method = (
   name: string,
@@ -26,10 +26,10 @@ const method = (
   path: `/chasqui.peer.v1.Peer/${name}`,
   requestStream,
   responseStream,
-  requestSerialize: raw,
-  requestDeserialize: raw,
-  responseSerialize: raw,
-  responseDeserialize: raw,
+  requestSerialize: passThrough,
+  requestDeserialize: passThrough,
+  responseSerialize: passThrough,
+  responseDeserialize: passThrough,
 });
 
 /**
@@ -71,13 +71,13 @@ function commonOptions(settings: PeerSettings): ChannelOptions {
 }
 
 /** The settings of a connection that may carry a snapshot. */
-export function forSnapshots(settings: PeerSettings): PeerSettings {
+export function snapshotSettings(settings: PeerSettings): PeerSettings {
   return { ...settings, keepaliveAnswerMs: settings.snapshotKeepaliveAnswerMs };
 }
 
 export function serverOptions(settings: PeerSettings): ChannelOptions {
   return {
-    ...commonOptions(forSnapshots(settings)),
+    ...commonOptions(snapshotSettings(settings)),
     'grpc.max_concurrent_streams': settings.callsPerPeerMax + 16,
   };
 }

@@ -5,7 +5,7 @@ import { copyOf } from '../test/rig/copy-of.ts';
 import type { Vitals } from './frame-codec.ts';
 import { peerSettings } from './peer-settings.ts';
 import { PeerStream } from './peer-stream.ts';
-import { SharedFrames } from './shared-frames.ts';
+import { FrameCache } from './shared-frames.ts';
 
 const settings = {
   ...peerSettings,
@@ -65,7 +65,7 @@ function side(changes: Partial<typeof settings> = {}): Side {
     },
     {
       settings: { ...settings, ...changes },
-      frames: new SharedFrames(),
+      frames: new FrameCache(),
       vitals: () => vitals,
       clock: {
         now: () => 0,

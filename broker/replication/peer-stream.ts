@@ -10,7 +10,7 @@ import {
 import { Malformed } from './malformed-input.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
-import type { SharedFrames } from './shared-frames.ts';
+import type { FrameCache } from './shared-frames.ts';
 
 export type StreamEnd =
   /** The replication stream ended because the peer closed it, or the connection failed. */
@@ -52,10 +52,10 @@ export interface StreamOwner {
 /** Starts a replication stream on a gRPC call whose handshake has succeeded. */
 export type BeginStream = (owner: StreamOwner) => PeerStream;
 
-export interface StreamTools {
+export interface StreamDependencies {
   readonly settings: PeerSettings;
   readonly clock: Pick<Clock, 'now' | 'steady' | 'every'>;
-  readonly frames: SharedFrames;
+  readonly frames: FrameCache;
   /** Returns the content of this node's next heartbeat. */
   readonly vitals: () => Vitals;
 }
@@ -67,7 +67,7 @@ export interface StreamTools {
 export class PeerStream {
   readonly #wire: StreamWire;
   readonly #owner: StreamOwner;
-  readonly #tools: StreamTools;
+  readonly #tools: StreamDependencies;
   readonly #joiner: PartJoiner;
   readonly #stopHeartbeats: () => void;
   /**
@@ -91,7 +91,7 @@ export class PeerStream {
    */
   #taken = { current: 0, last: 0 };
 
-  constructor(wire: StreamWire, owner: StreamOwner, tools: StreamTools) {
+  constructor(wire: StreamWire, owner: StreamOwner, tools: StreamDependencies) {
     const { settings, clock } = tools;
     this.#wire = wire;
     this.#owner = owner;

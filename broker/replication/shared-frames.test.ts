@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { AppendRequest } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { encodeMessage } from './frame-codec.ts';
-import { SharedFrames } from './shared-frames.ts';
+import { FrameCache } from './shared-frames.ts';
 import { introduceAll, startPeer, stopPeer } from './test/with-peers.ts';
 
 const entries = [new Uint8Array(100_000)];
@@ -44,7 +44,7 @@ test('a batch is encoded once for all followers', async () => {
 });
 
 test('an append that differs in anything gets its own frame', () => {
-  const frames = new SharedFrames();
+  const frames = new FrameCache();
   const others: [partition: number, changes: Partial<AppendRequest>][] = [
     [2, {}],
     [1, { leaderEpoch: 2 }],

@@ -5,7 +5,7 @@ import { encodeMessage } from './frame-codec.ts';
  * Encodes the replication messages of all streams of a node. A leader sends a new batch to one
  * follower after the other, and they all get the same frame.
  */
-export class SharedFrames {
+export class FrameCache {
   /** The last frame with entries. It is kept only for the current step, because it may be large. */
   #last: { partition: number; append: AppendRequest; frame: Uint8Array } | undefined;
 

@@ -6,7 +6,7 @@ import type {
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fromCallError, toCallError } from './answer-codec.ts';
-import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from './peer-messages.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
@@ -26,7 +26,7 @@ export function* encodeChunk(chunk: SnapshotChunk): Generator<Uint8Array> {
   }
 }
 
-export function encodeGivenUp(error: BrokerError): Uint8Array {
+export function encodeSnapshotError(error: BrokerError): Uint8Array {
   return SnapshotPiece.encode({ error: toCallError(error) }).finish();
 }
 
@@ -76,7 +76,7 @@ export class ChunkDecoder {
    * incomplete.
    */
   decode(bytes: Uint8Array): SnapshotChunk | undefined {
-    const piece = decoded((): ISnapshotPiece => SnapshotPiece.decode(bytes));
+    const piece = decodeOrThrow((): ISnapshotPiece => SnapshotPiece.decode(bytes));
     if (piece.error) {
       throw fromCallError(piece.error);
     }

@@ -25,7 +25,7 @@ function catalogWith(...ids: (number | undefined)[]): CatalogService {
     cluster: { partitions: 1 },
     catalog,
     reach,
-    sharedCatalog: { catchUp },
+    catalogClient: { catchUp },
   } as never);
 }
 

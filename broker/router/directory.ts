@@ -112,7 +112,7 @@ export class CatalogService {
    * without an error.
    */
   catchUp(): Promise<void> {
-    return this.runtime.sharedCatalog.catchUp();
+    return this.runtime.catalogClient.catchUp();
   }
 
   /** Throws if the node is starting, stopping or cut off, or has failed. */
@@ -320,7 +320,7 @@ export class CatalogService {
    */
   async append(entry: IEntry): Promise<number> {
     using _growth = this.runtime.memory.definitions.hold(...memoryGrowthOf(this.state, entry));
-    return await this.runtime.sharedCatalog.append(entry);
+    return await this.runtime.catalogClient.append(entry);
   }
 
   /**

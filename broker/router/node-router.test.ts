@@ -134,7 +134,7 @@ test('a lease that runs out returns the message with one more attempt, and the l
     assert.is((await waiting)[0]?.attempt, 2);
     rig.clock.tick(1_300);
     // All earlier entries are committed now.
-    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: '' } });
+    await rig.runtime.catalogClient.append({ sessionRemoved: { id: '' } });
     const dead = await rig.router.queues.browse(ann, 'orders', { state: 'dead', limit: 10 });
     assert.equal(
       dead.items.map(({ id, attempts, reason }) => ({ id, attempts, reason })),

@@ -354,7 +354,7 @@ export class NodeRouter implements Router {
   }
 
   warning(): string | undefined {
-    return warningsOf(this.#runtime.ownState).join(' ') || undefined;
+    return warningsOf(this.#runtime.localNodeState).join(' ') || undefined;
   }
 }
 

@@ -48,9 +48,9 @@ function secondNode({ runtime }: RuntimeRig) {
   const catchUp = async () => {
     log.state = runtime.catalog.log.state;
   };
-  const append = (entry: IEntry) => runtime.sharedCatalog.append(entry).finally(catchUp);
+  const append = (entry: IEntry) => runtime.catalogClient.append(entry).finally(catchUp);
   return new NodeRouter(
-    override(runtime, { catalog: { log }, sharedCatalog: { catchUp, append } }),
+    override(runtime, { catalog: { log }, catalogClient: { catchUp, append } }),
     'memory',
   );
 }
@@ -146,7 +146,7 @@ test('a topic that is being created is not reported missing, and its ready parti
     const { definitions, queueRunners } = rig.runtime;
     const options = { retentionMs: 60_000, retentionBytes: 1e6, ttlMs: 0 };
     const topicDefined = { name: 'news', owner: 'ann', createdAt: 1, partitions: 3, options };
-    const offset = await rig.runtime.sharedCatalog.append({ topicDefined });
+    const offset = await rig.runtime.catalogClient.append({ topicDefined });
     assert.is(await refusalOf(topics.read(ann, 'news', start)), 'partition_unavailable');
     assert.is(
       await refusalOf(topics.read(ann, 'news', { ...start, order: 'newest' })),

@@ -9,8 +9,8 @@ import { deletingOptionsIn } from '../../proto/options.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { tighteningOf } from '../core/groups/deleting-options.ts';
-import { exactly, mergeRanges } from '../runtime/messages/count-loss.ts';
-import type { Loss } from '../runtime/queries/partition-query.ts';
+import { exactRange, mergeRanges } from '../runtime/messages/count-loss.ts';
+import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
 import type { CatalogService, Kind, RecordOf } from './directory.ts';
 import { toGroupOptions } from './groups/group-options.ts';
 import { checkFields } from './input-checks.ts';
@@ -25,7 +25,7 @@ export interface OptionChange<K extends Kind = Kind> {
 }
 
 /** Counts the loss in one partition. */
-type LossCounter = (port: PartitionPort) => Promise<Loss>;
+type LossCounter = (port: PartitionPort) => Promise<DeletionCounts>;
 
 /** Makes a change with the entry of `entryFor`, and reports an event if it deletes messages. */
 export async function changeOptions<K extends Kind>(
@@ -138,7 +138,7 @@ function topicCounter(
     const [part] = await port.query({ type: 'topics', ids: [id] });
     const { kept = 0, bytes = 0 } = part ?? {};
     const mayLose = isShorter || bytes > retention.bytes;
-    return { messages: upTo(mayLose ? kept : 0), deadLetters: exactly(0) };
+    return { messages: upTo(mayLose ? kept : 0), deadLetters: exactRange(0) };
   };
 }
 

@@ -158,7 +158,7 @@ test('only the first publisher or an admin adopts a topic, even if a subscriber 
 test('only an admin adopts an automatic topic of an older store, or the reserved topic', () =>
   withRuntime(async (rig) => {
     const { topics } = rig.router;
-    await rig.runtime.sharedCatalog.append({
+    await rig.runtime.catalogClient.append({
       topicDefined: { name: 'old', partitions: 1, automatic: true },
     });
     await publish(rig, ['old=1', '/a=1']);
@@ -231,7 +231,7 @@ test('a subscription whose owner lost the permission to read is deleted with the
   withRuntime(async (rig) => {
     const { topics, subscriptions } = rig.router;
     const grant = (...rights: Permission[]) =>
-      rig.runtime.sharedCatalog.append({
+      rig.runtime.catalogClient.append({
         grantDefined: { user: 'ben', grant: { pattern: 'pay', rights } },
       });
     await topics.create(ann, 'pay', { private: true });

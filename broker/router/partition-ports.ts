@@ -8,7 +8,7 @@ import { parseMessageId } from '../core/routing/message-id.ts';
 import { hostingPartitionsOf } from '../core/routing/place.ts';
 import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
+import type { QueueRunner, RequestInputs } from '../runtime/partition/partition-runner.ts';
 import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
 import type { PartitionQuery, QueryResultOf } from '../runtime/queries/partition-query.ts';
 
@@ -47,7 +47,7 @@ export class PartitionPort {
    * a function that cancels a `receive`, possibly before this returns.
    */
   request(
-    input: Requests<PartitionInput>,
+    input: RequestInputs<PartitionInput>,
     onStart?: (cancel: () => void) => void,
   ): Promise<ReplyValue> {
     const runner = this.#ledHere();
@@ -114,7 +114,7 @@ export class PartitionPort {
   }
 
   async #requestElsewhere(
-    input: Requests<PartitionInput>,
+    input: RequestInputs<PartitionInput>,
     onStart?: (cancel: () => void) => void,
   ): Promise<ReplyValue> {
     try {

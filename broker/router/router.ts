@@ -6,8 +6,8 @@ import type { CopyRequest } from '../../proto/http/messages.ts';
 import type { UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import type { CallLines } from '../runtime/call-line.ts';
-import type { Contact } from '../runtime/membership/reach.ts';
+import type { AdmissionQueues } from '../runtime/call-line.ts';
+import type { ClusterContact } from '../runtime/membership/reach.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import type { RefusalRecorder } from './diagnosis/program-watch.ts';
@@ -59,8 +59,8 @@ export interface Router {
   readonly overview: OverviewCalls;
   readonly memory: NodeMemory;
   /** The lines in which sends and receives wait while the node is overloaded. */
-  readonly lines: CallLines;
-  readonly contact: Contact;
+  readonly lines: AdmissionQueues;
+  readonly contact: ClusterContact;
   readonly quotas: QuotaCalls;
 
   /** Creates a queue. With `isSqs`, here and in `updateQueue`, a `deadTo` is a RedrivePolicy. */

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CallLine } from './call-line.ts';
+import { AdmissionQueue } from './call-line.ts';
 
 /** A line whose calls take `callMs` each, and may wait for 100 times as long. */
-function openLine(callMs = 1) {
+function openQueue(callMs = 1) {
   let now = 0;
   let idle = 0;
   const workers = { isActive: false };
   const planned: (() => void)[] = [];
-  const line = new CallLine(100 * callMs, workers, {
+  const queue = new AdmissionQueue(100 * callMs, workers, {
     now: () => now,
     afterInput: (next) => planned.push(next),
     afterRest: (next) => planned.push(next),
@@ -22,8 +22,8 @@ function openLine(callMs = 1) {
     return name;
   };
   const call = (user: string, name = user, memory?: Disposable) =>
-    line.run(user, () => work(name), memory);
-  const proceed = (name: string) => line.proceed(() => work(name));
+    queue.run(user, () => work(name), memory);
+  const proceed = (name: string) => queue.proceed(() => work(name));
   /** Ends a tick after other work. Returns all calls that have started so far. */
   const tick = (otherWorkMs = 0, idleMs = 0) => {
     now += otherWorkMs + idleMs;
@@ -31,19 +31,19 @@ function openLine(callMs = 1) {
     planned.shift()?.();
     return started;
   };
-  return { workers, line, call, proceed, tick, planned, started: () => started };
+  return { workers, line: queue, call, proceed, tick, planned, started: () => started };
 }
 
 test('calls start at once until their time is used up, and the rest follow in order, tick by tick', async () => {
-  const { line, call, tick, started } = openLine();
+  const { line: queue, call, tick, started } = openQueue();
   const results = [...'1234567'].map((name) => call('ana', name));
   assert.equal([started(), tick(), tick(), tick()], ['12', '1234', '123456', '1234567']);
   assert.equal(await Promise.all(results), [...'1234567']);
-  assert.not(line.isPaused);
+  assert.not(queue.isPaused);
 });
 
 test('late large calls wait for other work or idle time to pay their debt, but only while workers receive', () => {
-  const { workers, call, tick } = openLine(20);
+  const { workers, call, tick } = openQueue(20);
   Array.from({ length: 9 }, () => call('a'));
   workers.isActive = true;
   assert.equal([tick(100), tick(100)], ['a', 'aa']);
@@ -54,52 +54,52 @@ test('late large calls wait for other work or idle time to pay their debt, but o
 });
 
 test('much other work does not starve the calls', () => {
-  const { call, tick } = openLine();
+  const { call, tick } = openQueue();
   Array.from({ length: 50 }, () => call('a'));
   assert.is(tick(100).length, 2 + 10);
 });
 
 test("one user's flood does not hold up another user", () => {
-  const { call, tick } = openLine();
+  const { call, tick } = openQueue();
   Array.from({ length: 50 }, () => call('a'));
   void call('b');
   assert.is(tick(), 'aaab');
 });
 
 test('a call that waits too long never starts, is refused with a time to retry, and frees its memory', async () => {
-  const { line, call, tick } = openLine();
+  const { line: queue, call, tick } = openQueue();
   let freed = 0;
   void call('a');
   void call('a');
   const late = call('a', 'late', { [Symbol.dispose]: () => void freed++ }).catch((error) => error);
-  assert.equal([tick(101), freed, line.isOverloaded], ['aa', 1, true]);
+  assert.equal([tick(101), freed, queue.isOverloaded], ['aa', 1, true]);
 
   const { code, retryAfterMs } = await late;
   assert.equal([code, retryAfterMs, await call('a')], ['too_many_requests', 1_000, 'a']);
   tick(15_000);
-  assert.not(line.isOverloaded);
+  assert.not(queue.isOverloaded);
 });
 
 test('a waiting call that throws fails alone', async () => {
-  const { line, call, tick } = openLine();
+  const { line: queue, call, tick } = openQueue();
   void call('a');
   void call('a');
-  const failing = line.run('a', () => JSON.parse('{')).catch(({ name }) => name);
+  const failing = queue.run('a', () => JSON.parse('{')).catch(({ name }) => name);
   const next = call('a');
   tick();
   assert.equal([await failing, await next], ['SyntaxError', 'a']);
 });
 
 test('a step within a call shares its time slice, and its time counts once', () => {
-  const { line, proceed, tick, started } = openLine();
+  const { line: queue, proceed, tick, started } = openQueue();
   for (const name of '12345') {
-    void line.run('ana', () => proceed(name));
+    void queue.run('ana', () => proceed(name));
   }
   assert.equal([started(), tick()], ['12', '1234']);
 });
 
 test('later steps never wait, but use up the time of new calls', () => {
-  const { call, proceed, tick, planned, started } = openLine();
+  const { call, proceed, tick, planned, started } = openQueue();
   for (const name of '1234') {
     void proceed(name);
   }
@@ -108,15 +108,15 @@ test('later steps never wait, but use up the time of new calls', () => {
 });
 
 test('long waits begin no overload, but let one go on', () => {
-  const { line, call, tick } = openLine();
+  const { line: queue, call, tick } = openQueue();
   const isOverloadedAfter = (waitMs: number) => {
-    while (!line.isPaused) {
+    while (!queue.isPaused) {
       void call('a');
     }
     call('a').catch(() => {});
     tick(waitMs);
     tick(10_000);
-    return line.isOverloaded;
+    return queue.isOverloaded;
   };
   assert.equal([50, 101, 50, 10].map(isOverloadedAfter), [false, true, true, false]);
 });

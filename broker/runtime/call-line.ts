@@ -20,7 +20,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout } from 'node:timers';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { afterAccepting } from './after-accepting.ts';
+import { deferUntilAccepted } from './after-accepting.ts';
 
 /** The time that the calls of a queue may always take in one tick of the event loop. */
 const sliceMsMin = 2;
@@ -33,7 +33,7 @@ const share = 0.1;
 const lateMs = 50;
 /** The largest debt, so that one frozen moment does not stop the sends for seconds. */
 const debtMsMax = 100;
-/** A line counts as active for this long after a call. */
+/** A queue counts as active for this long after a call. */
 const activeMs = 500;
 /** An overload begins with a refusal. It ends when no call has had a long wait for this long. */
 const overloadedMs = 15_000;
@@ -61,21 +61,21 @@ interface EventLoop {
 /** The real event loop, even if a test in this process replaces the timers later. */
 const realLoop: EventLoop = {
   now: performance.now.bind(performance),
-  afterInput: afterAccepting,
+  afterInput: deferUntilAccepted,
   afterRest: (callback) => setTimeout(callback, 1),
   idleMs: () => performance.nodeTiming.idleTime,
 };
 
-/** The lines of a node. All its listeners share them. */
-export class CallLines {
-  readonly receives = new CallLine(Number.POSITIVE_INFINITY);
-  readonly sends = new CallLine(limits.sendWaitMsMax, this.receives);
+/** The admission queues of a node. All its listeners share them. */
+export class AdmissionQueues {
+  readonly receives = new AdmissionQueue(Number.POSITIVE_INFINITY);
+  readonly sends = new AdmissionQueue(limits.sendWaitMsMax, this.receives);
 }
 
 /** The calls of one kind that wait for the node's time. */
-export class CallLine {
+export class AdmissionQueue {
   readonly #waitMsMax: number;
-  readonly #preferred: Pick<CallLine, 'isActive'> | undefined;
+  readonly #preferred: Pick<AdmissionQueue, 'isActive'> | undefined;
   readonly #loop: EventLoop;
   /** The calls of each user, oldest first. The first user is next. */
   readonly #waiting = new Map<string, Set<WaitingCall>>();
@@ -87,8 +87,8 @@ export class CallLine {
   #ranAt = Number.NEGATIVE_INFINITY;
   #overloadedAt = Number.NEGATIVE_INFINITY;
 
-  /** Late calls give way to the line `preferred`. */
-  constructor(waitMsMax: number, preferred?: Pick<CallLine, 'isActive'>, loop = realLoop) {
+  /** Late calls give way to the queue `preferred`. */
+  constructor(waitMsMax: number, preferred?: Pick<AdmissionQueue, 'isActive'>, loop = realLoop) {
     this.#preferred = preferred;
     this.#waitMsMax = waitMsMax;
     this.#loop = loop;

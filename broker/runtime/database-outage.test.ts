@@ -9,7 +9,7 @@ import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 import { isLossOfStore } from './store/store-loss.ts';
-import { CapriciousStorage } from './test/capricious-storage.ts';
+import { FaultyStorage } from './test/capricious-storage.ts';
 import { type RuntimeRig, withRuntime } from './test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };
@@ -37,7 +37,7 @@ interface Outage extends RuntimeRig {
 }
 
 function withOutage(body: (outage: Outage) => Promise<void>): Promise<void> {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   const use = async (rig: RuntimeRig) => {
     const { router } = rig;
     await router.createQueue(ann, 'jobs', {});

@@ -1,6 +1,6 @@
 import type { Symptoms } from '../../proto/diagnosis/health.ts';
 import type { Expiry } from '../../proto/diagnosis/node-problems.ts';
-import type { ClientsQuestion, NewConnection, PeerCall } from '../cluster/peer-network.ts';
+import type { ClientsQuery, NewMqttConnection, PeerCall } from '../cluster/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 
 /**
@@ -11,9 +11,9 @@ export interface NodeHooks {
   /** Handles another node's read of a live feed, after checking the reader's permissions. */
   handleFeed?(call: Extract<PeerCall, { type: 'feed' }>, signal: AbortSignal): Promise<object>;
   /** Handles another node's query about this node's MQTT connections. */
-  handleClients?(question: ClientsQuestion): object;
+  handleClients?(question: ClientsQuery): object;
   /** Closes the MQTT connections that these new connections on another node replace. */
-  takeOver?(connections: readonly NewConnection[]): Promise<readonly number[]>;
+  takeOver?(connections: readonly NewMqttConnection[]): Promise<readonly number[]>;
   /** Runs the timers of MQTT sessions. It is called at each tick while the node serves. */
   tickSessions?(): void;
   /** Counts the stored bytes for quotas. It is called at each tick while the node serves. */

@@ -36,8 +36,8 @@ import type { DataPartitionState } from '../core/groups/group-fold.ts';
 import { ByteTally, MemoryBudget } from '../core/memory/budget.ts';
 import type { PartitionLeader } from '../core/partition/queue-partition.ts';
 import { type After, systemAfter } from './time/clock.ts';
-import { UsedUpBudgets } from './used-up-budgets.ts';
-import { WaitingBudget } from './waiting-budget.ts';
+import { ExhaustedBudgets } from './used-up-budgets.ts';
+import { BlockingBudget } from './waiting-budget.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;
@@ -88,11 +88,11 @@ export class NodeMemory {
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
   readonly feeds = partOfHeap('feeds', 0.05, limits.feedsBytesMax);
   readonly queued = partOfHeap('queued', 0.07, limits.mqttQueuedBytesMax);
-  readonly outgoing: WaitingBudget;
-  readonly answers: WaitingBudget;
+  readonly outgoing: BlockingBudget;
+  readonly answers: BlockingBudget;
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogState) | undefined;
-  readonly #usedUp = new UsedUpBudgets();
+  readonly #usedUp = new ExhaustedBudgets();
   #retained = new ByteTally();
   #measureAt = 0;
   #weighAt = 0;
@@ -103,8 +103,8 @@ export class NodeMemory {
 
   constructor(catalog?: () => CatalogState, after: After = systemAfter) {
     const unsentMax = Math.min(getHeapStatistics().heap_size_limit * 0.2, limits.unsentBytesMax);
-    this.outgoing = new WaitingBudget('outgoing', unsentMax, after);
-    this.answers = new WaitingBudget('answers', unsentMax, after);
+    this.outgoing = new BlockingBudget('outgoing', unsentMax, after);
+    this.answers = new BlockingBudget('answers', unsentMax, after);
     this.#catalog = catalog;
   }
 

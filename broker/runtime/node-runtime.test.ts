@@ -11,7 +11,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import type { MessageToSend } from '../router/messages/message-types.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import { CapriciousStorage } from './test/capricious-storage.ts';
+import { FaultyStorage } from './test/capricious-storage.ts';
 import { withRuntime } from './test/with-runtime.ts';
 
 const owner = { user: 'owner', admin: false };
@@ -27,7 +27,7 @@ const message = (queue: string, text: string): MessageToSend => ({
 });
 
 /** A store that refuses checkpoints, so that a restart must replay the whole log. */
-class UncheckpointedStorage extends CapriciousStorage {
+class UncheckpointedStorage extends FaultyStorage {
   replays: Promise<void> | undefined;
   /** Appends to this partition and higher ones fail with a full disk. */
   fullFromPartition = Number.POSITIVE_INFINITY;
@@ -65,7 +65,7 @@ class UncheckpointedStorage extends CapriciousStorage {
 }
 
 test('a send in progress when the node stops is still confirmed', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime }) => {
       await router.createQueue(owner, 'orders', {});
@@ -82,7 +82,7 @@ test('a send in progress when the node stops is still confirmed', () => {
 });
 
 test('a read in progress when the node stops does not fail the node', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime, failures }) => {
       await router.createQueue(owner, 'orders', {});
@@ -106,7 +106,7 @@ test('a read in progress when the node stops does not fail the node', () => {
 });
 
 test('a query in progress when the node stops is refused with shutting_down', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime, failures }) => {
       await router.topics.create(owner, 'orders', {});
@@ -124,7 +124,7 @@ test('a query in progress when the node stops is refused with shutting_down', ()
 });
 
 test('a query is refused if another leader takes over during its read', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime }) => {
       const { partitions } = await router.topics.create(owner, 'orders', {});
@@ -149,7 +149,7 @@ test('a query is refused if another leader takes over during its read', () => {
 });
 
 test('a node that stops while it fills a subscription writes nothing more', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime, failures }) => {
       await router.topics.create(owner, 'orders', {});
@@ -199,7 +199,7 @@ test('a node does not start if its store fails while it applies the catalog', as
 });
 
 test('a nearly full disk refuses sends but not settlements, until there is space again', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, clock }) => {
       await router.createQueue(owner, 'orders', {});
@@ -233,7 +233,7 @@ test('a nearly full disk refuses sends but not settlements, until there is space
 });
 
 test('a queue created on a full disk works once there is space', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, clock }) => {
       storage.isFull = true;
@@ -249,7 +249,7 @@ test('a queue created on a full disk works once there is space', () => {
 });
 
 test('a queue deleted on a full disk is removed once there is space', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime, clock }) => {
       const { id } = await router.createQueue(owner, 'orders', {});
@@ -271,7 +271,7 @@ test('a queue deleted on a full disk is removed once there is space', () => {
 });
 
 test('a leader that is elected again confirms the requests of its old epoch, in the catalog too', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async ({ router, runtime }) => {
       await router.createQueue(owner, 'orders', {});

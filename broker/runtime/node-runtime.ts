@@ -10,29 +10,29 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import type { HistoryLimits } from '../core/log/history-span.ts';
 import { replicaSettings } from '../core/replica/replica-settings.ts';
-import { CallLines } from './call-line.ts';
-import { Definitions } from './catalog/definitions.ts';
+import { AdmissionQueues } from './call-line.ts';
+import { DefinitionCopier } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LeaseRevoker } from './catalog/lost-rights.ts';
-import { OldSeals } from './catalog/old-seals.ts';
-import { SharedCatalog } from './catalog/shared-catalog.ts';
-import { UnusedTopics } from './catalog/unused-topics.ts';
+import { StaleSealRemover } from './catalog/old-seals.ts';
+import { CatalogClient } from './catalog/shared-catalog.ts';
+import { UnusedTopicCleaner } from './catalog/unused-topics.ts';
 import { ChangeWatchers } from './change-watchers.ts';
-import { ActivityWatch } from './events/activity-watch.ts';
+import { ActivityMonitor } from './events/activity-watch.ts';
 import { EventLog } from './events/event-log.ts';
-import { EventWatch, type OwnState } from './events/event-watch.ts';
+import { EventDetector, type LocalNodeState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
-import { largestPart } from './figures/largest-part.ts';
+import { findLargestDiskUsage } from './figures/largest-part.ts';
 import { partitionStats, refusingSends } from './figures/node-figures.ts';
 import { handlePeerCall } from './membership/answer-peer.ts';
-import type { NodeBasics } from './membership/enter-cluster.ts';
+import type { BaseNodeOptions } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import {
   describeNode,
-  type NodeAbout,
   type NodeDescription,
+  type NodeInfo,
 } from './membership/node-description.ts';
-import type { Reach } from './membership/reach.ts';
+import type { Connectivity } from './membership/reach.ts';
 import { NodeHealth } from './node-health/node-health.ts';
 import type { NodeHooks } from './node-hooks.ts';
 import { NodeMemory } from './node-memory.ts';
@@ -49,17 +49,17 @@ import { EarlyTrims } from './store/early-trims.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
-import { SpaceWatch } from './store/space-watch.ts';
+import { DiskSpaceMonitor } from './store/space-watch.ts';
 import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
 import { SyncTimer } from './store/sync-timer.ts';
 import { type After, afterOn } from './time/clock.ts';
 import { restMs, Ticker } from './time/ticker.ts';
-import { BacklogNotices } from './waiting/backlog-notices.ts';
+import { BacklogNotifier } from './waiting/backlog-notices.ts';
 import { BacklogWatch } from './waiting/backlog-watch.ts';
 
-export interface RuntimeOptions extends NodeBasics {
+export interface RuntimeOptions extends BaseNodeOptions {
   /** Returns the facts that this node reports about itself. */
-  readonly about: () => NodeAbout;
+  readonly about: () => NodeInfo;
   readonly maintenance: MaintenanceSettings;
   /** The cluster's feature level does not rise above this. */
   readonly maxFeatureLevel?: number | undefined;
@@ -87,18 +87,18 @@ export type NodeStats = NodeRuntime['stats'];
 
 /** The lifecycle of a node over one store: start, timers, shutdown and failure. */
 export class NodeRuntime {
-  readonly definitions: Definitions;
+  readonly definitions: DefinitionCopier;
   readonly featureLevel: FeatureLevel;
-  readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
+  readonly catalogClient: CatalogClient = new CatalogClient(this);
   readonly leaseRevoker = new LeaseRevoker(this);
-  readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
-  readonly lines = new CallLines();
+  readonly unusedTopicCleaner: UnusedTopicCleaner = new UnusedTopicCleaner(this);
+  readonly lines = new AdmissionQueues();
   readonly memory: NodeMemory = new NodeMemory(
     () => this.catalog.log.state,
     (delayMs, callback) => this.after(delayMs, callback),
   );
   readonly backlogs: BacklogWatch = new BacklogWatch(this);
-  readonly notices: BacklogNotices = new BacklogNotices(this);
+  readonly notices: BacklogNotifier = new BacklogNotifier(this);
   readonly feeds: FeedHub;
   readonly hooks: Readonly<NodeHooks> = {};
   readonly membership: Membership;
@@ -111,10 +111,10 @@ export class NodeRuntime {
   readonly #journal: Journal;
   readonly #maintenance: Maintenance;
   readonly #earlyTrims: EarlyTrims;
-  readonly #spaceWatch: SpaceWatch;
-  readonly #eventWatch: EventWatch;
-  readonly #activityWatch: ActivityWatch;
-  readonly #oldSeals: OldSeals;
+  readonly #diskSpaceMonitor: DiskSpaceMonitor;
+  readonly #eventDetector: EventDetector;
+  readonly #activityMonitor: ActivityMonitor;
+  readonly #staleSealRemover: StaleSealRemover;
   readonly #scheduler: Scheduler = new Scheduler(this);
   readonly #watchers = new ChangeWatchers();
   readonly #ticker: Ticker;
@@ -134,8 +134,8 @@ export class NodeRuntime {
     this.#ticker = new Ticker(clock, this.#tick.bind(this), this.#mayRest.bind(this));
     this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
-    this.#eventWatch = new EventWatch(name, this.events);
-    this.#activityWatch = new ActivityWatch(this.events);
+    this.#eventDetector = new EventDetector(name, this.events);
+    this.#activityMonitor = new ActivityMonitor(this.events);
     this.feeds = new FeedHub(clock, this.memory, (input) => {
       for (const runner of this.#hosted.data) {
         runner.notify(input);
@@ -154,7 +154,7 @@ export class NodeRuntime {
     const onFailure = (error: Error) => this.#fail(error);
     const syncs = new SyncTimer(clock, options.busyMs);
     this.#journal = new Journal(storage, onFailure, options.onJournalWritten, syncs);
-    this.#spaceWatch = new SpaceWatch(storage, this.#journal);
+    this.#diskSpaceMonitor = new DiskSpaceMonitor(storage, this.#journal);
     this.#hosted = new HostedPartitions({
       storage,
       clock,
@@ -163,7 +163,7 @@ export class NodeRuntime {
       replicaSettings: cluster?.replica ?? replicaSettings,
       journal: this.#journal,
       maintenance: this.#maintenance,
-      space: this.#spaceWatch,
+      space: this.#diskSpaceMonitor,
       feeds: this.feeds,
       notices: this.notices,
       coordinator: () => this.membership.coordinator,
@@ -177,8 +177,10 @@ export class NodeRuntime {
       onFull: () => this.#startup.diskIsFull(),
       onFailure,
     });
-    this.definitions = new Definitions(this.#hosted, () => this.cluster.partitions, clock);
-    this.#oldSeals = new OldSeals(this.#hosted, (entry) => this.sharedCatalog.append(entry));
+    this.definitions = new DefinitionCopier(this.#hosted, () => this.cluster.partitions, clock);
+    this.#staleSealRemover = new StaleSealRemover(this.#hosted, (entry) =>
+      this.catalogClient.append(entry),
+    );
     this.membership = new Membership({
       ...options,
       hosted: this.#hosted,
@@ -189,7 +191,11 @@ export class NodeRuntime {
       partitions: () => this.cluster.partitions,
       onFailure,
     });
-    this.health = new NodeHealth(this, { ...options, syncs, spaceWatch: this.#spaceWatch });
+    this.health = new NodeHealth(this, {
+      ...options,
+      syncs,
+      diskSpaceMonitor: this.#diskSpaceMonitor,
+    });
     this.#startup = new Startup(this, {
       hosted: this.#hosted,
       newCluster: options.newCluster,
@@ -227,7 +233,7 @@ export class NodeRuntime {
     return this.#options.name;
   }
 
-  get reach(): Reach {
+  get reach(): Connectivity {
     return this.membership.reach;
   }
 
@@ -270,14 +276,14 @@ export class NodeRuntime {
   }
 
   /** State of this node and of the partitions that it leads, for events and warnings. */
-  get ownState(): OwnState {
+  get localNodeState(): LocalNodeState {
     return {
       isCoordinatorReachable: this.membership.isReachable,
       isStoreUnavailable: this.isStoreUnavailable,
       isOverloaded: this.lines.sends.isOverloaded,
       // The event names the largest backlog, which a starting node does not know yet.
-      isDiskFull: this.#state !== 'starting' && this.#spaceWatch.isFull,
-      findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.state)),
+      isDiskFull: this.#state !== 'starting' && this.#diskSpaceMonitor.isFull,
+      findLargestPart: () => findLargestDiskUsage(this.#hosted.data.map(({ log }) => log.state)),
       freeBytes: this.freeBytes,
       clockAheadMs: this.membership.clocks.wrong.get(this.name),
       refusing:
@@ -332,14 +338,15 @@ export class NodeRuntime {
    * The store's last measured size and free space, cached so that callers never wait for the store.
    */
   get storageStats(): StorageStats {
-    return this.#spaceWatch.stats;
+    return this.#diskSpaceMonitor.stats;
   }
 
   /** Whether the store has stopped responding. Sends and settlements wait for it. */
   get isStoreUnavailable(): boolean {
     const isOverloaded = this.lines.sends.isOverloaded;
     return (
-      this.outage !== undefined || this.#spaceWatch.isUnavailable(this.steadyNow, isOverloaded)
+      this.outage !== undefined ||
+      this.#diskSpaceMonitor.isUnavailable(this.steadyNow, isOverloaded)
     );
   }
 
@@ -353,7 +360,7 @@ export class NodeRuntime {
 
   /** The store's free disk space, or undefined if unknown. */
   get freeBytes(): number | undefined {
-    return this.#spaceWatch.freeBytes;
+    return this.#diskSpaceMonitor.freeBytes;
   }
 
   /** The date, ms since 1970. */
@@ -514,12 +521,12 @@ export class NodeRuntime {
     for (const runner of this.#hosted.all) {
       runner.tick(steadyNow);
     }
-    this.membership.tick(steadyNow, this.#spaceWatch);
+    this.membership.tick(steadyNow, this.#diskSpaceMonitor);
     this.notices.tick(steadyNow);
     this.backlogs.tick(steadyNow);
-    this.#eventWatch.tick(
+    this.#eventDetector.tick(
       steadyNow,
-      () => this.ownState,
+      () => this.localNodeState,
       () => this.membership.clusterState,
       (peer) => this.reach.mayBlameNetworkFor(peer),
     );
@@ -543,9 +550,9 @@ export class NodeRuntime {
     this.definitions.tick(steadyNow);
     this.memory.tick(this.#hosted.data, steadyNow);
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
-    this.#oldSeals.tick(steadyNow, this.now);
-    this.unusedTopics.tick(steadyNow);
-    this.#activityWatch.tick(this.#hosted.data, steadyNow, this.now, this.health.calmMs);
+    this.#staleSealRemover.tick(steadyNow, this.now);
+    this.unusedTopicCleaner.tick(steadyNow);
+    this.#activityMonitor.tick(this.#hosted.data, steadyNow, this.now, this.health.calmMs);
     this.#scheduler.tick();
     this.feeds.tick();
     this.hooks.tickSessions?.();
@@ -573,7 +580,7 @@ export class NodeRuntime {
   }
 
   async #checkDiskSpace(): Promise<void> {
-    const measured = await this.#spaceWatch.measure(this.steadyNow);
+    const measured = await this.#diskSpaceMonitor.measure(this.steadyNow);
 
     // A small disk of a follower may fill up between two measurements of a large one here.
     const { fullPeers } = this.membership;
@@ -589,7 +596,7 @@ export class NodeRuntime {
     const ownBytes = freeBytes ?? Number.POSITIVE_INFINITY;
     this.#maintenance.isLowOnSpace = isLowOnSpace(freeBytes);
 
-    const { deletionFreesSpace } = this.#spaceWatch;
+    const { deletionFreesSpace } = this.#diskSpaceMonitor;
     for (const runner of this.#hosted.data) {
       runner.notifyReplica({ type: 'space', freeBytes, deletionFreesSpace });
       runner.notify({

@@ -1,7 +1,7 @@
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
-import type { Definitions } from './catalog/definitions.ts';
+import type { DefinitionCopier } from './catalog/definitions.ts';
 import type { FeatureLevel } from './catalog/feature-level.ts';
 import type { Membership } from './membership/membership.ts';
 import type { HostedPartitions } from './partition/hosted-partitions.ts';
@@ -9,14 +9,14 @@ import type { HostedPartitions } from './partition/hosted-partitions.ts';
 interface StartingNode {
   readonly membership: Membership;
   readonly featureLevel: FeatureLevel;
-  readonly definitions: Definitions;
+  readonly definitions: DefinitionCopier;
   /** Undefined until the catalog has the cluster's identity. */
   readonly cluster: ClusterIdentity | undefined;
   readonly steadyNow: number;
   onChange(callback: () => void): unknown;
 }
 
-interface StartupTools {
+interface StartupDependencies {
   readonly hosted: HostedPartitions;
   newCluster(): ClusterIdentity;
   isStarting(): boolean;
@@ -30,12 +30,12 @@ interface StartupTools {
  */
 export class Startup {
   readonly #node: StartingNode;
-  readonly #tools: StartupTools;
+  readonly #tools: StartupDependencies;
   /** The reason why a standalone node cannot start. */
   #refusal: Error | undefined;
   #isCreatingCluster = false;
 
-  constructor(node: StartingNode, tools: StartupTools) {
+  constructor(node: StartingNode, tools: StartupDependencies) {
     this.#node = node;
     this.#tools = tools;
   }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Router } from '../router/router.ts';
 import { settled } from '../runtime/test/runner-rig.ts';
-import { keepNode, type RunningNode } from './keep-node.ts';
+import { type RunningNode, superviseNode } from './keep-node.ts';
 
 class Curable extends Error {}
 
@@ -36,7 +36,7 @@ class Run {
  */
 function keep(runs: readonly Run[], listen: string[] = [], signal?: AbortSignal) {
   const starts: { listen: readonly string[]; after: unknown; openRuns: number }[] = [];
-  const kept = keepNode(listen, signal, {
+  const kept = superviseNode(listen, signal, {
     isCurable: (error) => error instanceof Curable,
     start(listen, stop, after) {
       const { started } = runs[starts.length]!;

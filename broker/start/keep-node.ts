@@ -36,7 +36,7 @@ interface Restarts {
  * Starts a node, and starts it again in this process after each curable error, at the same
  * addresses.
  */
-export async function keepNode(
+export async function superviseNode(
   listen: readonly string[],
   signal: AbortSignal | undefined,
   restarts: Restarts,

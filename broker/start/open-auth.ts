@@ -34,8 +34,8 @@ export async function openAuth(
     get state() {
       return runtime.catalog.log.state;
     },
-    append: (entry) => runtime.sharedCatalog.append(entry),
-    catchUp: () => runtime.sharedCatalog.catchUp(),
+    append: (entry) => runtime.catalogClient.append(entry),
+    catchUp: () => runtime.catalogClient.catchUp(),
     propagate: () => runtime.definitions.catchUp(),
   };
   const auth = createAuth({ ...settings, catalog });
@@ -74,7 +74,7 @@ async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<
 /**
  * Writes `admin.token` for `--local-admin`, and again whenever a new signing key ends its session.
  */
-export function keepAdminToken(
+export function maintainAdminToken(
   auth: NodeAuth,
   runtime: NodeRuntime,
   data: string,

@@ -4,8 +4,8 @@ import type { ClusterSettings } from '../config/cluster-settings.ts';
 import { readStorageId } from '../offline/stopped-store.ts';
 import { outageText } from '../runtime/store/space-watch.ts';
 import { StoreGuard } from '../runtime/store/store-guard.ts';
-import { type StartTools, standBy } from './stand-by.ts';
-import type { WaitingPages } from './waiting-pages.ts';
+import { type StartDependencies, standBy } from './stand-by.ts';
+import type { StartupStatusServer } from './waiting-pages.ts';
 
 /** The settings of a node that decide how it gets its store. */
 export interface StoreSettings {
@@ -22,8 +22,8 @@ export interface StoreSettings {
   readonly isAttended?: boolean | undefined;
 }
 
-interface StoreTools extends StartTools {
-  readonly waitingPages: WaitingPages;
+interface StoreDependencies extends StartDependencies {
+  readonly startupStatusServer: StartupStatusServer;
   /** A store that replaces the one of the settings. */
   readonly replacement: StorageAdapter | undefined;
 }
@@ -33,7 +33,7 @@ interface StoreTools extends StartTools {
  * aborts `stopping` when it stops, so that no call waits for the database any longer. Rejects with
  * `StoreRefusal` if the data directory knows of a failure.
  */
-export async function prepareStore(settings: StoreSettings, tools: StoreTools) {
+export async function prepareStore(settings: StoreSettings, tools: StoreDependencies) {
   const stopping = new AbortController();
   const storage = tools.replacement ?? createStore(settings, tools, stopping.signal);
   try {
@@ -46,7 +46,7 @@ export async function prepareStore(settings: StoreSettings, tools: StoreTools) {
     const guard = storage.supports.durable ? await admitStore(settings, tools) : undefined;
     return { storage, guard, stopping };
   } catch (error) {
-    await tools.waitingPages.close();
+    await tools.startupStatusServer.close();
     tools.signal?.throwIfAborted();
     throw error;
   }
@@ -54,12 +54,12 @@ export async function prepareStore(settings: StoreSettings, tools: StoreTools) {
 
 function createStore(
   settings: StoreSettings,
-  { log, waitingPages }: StoreTools,
+  { log, startupStatusServer }: StoreDependencies,
   waitsUntil: AbortSignal,
 ): StorageAdapter {
   const onOutage = (reason: string) => {
     log.warn({ reason }, 'waiting for the database');
-    waitingPages.show(() => storage.outage && outageText(storage.outage));
+    startupStatusServer.show(() => storage.outage && outageText(storage.outage));
   };
   const storage = openStorage(settings.store, {
     ...settings,
@@ -71,7 +71,10 @@ function createStore(
   return storage;
 }
 
-async function admitStore(settings: StoreSettings, { log }: StoreTools): Promise<StoreGuard> {
+async function admitStore(
+  settings: StoreSettings,
+  { log }: StoreDependencies,
+): Promise<StoreGuard> {
   const isAlone = settings.cluster === undefined;
   const accepted = settings.acceptStorage;
   const guard = new StoreGuard({ ...settings, isAlone, accepted, log, readStorageId });

@@ -18,7 +18,7 @@ interface FileSettings {
  * Reads the files before the node creates anything, so that a typo leaves nothing behind. @throws
  * SettingError
  */
-export function readFiles(settings: FileSettings) {
+export function readSettingFiles(settings: FileSettings) {
   const { tls, cluster } = settings;
   if (cluster?.tls !== undefined) {
     readPeerTls(cluster.tls);

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import type { WaitingPages } from './waiting-pages.ts';
+import type { StartupStatusServer } from './waiting-pages.ts';
 
 /** The means with which a starting node waits, and says why. */
-export interface StartTools {
+export interface StartDependencies {
   readonly log: Logger;
-  readonly waitingPages: Pick<WaitingPages, 'show'>;
+  readonly startupStatusServer: Pick<StartupStatusServer, 'show'>;
   /** Aborts when the start is cancelled. */
   readonly signal: AbortSignal | undefined;
 }
@@ -22,7 +22,7 @@ export function isInUse(error: unknown): error is StorageError {
 /** Waits until no other node uses the store. The log and the REST addresses say why it waits. */
 export async function standBy(
   storage: StorageAdapter,
-  { log, waitingPages, signal = new AbortController().signal }: StartTools,
+  { log, startupStatusServer, signal = new AbortController().signal }: StartDependencies,
 ): Promise<void> {
   let sentence: string | undefined;
   const onWaiting = (reason: string) => {
@@ -30,7 +30,7 @@ export async function standBy(
     sentence = `This node is a standby: ${reason}`;
     if (sentence !== before) {
       log.info(sentence);
-      waitingPages.show(() => sentence);
+      startupStatusServer.show(() => sentence);
     }
   };
 

@@ -10,7 +10,7 @@ type PageSettings = Pick<ListenerContext, 'insecure' | 'tls' | 'now'> & {
 type Reason = () => string | undefined;
 
 /** Shows at the node's REST addresses why it waits, until the real listeners take over. */
-export class WaitingPages {
+export class StartupStatusServer {
   readonly #settings: PageSettings;
   readonly #log: Logger;
   #reason: Reason = () => undefined;

@@ -189,7 +189,7 @@ test('a webhook from an older store counts as set by its owner, also after a han
     await as('leo');
     await bob('POST', '/v1/queues', { json: { name: 'model' } });
     const options = { ...runtime.catalog.log.state.queues.get('model')!.options, webhook: stored };
-    await runtime.sharedCatalog.append({ groupDefined: { name: 'q', owner: 'leo', options } });
+    await runtime.catalogClient.append({ groupDefined: { name: 'q', owner: 'leo', options } });
     await admin('PATCH', '/v1/users/leo', { json: { disabled: true } });
     const { affected } = (await admin('POST', '/v1/users/leo/handover', { json: { to: 'bob' } }))
       .body;
@@ -210,7 +210,7 @@ test('a webhook stops at the moment when its token expires', () =>
     await bob('POST', '/v1/queues', { json: { name: 'q' } });
     const queue = runtime.catalog.log.state.queues.get('q')!;
     const options = { ...queue.options, webhook: { ...stored, setBy: 'bob', token: id } };
-    await runtime.sharedCatalog.append({ groupDefined: { id: queue.id, name: 'q', options } });
+    await runtime.catalogClient.append({ groupDefined: { id: queue.id, name: 'q', options } });
     clock.tick(Date.parse(expiresAt) - clock.now() - 1);
     assert.is((await bob('GET', '/v1/queues/q')).body.webhookStopped, undefined);
     clock.tick(1);

@@ -1,5 +1,5 @@
-// The causes for certificates and tokens that expire soon. Each node's `ExpiryWatch` decides what
-// is soon, for events and metrics too. cause-row.ts explains a row.
+// The causes for certificates and tokens that expire soon. Each node's `CredentialExpiryMonitor`
+// decides what is soon, for events and metrics too. cause-row.ts explains a row.
 
 import { type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
 import { checkNodes } from './sick-nodes.ts';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readServerTls } from '../../broker/listeners/server-setup.ts';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { readFiles, readPeerTls } from '../../broker/start/setting-files.ts';
+import { readPeerTls, readSettingFiles } from '../../broker/start/setting-files.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { readAuthority } from '../client/contexts/context-store.ts';
@@ -50,7 +50,7 @@ test("a password and a webhook's headers are read in each encoding and with each
   await readsAs(
     'contraseña',
     'contraseña\n',
-    (adminPasswordFile) => readFiles({ adminPasswordFile }).adminPassword,
+    (adminPasswordFile) => readSettingFiles({ adminPasswordFile }).adminPassword,
   );
   const headersIn = (file: string) =>
     readFlags(groupOptions, { webhookHeader: [`@${file}`] }).webhookHeaders;
@@ -61,7 +61,7 @@ test('a secret keeps its inner line ends, and the secret of a cluster keeps all 
   withTemporaryDirectory(async (directory) => {
     const file = join(directory, 'secret');
     writeFileSync(file, 'first\r\nsecond\r\n');
-    assert.is(readFiles({ adminPasswordFile: file }).adminPassword, 'first\r\nsecond');
+    assert.is(readSettingFiles({ adminPasswordFile: file }).adminPassword, 'first\r\nsecond');
     assert.is(readSecret(file, ''), 'first\r\nsecond');
     writeFileSync(file, Buffer.from('ab', 'utf16le'));
     assert.is(readSecret(file, ''), 'a\0b\0');

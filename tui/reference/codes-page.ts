@@ -1,5 +1,5 @@
 import {
-  type Metric,
+  type MetricDefinition,
   nodeMetricTable,
   queueMetricTable,
 } from '../../broker/metrics/metric-table.ts';
@@ -46,7 +46,7 @@ function eventsSection(): string {
   );
 }
 
-const rowsOf = (metrics: Readonly<Record<string, Metric>>): string[][] =>
+const rowsOf = (metrics: Readonly<Record<string, MetricDefinition>>): string[][] =>
   Object.entries(metrics).map(([name, { type, labels = [], help }]) => [
     code(name),
     type,

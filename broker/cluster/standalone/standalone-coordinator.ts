@@ -227,7 +227,7 @@ export class StandaloneCoordinator implements Coordinator {
  * Creates the coordinator of a single node. `partitions` returns the number of data partitions once
  * the catalog is read.
  */
-export function coordinateAlone(
+export function createStandaloneCoordinator(
   node: string,
   identity: StorageIdentity,
   partitions: () => number,

@@ -22,7 +22,7 @@ type Start = (node: string) => ContractProcess;
 type Sentence = (tools: ContractCluster & { start: Start }) => Promise<void>;
 
 /** Defines the tests that every coordinator of several nodes must pass. */
-export function coordinatorContract(test: Test, kind: CoordinatorKind): void {
+export function testCoordinatorContract(test: Test, kind: CoordinatorKind): void {
   for (const [name, body] of sentences()) {
     test(name, () =>
       kind.withCluster((cluster) => {
@@ -35,7 +35,7 @@ export function coordinatorContract(test: Test, kind: CoordinatorKind): void {
 }
 
 /** The number of tests in the contract. */
-export const contractLength = (): number => sentences().length;
+export const contractTestCount = (): number => sentences().length;
 
 function sentences(): readonly (readonly [string, Sentence])[] {
   return [...registration, ...nodeLimit, ...changes, ...news, ...sessions];

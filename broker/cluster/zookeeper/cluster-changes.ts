@@ -3,17 +3,17 @@ import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import type { ZnodeChange } from './znode.ts';
-import { encode } from './znode-contents.ts';
+import { encodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
 
-export const nothing = Buffer.alloc(0);
+export const emptyData = Buffer.alloc(0);
 
 /**
  * Builds the write that notifies all nodes that replicas moved. It only triggers watches, so it
  * checks no version.
  */
 export function placementChange(paths: ZnodePaths): ZnodeChange {
-  return { type: 'set', path: paths.placement, data: nothing };
+  return { type: 'set', path: paths.placement, data: emptyData };
 }
 
 /**
@@ -45,7 +45,7 @@ export function proposalChanges(
     changes.push({ type: 'check', path: paths.incarnation(node, incarnation) });
   }
   const path = paths.partition(partition);
-  const data = encode(record);
+  const data = encodeContents(record);
   changes.push(writeChange(path, data, version === 0 ? undefined : version - 1));
   if (before === undefined || isPlacedElsewhere(before, record)) {
     changes.push(placementChange(paths));
@@ -67,10 +67,10 @@ export function clusterChanges(
   timeline: Timeline | undefined,
 ): readonly ZnodeChange[] {
   return [
-    writeChange(paths.cluster, encode(cluster)),
-    ...(timeline === undefined ? [] : [writeChange(paths.history, encode(timeline))]),
+    writeChange(paths.cluster, encodeContents(cluster)),
+    ...(timeline === undefined ? [] : [writeChange(paths.history, encodeContents(timeline))]),
     ...[...records].map(([partition, record]) =>
-      writeChange(paths.partition(partition), encode(record)),
+      writeChange(paths.partition(partition), encodeContents(record)),
     ),
     placementChange(paths),
   ];
@@ -95,7 +95,7 @@ export function seatChanges(paths: ZnodePaths, seat: ControllerSeat): readonly Z
   const { node, incarnation, controllerEpoch } = seat;
   return [
     { type: 'check', path: paths.incarnation(node, incarnation) },
-    { type: 'create', path: paths.seat, data: encode(seat), isEphemeral: true },
-    { type: 'set', path: paths.controllerEpoch, data: nothing, version: controllerEpoch - 1 },
+    { type: 'create', path: paths.seat, data: encodeContents(seat), isEphemeral: true },
+    { type: 'set', path: paths.controllerEpoch, data: emptyData, version: controllerEpoch - 1 },
   ];
 }

@@ -10,7 +10,7 @@ import type { ZooKeeperSession } from './zookeeper-session.ts';
  * One broker node's state in ZooKeeper. Its znodes are read separately, so they may be from
  * different moments.
  */
-export interface NodeReading {
+export interface NodeZnodes {
   /** Version of the node's persistent znode; undefined if it does not exist. */
   readonly version: number | undefined;
   readonly contents: NodeContents;
@@ -18,7 +18,7 @@ export interface NodeReading {
 }
 
 /** The content of a node that has no znode yet. */
-export const nothingSaid: NodeContents = {
+export const emptyNodeContents: NodeContents = {
   store: undefined,
   process: undefined,
   isDraining: false,
@@ -33,7 +33,7 @@ export function versionedRecord(path: string, znode: Znode): VersionedRecord {
 }
 
 /** Reads a znode and watches it, even if it does not exist yet. */
-export async function readOrAwait(
+export async function readAndWatch(
   session: ZooKeeperSession,
   path: string,
   changed: () => void,
@@ -54,13 +54,13 @@ export async function readNode(
   paths: ZnodePaths,
   node: string,
   changed?: () => void,
-): Promise<NodeReading> {
+): Promise<NodeZnodes> {
   const path = paths.node(node);
   const [znode, incarnations = []] = await Promise.all([
     session.read(path, changed),
     session.children(path, changed),
   ]);
-  const contents = znode === undefined ? nothingSaid : decodeNode(path, znode.data);
+  const contents = znode === undefined ? emptyNodeContents : decodeNode(path, znode.data);
   const live = new Map<string, RegisteredNode>();
   await Promise.all(
     incarnations.filter(isSegment).map(async (incarnation) => {
@@ -89,7 +89,7 @@ export async function readNodes(
   session: ZooKeeperSession,
   paths: ZnodePaths,
   changed?: () => void,
-): Promise<ReadonlyMap<string, NodeReading>> {
+): Promise<ReadonlyMap<string, NodeZnodes>> {
   const [children = [], fence] = await Promise.all([
     session.children(paths.nodes, changed),
     session.read(paths.node(levelFence), changed),
@@ -107,7 +107,7 @@ export async function readNodes(
  * Picks the newest registration of each live node. Two can appear when a node registers again
  * between two reads.
  */
-export function registeredNodes(readings: ReadonlyMap<string, NodeReading>): RegisteredNodes {
+export function registeredNodes(readings: ReadonlyMap<string, NodeZnodes>): RegisteredNodes {
   const nodes = new Map<string, RegisteredNode>();
   for (const [name, { contents, live }] of readings) {
     const ofStore = [...live.values()].filter(
@@ -124,7 +124,7 @@ export function registeredNodes(readings: ReadonlyMap<string, NodeReading>): Reg
 }
 
 export function absentNodes(
-  readings: ReadonlyMap<string, NodeReading>,
+  readings: ReadonlyMap<string, NodeZnodes>,
   registered: RegisteredNodes,
 ): AbsentNodes {
   const absent = [...readings].filter(([name]) => !registered.has(name));

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EnsembleWatch } from './ensemble-watch.ts';
+import { EnsembleMonitor } from './ensemble-watch.ts';
 
 test('a server is down if it closes the connection, or says that it has no majority', async () => {
   const responses = [
@@ -18,7 +18,7 @@ test('a server is down if it closes the connection, or says that it has no major
   );
   await Promise.all(servers.map((server) => once(server, 'listening')));
   const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  const watch = new EnsembleWatch(ports.map((port) => ({ host: '127.0.0.1', port })));
+  const watch = new EnsembleMonitor(ports.map((port) => ({ host: '127.0.0.1', port })));
   try {
     await watch.start();
     assert.equal(

@@ -10,7 +10,7 @@ const responseTimeoutMs = 3_000;
  * Checks every server of a ZooKeeper ensemble. A session uses only one of them, so it does not
  * notice when the ensemble has lost another one.
  */
-export class EnsembleWatch {
+export class EnsembleMonitor {
   /** The result of the last check. */
   servers: readonly CoordinatorServer[] | undefined;
   readonly #addresses: readonly ServerAddress[];

@@ -6,16 +6,16 @@ import {
   type StoreIdentity,
 } from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
-import { nothing, seatRemoval, writeChange } from './cluster-changes.ts';
+import { emptyData, seatRemoval, writeChange } from './cluster-changes.ts';
 import {
   absentNodes,
-  type NodeReading,
+  type NodeZnodes,
   readNode,
   readNodes,
   registeredNodes,
 } from './cluster-reads.ts';
 import { ZooKeeperRefusal } from './znode.ts';
-import { decodeSeat, encode, type NodeContents } from './znode-contents.ts';
+import { decodeSeat, encodeContents, type NodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
@@ -24,7 +24,7 @@ export interface OwnRegistration {
   readonly address: string;
 }
 
-interface Situation extends NodeReading {
+interface Situation extends NodeZnodes {
   readonly seat: ControllerSeat | undefined;
   /** The version of the znode `nodes`, which each new node raises. */
   readonly listVersion: number | undefined;
@@ -195,10 +195,10 @@ export class NodeRegistration {
     const registered = { storageId, bootSequence, boot: boots?.at(-1), isPoisoned: false };
     const zone = this.#zone;
     const entered = { ...contents, store: registered, process: this.#process, zone };
-    const changes = [writeChange(this.#paths.node(this.#node), encode(entered), version)];
+    const changes = [writeChange(this.#paths.node(this.#node), encodeContents(entered), version)];
     if (version === undefined) {
       // The write fails if another new node has joined since this one counted the nodes.
-      changes.push(writeChange(this.#paths.nodes, nothing, listVersion));
+      changes.push(writeChange(this.#paths.nodes, emptyData, listVersion));
     }
     for (const old of live.keys()) {
       changes.push({ type: 'remove', path: this.#paths.incarnation(this.#node, old) });
@@ -210,7 +210,7 @@ export class NodeRegistration {
     changes.push({
       type: 'create',
       path,
-      data: encode({ storageId, address, zone }),
+      data: encodeContents({ storageId, address, zone }),
       isEphemeral: true,
     });
     return (await session.change(changes)) === 'done';
@@ -232,8 +232,9 @@ export class NodeRegistration {
         return;
       }
       if (
-        (await session.change([writeChange(this.#paths.node(node), encode(after), version)])) ===
-        'done'
+        (await session.change([
+          writeChange(this.#paths.node(node), encodeContents(after), version),
+        ])) === 'done'
       ) {
         return;
       }

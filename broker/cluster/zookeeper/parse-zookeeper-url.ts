@@ -1,4 +1,4 @@
-import { reasonAgainstPath } from './znode-paths.ts';
+import { rootPathProblem } from './znode-paths.ts';
 
 export interface ServerAddress {
   readonly host: string;
@@ -43,7 +43,7 @@ export function parseZooKeeperUrl(url: string): ZooKeeperLocation {
     refuse(`it has more than ${serversMax} servers`);
   }
   const path = slash < 0 || rest.length === slash + 1 ? defaultPath : rest.slice(slash);
-  const reason = reasonAgainstPath(path);
+  const reason = rootPathProblem(path);
   if (reason !== undefined) {
     refuse(reason);
   }

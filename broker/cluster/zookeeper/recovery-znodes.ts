@@ -9,15 +9,15 @@ import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline } from '../../core/recovery/timeline.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
-import { nothing, placementChange, writeChange } from './cluster-changes.ts';
-import { nothingSaid, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
+import { emptyData, placementChange, writeChange } from './cluster-changes.ts';
+import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import type { ZnodeChange } from './znode.ts';
 import {
   decodeAnnouncement,
   decodeCluster,
   decodeRequest,
   decodeTimeline,
-  encode,
+  encodeContents,
 } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
@@ -81,7 +81,7 @@ export class RecoveryZnodes {
     } as const;
     const outcome = await session.change([
       isRegistered,
-      writeChange(path, nothing, before?.version),
+      writeChange(path, emptyData, before?.version),
     ]);
     return outcome === 'done' ? (before?.version ?? -1) + 2 : undefined;
   }
@@ -94,7 +94,7 @@ export class RecoveryZnodes {
     const path = `${this.#paths.announcements}/${this.#node}`;
     const removal = (path: string): ZnodeChange => ({ type: 'remove', path });
     const steps = [(await this.#reportParts(session, this.#node)).map(removal)];
-    const packed = report === undefined ? nothing : gzipSync(JSON.stringify(report));
+    const packed = report === undefined ? emptyData : gzipSync(JSON.stringify(report));
     for (let part = 0; part * reportPartBytes < packed.length; part++) {
       const data = packed.subarray(part * reportPartBytes, (part + 1) * reportPartBytes);
       steps.push([
@@ -110,7 +110,7 @@ export class RecoveryZnodes {
     // must never be absent.
     const last = (await session.exists(path)) ? [removal(path)] : [];
     if (announcement !== undefined) {
-      last.push({ type: 'create', path, data: encode(announcement), isEphemeral: true });
+      last.push({ type: 'create', path, data: encodeContents(announcement), isEphemeral: true });
     }
     steps.push(last);
     for (const step of steps) {
@@ -128,7 +128,7 @@ export class RecoveryZnodes {
       {
         type: 'create',
         path: `${this.#paths.requests}/${request.id}`,
-        data: encode(request),
+        data: encodeContents(request),
         isEphemeral: true,
       },
     ]);
@@ -147,7 +147,7 @@ export class RecoveryZnodes {
       try {
         reports.push(
           JSON.parse(
-            gunzipSync(Buffer.concat(parts.map((part) => part?.data ?? nothing))).toString(),
+            gunzipSync(Buffer.concat(parts.map((part) => part?.data ?? emptyData))).toString(),
           ),
         );
       } catch {
@@ -164,11 +164,11 @@ export class RecoveryZnodes {
       writeChange(path, data, (await session.read(path))?.version);
     const changes: ZnodeChange[] = [
       { type: 'remove', path: `${paths.requests}/${request.id}` },
-      await overwrite(paths.history, encode(history)),
+      await overwrite(paths.history, encodeContents(history)),
       ...[...records].map(([partition, { version, record }]) =>
         writeChange(
           paths.partition(partition),
-          encode(record),
+          encodeContents(record),
           version === 0 ? undefined : version - 1,
         ),
       ),
@@ -176,7 +176,7 @@ export class RecoveryZnodes {
     ];
     if (request.partitions === undefined) {
       changes.push(
-        await overwrite(paths.cluster, encode(cluster)),
+        await overwrite(paths.cluster, encodeContents(cluster)),
         ...(await this.#resetNodes(session, expected)),
       );
     }
@@ -199,16 +199,18 @@ export class RecoveryZnodes {
     expected: readonly string[],
   ): Promise<ZnodeChange[]> {
     const paths = this.#paths;
-    const changes: ZnodeChange[] = [{ type: 'set', path: paths.controllerEpoch, data: nothing }];
+    const changes: ZnodeChange[] = [{ type: 'set', path: paths.controllerEpoch, data: emptyData }];
     if (await session.exists(paths.seat)) {
       changes.push({ type: 'remove', path: paths.seat });
     }
     const known = await readNodes(session, paths);
     const added = expected.filter((node) => !known.has(node) && isSegment(node));
-    changes.push(...added.map((node) => writeChange(paths.node(node), encode(nothingSaid))));
+    changes.push(
+      ...added.map((node) => writeChange(paths.node(node), encodeContents(emptyNodeContents))),
+    );
     for (const [node, { version, contents, live }] of known) {
       const forgotten = { ...contents, store: undefined, process: undefined };
-      changes.push(writeChange(paths.node(node), encode(forgotten), version));
+      changes.push(writeChange(paths.node(node), encodeContents(forgotten), version));
       for (const incarnation of live.keys()) {
         changes.push({ type: 'remove', path: paths.incarnation(node, incarnation) });
       }

@@ -1,4 +1,4 @@
-import { inOrder } from './znode.ts';
+import { deferInOrder } from './znode.ts';
 
 /**
  * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and
@@ -19,7 +19,7 @@ export class WatchedRead {
     this.#failed = failed;
   }
 
-  readonly #changed = () => inOrder(() => this.refresh());
+  readonly #changed = () => deferInOrder(() => this.refresh());
 
   /** Reads the watched znodes again: now, or after the read that is in progress. */
   refresh(): void {

@@ -8,22 +8,22 @@ import {
   decodeNode,
   decodeRecord,
   decodeSeat,
-  encode,
+  encodeContents,
 } from './znode-contents.ts';
 
 test('znode contents survive encoding and decoding', () => {
   const seat = { node: 'a', incarnation: 's-1-1', controllerEpoch: 7 };
   const live = { storageId: 's', address: 'a:7000', zone: 'east' };
   const store = { storageId: 's', bootSequence: 1, boot: undefined, isPoisoned: false };
-  assert.equal(decodeCluster('/c', encode(sampleCluster)), sampleCluster);
-  assert.equal(decodeRecord('/p/1', encode(sampleRecord())), sampleRecord());
-  assert.equal(decodeSeat('/s', encode(seat)), seat);
-  assert.equal(decodeLive('/l', encode(live)), live);
+  assert.equal(decodeCluster('/c', encodeContents(sampleCluster)), sampleCluster);
+  assert.equal(decodeRecord('/p/1', encodeContents(sampleRecord())), sampleRecord());
+  assert.equal(decodeSeat('/s', encodeContents(seat)), seat);
+  assert.equal(decodeLive('/l', encodeContents(live)), live);
   for (const node of [
     { store, process: 'x', isDraining: false, zone: 'east' },
     { store: undefined, process: undefined, isDraining: true, zone: undefined },
   ]) {
-    assert.equal(decodeNode('/n', encode(node)), node);
+    assert.equal(decodeNode('/n', encodeContents(node)), node);
   }
 });
 
@@ -54,7 +54,10 @@ test('foreign content is refused with the name of the wrong field', () => {
 });
 
 test('a znode that is larger than any record is a bug', () => {
-  assert.throws(() => encode(sampleRecord({ nonce: 'x'.repeat(270_000) })), /more than 262144/);
+  assert.throws(
+    () => encodeContents(sampleRecord({ nonce: 'x'.repeat(270_000) })),
+    /more than 262144/,
+  );
 });
 
 test.run();

@@ -45,11 +45,16 @@ export interface LiveContents {
  */
 const contentsBytesMax = 262_144;
 
-type OfCluster = ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents;
+type ClusterContents =
+  | ClusterRecord
+  | PartitionRecord
+  | ControllerSeat
+  | NodeContents
+  | LiveContents;
 
 /** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
-export function encode(
-  contents: OfCluster | Timeline | RecoveryRequest | NodeAnnouncement,
+export function encodeContents(
+  contents: ClusterContents | Timeline | RecoveryRequest | NodeAnnouncement,
 ): Buffer {
   const bytes = Buffer.from(JSON.stringify(contents));
   assert(

@@ -8,7 +8,7 @@ export function isSegment(name: string): boolean {
 }
 
 /** Returns why `path` cannot be a cluster's root path in ZooKeeper, or undefined if it can. */
-export function reasonAgainstPath(path: string): string | undefined {
+export function rootPathProblem(path: string): string | undefined {
   const segments = path.split('/').slice(1);
   const bad = segments.find((name) => !isSegment(name));
   if (bad === '') {
@@ -38,7 +38,7 @@ export const levelFence =
  * Paths of the znodes of the cluster at `base`. docs/internals/replication.md lists their contents.
  */
 export function znodePaths(base: string) {
-  assert(reasonAgainstPath(base) === undefined, `znodes at ${base}`);
+  assert(rootPathProblem(base) === undefined, `znodes at ${base}`);
   const segments = base.split('/').slice(1);
   const parents = segments.map((_, index) => `/${segments.slice(0, index + 1).join('/')}`);
   const nodes = `${base}/nodes`;

@@ -40,6 +40,6 @@ export class ZooKeeperRefusal extends Error {
  * could be reported after a newer one, and a replica would think that ZooKeeper had lost data. It
  * also keeps exceptions of listeners out of the socket's handler.
  */
-export function inOrder(happen: () => void): void {
+export function deferInOrder(happen: () => void): void {
   setImmediate(happen);
 }

@@ -9,7 +9,7 @@ import zookeeper, {
 import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import {
-  inOrder,
+  deferInOrder,
   type Znode,
   type ZnodeChange,
   ZooKeeperRefusal,
@@ -313,7 +313,7 @@ export class ZooKeeperConnection {
       }
     };
     this.#client.once('connected', () => this.#open());
-    this.#client.once('expired', () => inOrder(() => this.#options.expired()));
+    this.#client.once('expired', () => deferInOrder(() => this.#options.expired()));
     this.#client.connect();
     // Disables the client's own reconnect. `ZooKeeperSession` decides what follows a lost
     // connection.
@@ -325,7 +325,7 @@ export class ZooKeeperConnection {
   #open(): void {
     clearTimeout(this.#openTimer);
     this.#isOpen = true;
-    inOrder(() => this.#options.opened());
+    deferInOrder(() => this.#options.opened());
   }
 
   #lose(): void {
@@ -339,7 +339,7 @@ export class ZooKeeperConnection {
     for (const { fail } of this.#requests) {
       fail(new ZooKeeperUnreachable('the connection to ZooKeeper was lost'));
     }
-    inOrder(() => this.#options.lost());
+    deferInOrder(() => this.#options.lost());
   }
 
   /**
@@ -355,7 +355,7 @@ export class ZooKeeperConnection {
         const why = this.isOpen
           ? 'too many open requests to ZooKeeper'
           : 'there is no connection to ZooKeeper';
-        inOrder(() => reject(new ZooKeeperUnreachable(why)));
+        deferInOrder(() => reject(new ZooKeeperUnreachable(why)));
         return;
       }
       const request: Request = {
@@ -400,7 +400,7 @@ export class ZooKeeperConnection {
     if (!this.#isLost) {
       this.#confirmedAt = Math.max(this.#confirmedAt, request.sentAt);
     }
-    inOrder(settle);
+    deferInOrder(settle);
   }
 
   #add(transaction: zookeeper.Transaction, change: ZnodeChange): void {

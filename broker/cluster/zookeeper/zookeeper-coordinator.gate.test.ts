@@ -2,14 +2,14 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { sharedZooKeeper, zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
-import { contractLength, coordinatorContract } from '../test/coordinator-contract.ts';
+import { contractTestCount, testCoordinatorContract } from '../test/coordinator-contract.ts';
 import { readType, requestsOf } from './test/frames.ts';
 import { type Coordinators, withCoordinatorsOf } from './test/with-coordinators.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 const testsBesideContract = 3;
-const withServer = sharedZooKeeper({}, contractLength() + testsBesideContract);
+const withServer = sharedZooKeeper({}, contractTestCount() + testsBesideContract);
 let clusters = 0;
 
 function withCluster(body: (cluster: Coordinators) => Promise<void>): Promise<void> {
@@ -38,7 +38,7 @@ async function startReader(cluster: Coordinators) {
   };
 }
 
-coordinatorContract(test, { withCluster });
+testCoordinatorContract(test, { withCluster });
 
 test('each move costs a node one read of a record', () =>
   withCluster(async (cluster) => {

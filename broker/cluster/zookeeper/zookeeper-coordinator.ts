@@ -15,7 +15,7 @@ import type {
 } from '../coordinator.ts';
 import {
   clusterChanges,
-  nothing,
+  emptyData,
   proposalChanges,
   seatChanges,
   seatRemoval,
@@ -23,23 +23,23 @@ import {
 } from './cluster-changes.ts';
 import {
   absentNodes,
+  readAndWatch,
   readNodes,
-  readOrAwait,
   readRecord,
   readRecords,
   registeredNodes,
   versionedRecord,
 } from './cluster-reads.ts';
-import { EnsembleWatch } from './ensemble-watch.ts';
+import { EnsembleMonitor } from './ensemble-watch.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
 import { RecordCache } from './record-cache.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
 import { WatchedRead } from './watched-read.ts';
-import { inOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
-import { decodeCluster, decodeSeat, encode } from './znode-contents.ts';
+import { deferInOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import { decodeCluster, decodeSeat, encodeContents } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
-import { type SessionNews, ZooKeeperSession } from './zookeeper-session.ts';
+import { type SessionChange, ZooKeeperSession } from './zookeeper-session.ts';
 
 export interface ZooKeeperOptions extends ZooKeeperLocation {
   readonly node: string;
@@ -76,7 +76,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   readonly #paths: ZnodePaths;
   readonly #registration: NodeRegistration;
   readonly #recovery: RecoveryZnodes;
-  readonly #ensemble: EnsembleWatch;
+  readonly #ensemble: EnsembleMonitor;
   #guard: CoordinatorGuard | undefined;
   /** The listener for coordinator events. Undefined before `open` and after `close`. */
   #onEvent: ((event: CoordinatorEvent) => void) | undefined;
@@ -119,7 +119,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#paths = znodePaths(options.path);
     this.#registration = new NodeRegistration(this.#paths, options.node, options.zone);
     this.#recovery = new RecoveryZnodes(this.#paths, options.node);
-    this.#ensemble = new EnsembleWatch(options.servers);
+    this.#ensemble = new EnsembleMonitor(options.servers);
   }
 
   get servers(): Coordinator['servers'] {
@@ -272,7 +272,7 @@ export class ZooKeeperCoordinator implements Coordinator {
         return 'refused';
       }
       const raised = withReplicationFactor(decodeCluster(path, znode.data), replicationFactor);
-      return session.change([writeChange(path, encode(raised), znode.version)]);
+      return session.change([writeChange(path, encodeContents(raised), znode.version)]);
     }, callback);
   }
 
@@ -391,7 +391,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   async #readSettings(changed: () => void): Promise<void> {
     const path = this.#paths.cluster;
-    const znode = await readOrAwait(this.#session, path, changed);
+    const znode = await readAndWatch(this.#session, path, changed);
     if (znode === undefined) {
       return;
     }
@@ -432,7 +432,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   async #readSeat(changed: () => void): Promise<void> {
     const paths = this.#paths;
     const { node } = this.#options;
-    const znode = await readOrAwait(this.#session, paths.seat, changed);
+    const znode = await readAndWatch(this.#session, paths.seat, changed);
     const seat = znode && decodeSeat(paths.seat, znode.data);
     this.#emitIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
     const incarnation = this.#incarnation;
@@ -449,7 +449,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   async #watchPlacement(changed: () => void): Promise<void> {
-    const znode = await readOrAwait(this.#session, this.#paths.placement, changed);
+    const znode = await readAndWatch(this.#session, this.#paths.placement, changed);
     if (znode === undefined) {
       return;
     }
@@ -473,7 +473,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   async #readRecovery(changed: () => void): Promise<void> {
     const [requests, timeline] = await Promise.all([
       this.#session.children(this.#paths.requests, changed),
-      readOrAwait(this.#session, this.#paths.history, changed),
+      readAndWatch(this.#session, this.#paths.history, changed),
     ]);
     if (this.#guard !== undefined) {
       this.#emitIfNew('recovery', `${requests} ${timeline?.version}`, { type: 'recovery' });
@@ -482,7 +482,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   async #readRecord(partition: number, changed: () => void): Promise<void> {
     const path = this.#paths.partition(partition);
-    const znode = await readOrAwait(this.#session, path, changed);
+    const znode = await readAndWatch(this.#session, path, changed);
     if (znode === undefined) {
       return;
     }
@@ -508,7 +508,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   #newSession(): ZooKeeperSession {
     const { servers, secret, sessionTimeoutMs: timeoutMs = sessionTimeoutMs } = this.#options;
-    const onChange = (news: SessionNews) => {
+    const onChange = (news: SessionChange) => {
       if (session === this.#session && this.#onEvent !== undefined) {
         this.#onSessionChange(news);
       }
@@ -523,7 +523,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     return session;
   }
 
-  #onSessionChange(news: SessionNews): void {
+  #onSessionChange(news: SessionChange): void {
     this.#stateChanges += 1;
     this.#isReady = false;
     // Watches end with their connection.
@@ -594,7 +594,7 @@ export class ZooKeeperCoordinator implements Coordinator {
       if (await session.exists(path)) {
         continue;
       }
-      const outcome = await session.change([writeChange(path, nothing)]);
+      const outcome = await session.change([writeChange(path, emptyData)]);
       const isThere = outcome === 'done' || (await session.exists(path));
       if (!isThere) {
         throw new ZooKeeperRefusal(`the znode ${path} cannot be made`);
@@ -647,7 +647,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   #later(happen: () => void): void {
-    inOrder(() => {
+    deferInOrder(() => {
       if (this.#onEvent !== undefined) {
         happen();
       }

@@ -1,6 +1,6 @@
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 import { RoundRobinServers } from './server-turns.ts';
-import { inOrder, type Znode, type ZnodeChange } from './znode.ts';
+import { deferInOrder, type Znode, type ZnodeChange } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**
@@ -8,7 +8,7 @@ import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts'
  * may have got no response, and watched znodes must be read again. `suspended`: no connection, or
  * no response for a third of the timeout. `expired` is final.
  */
-export type SessionNews = 'reachable' | 'suspended' | 'expired';
+export type SessionChange = 'reachable' | 'suspended' | 'expired';
 
 export interface SessionOptions {
   readonly servers: readonly ServerAddress[];
@@ -19,7 +19,7 @@ export interface SessionOptions {
   readonly oldSecret?: string;
   /** The znode that is polled to check that ZooKeeper still responds. */
   readonly heartbeatPath: string;
-  onChange(news: SessionNews): void;
+  onChange(change: SessionChange): void;
 }
 
 /**
@@ -226,7 +226,7 @@ export class ZooKeeperSession {
       return;
     }
     this.#isReachable = isReachable;
-    inOrder(() => {
+    deferInOrder(() => {
       if (!this.#isOver) {
         this.#options.onChange(isReachable ? 'reachable' : 'suspended');
       }
@@ -240,7 +240,7 @@ export class ZooKeeperSession {
     this.#stop();
     this.#connection.destroy();
     this.#isReachable = false;
-    inOrder(() => this.#options.onChange('expired'));
+    deferInOrder(() => this.#options.onChange('expired'));
   }
 
   #stop(): void {

@@ -454,8 +454,8 @@ export type PartitionEffect = Variants<{
   /** Reads up to `limit` message offsets of a group from its stored index. */
   scan: { group: number; from: number; limit: number; reader: ReadRequester };
   /**
-   * Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read
-   * ahead.
+   * Reads rows of the log. With `deferInOrder`, the following rows will be needed next and can be
+   * read ahead.
    */
   rows: {
     group: number;

@@ -95,7 +95,7 @@ test('a run that cannot send shows why, is reported once, and the schedule goes 
       () => undefined,
       () => alice('PATCH', '/v1/queues/jobs', { json: { private: true } }),
       // The schedule is not paused with its queue, as when the node fails right after the deletion.
-      () => edge.runtime.sharedCatalog.append({ groupRemoved: { id } }),
+      () => edge.runtime.catalogClient.append({ groupRemoved: { id } }),
       async () => {
         await alice('POST', '/v1/queues', { json: { name: 'jobs' } });
         await bob('PATCH', path, { json: { paused: false } });
@@ -160,7 +160,7 @@ test("a schedule from an older store belongs to a queue that is older, or that i
     const bob = await as('bob');
     for (const queue of ['jobs', 'own', 'other']) {
       const timing = { everyMs: 1_000, nextAt: clock.now() + 1_000 };
-      await runtime.sharedCatalog.append({
+      await runtime.catalogClient.append({
         scheduleDefined: { name: queue, queue, owner: 'bob', ...timing },
       });
     }

@@ -6,7 +6,7 @@ import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { Connectors } from '../../../tui/client/transport/connectors.ts';
 import { upgrade } from '../../../tui/client/transport/upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CallLines } from '../../runtime/call-line.ts';
+import { AdmissionQueues } from '../../runtime/call-line.ts';
 import { accessToken, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const headers = { authorization: `Bearer ${accessToken}`, 'content-type': packedBatchType };
@@ -72,7 +72,7 @@ for (const size of [10, 900_000]) {
 
   for (const [type, body] of Object.entries(bodies)) {
     test(`a send of ${size} bytes as ${type} waits in line once`, () => {
-      const lines = new CallLines();
+      const lines = new AdmissionQueues();
       let waits = 0;
       lines.sends.run = (_user, start) => {
         waits += 1;

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
-import type { Reservation, ResponseReader, WaitingBudget } from '../../runtime/waiting-budget.ts';
+import type { BlockingBudget, Reservation, ResponseReader } from '../../runtime/waiting-budget.ts';
 import { ReadProgress } from '../read-progress.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 
@@ -25,7 +25,7 @@ export class UnsentResponses implements ResponseReader {
   /** The responses that are built and not written yet. */
   readonly #reservations = new BusyMap<Reservation, true>();
 
-  private constructor(budget: WaitingBudget, socket: Socket) {
+  private constructor(budget: BlockingBudget, socket: Socket) {
     this.#socket = socket;
     this.#progress = new ReadProgress(socket);
     if (socket.destroyed) {
@@ -40,7 +40,7 @@ export class UnsentResponses implements ResponseReader {
     });
   }
 
-  static of(budget: WaitingBudget, socket: Socket): UnsentResponses {
+  static of(budget: BlockingBudget, socket: Socket): UnsentResponses {
     let responses = UnsentResponses.#bySocket.get(socket);
     if (responses === undefined) {
       responses = new UnsentResponses(budget, socket);
@@ -91,7 +91,7 @@ const counted = new WeakSet<object>();
 
 /** Counts the response to a request until it is written. */
 export function countResponse(
-  budget: WaitingBudget,
+  budget: BlockingBudget,
   user: string,
   { raw, request }: FastifyReply,
   bytes: number,
@@ -112,7 +112,7 @@ const referenceRoutes = /^\/(docs|openapi\.json)/;
  */
 function isRefused(
   request: FastifyRequest,
-  budget: WaitingBudget,
+  budget: BlockingBudget,
   user: string,
   bytes: number,
 ): boolean {
@@ -128,7 +128,7 @@ function isRefused(
 /** Counts every response until it is written. */
 export function limitResponses(
   app: FastifyInstance,
-  budget: WaitingBudget,
+  budget: BlockingBudget,
   payerOf: PayerOf,
 ): void {
   app.addHook('onSend', (request, reply, given: string | Buffer | undefined, done) => {

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { systemAfter } from '../../runtime/time/clock.ts';
-import { WaitingBudget } from '../../runtime/waiting-budget.ts';
+import { BlockingBudget } from '../../runtime/waiting-budget.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 
 test('a client is stalled only if memory is short and it takes nothing, and a large packet gets more time', () => {
-  const memory = new OutgoingMemory(new WaitingBudget('outgoing', 1_000_000, systemAfter), 'ana', {
+  const memory = new OutgoingMemory(new BlockingBudget('outgoing', 1_000_000, systemAfter), 'ana', {
     recordProblem() {},
   });
   memory.add(500_000);

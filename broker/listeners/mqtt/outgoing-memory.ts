@@ -1,5 +1,5 @@
 import type { BudgetReservation, MemoryBudget } from '../../core/memory/budget.ts';
-import type { WaitingBudget } from '../../runtime/waiting-budget.ts';
+import type { BlockingBudget } from '../../runtime/waiting-budget.ts';
 import type { ClientCounts } from './client-counts.ts';
 import { heapBytes } from './mqtt-limits.ts';
 
@@ -60,7 +60,7 @@ function wake(line: Set<Waiter>): void {
  * share is used up.
  */
 export class OutgoingMemory implements Disposable {
-  readonly #budget: WaitingBudget;
+  readonly #budget: BlockingBudget;
   readonly #user: string;
   readonly #holding: BudgetReservation;
   readonly #line: Set<Waiter>;
@@ -70,7 +70,7 @@ export class OutgoingMemory implements Disposable {
   #stalledSince: number | undefined;
   #isDisposed = false;
 
-  constructor(budget: WaitingBudget, user: string, counts: Pick<ClientCounts, 'recordProblem'>) {
+  constructor(budget: BlockingBudget, user: string, counts: Pick<ClientCounts, 'recordProblem'>) {
     this.#budget = budget;
     this.#user = user;
     this.#holding = budget.hold(user, 0);

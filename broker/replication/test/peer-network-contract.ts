@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import {
   type PeerCall,
-  type PeerEnd,
+  type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
 } from '../../cluster/peer-network.ts';
@@ -13,8 +13,8 @@ import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 export interface ContractNode {
   readonly network: PeerNetwork;
   readonly received: string[];
-  handleCall: PeerEnd['answer'];
-  snapshot: PeerEnd['snapshot'];
+  handleCall: PeerHandlers['answer'];
+  snapshot: PeerHandlers['snapshot'];
 }
 
 interface ContractCluster {

@@ -1,6 +1,6 @@
 import { Client, credentials, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import type { PeerTls } from '../peer-credentials.ts';
-import { introduce } from '../peer-identity.ts';
+import { identityMetadata } from '../peer-identity.ts';
 import { asBuffer, clientOptions, peerService } from '../peer-service.ts';
 import { peerSettings } from '../peer-settings.ts';
 
@@ -38,7 +38,7 @@ export async function withRawPeer(
           checkServerIdentity: () => undefined,
         });
   const client = new Client(target.address, channel, clientOptions(peerSettings));
-  const introduction = introduce(
+  const introduction = identityMetadata(
     { node, address, clusterId: () => clusterId, isSecure: false },
     target.node,
   );

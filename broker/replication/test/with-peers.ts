@@ -1,4 +1,4 @@
-import type { PeerEnd } from '../../cluster/peer-network.ts';
+import type { PeerHandlers } from '../../cluster/peer-network.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import { FaultProxy } from '../../test/rig/with-proxy.ts';
@@ -16,9 +16,9 @@ export interface TestPeer {
   }[];
   /** The proxy through which other nodes reach this one. */
   readonly proxy: FaultProxy;
-  receive: PeerEnd['receive'];
-  handleCall: PeerEnd['answer'];
-  snapshot: PeerEnd['snapshot'];
+  receive: PeerHandlers['receive'];
+  handleCall: PeerHandlers['answer'];
+  snapshot: PeerHandlers['snapshot'];
 }
 
 export const after: After = (delayMs, callback) => {

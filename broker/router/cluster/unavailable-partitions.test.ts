@@ -91,8 +91,8 @@ test('while no leader responds, a definition is readable, and counts are not', (
     await router.topics.create(ann, 'shop', { partitions: 2 });
     const { view } = await router.subscriptions.put(ann, 'all', { filter }, { leaseMs: 7_000 });
     const refuse = () => Promise.reject(new BrokerError('partition_unavailable'));
-    const sharedCatalog = override(runtime.sharedCatalog, { catchUp: refuse });
-    const cutOff = new NodeRouter(override(runtime, { query: refuse, sharedCatalog }), 'memory');
+    const catalogClient = override(runtime.catalogClient, { catchUp: refuse });
+    const cutOff = new NodeRouter(override(runtime, { query: refuse, catalogClient }), 'memory');
 
     const { name, id, owner, partitions, options } = view;
     const expected = { name, id, owner, partitions, filter, options };

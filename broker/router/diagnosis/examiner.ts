@@ -59,10 +59,10 @@ import {
   type StoredIncident,
 } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
-import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
+import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
 import type { QueueStats } from '../../runtime/figures/queue-figures.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import { WorkMeter } from '../../runtime/queries/work-meter.ts';
+import { CpuMeter } from '../../runtime/queries/work-meter.ts';
 import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/views.ts';
@@ -160,7 +160,7 @@ export class Examiner {
     const { runtime } = this.#catalog;
     const timeout = new AbortController();
     const stopTimer = runtime.after(taskMsMax, () => timeout.abort());
-    const meter = new WorkMeter(timeout.signal, () => runtime.cpuMs);
+    const meter = new CpuMeter(timeout.signal, () => runtime.cpuMs);
     const survey = new LeaderSurvey(this.#catalog, undefined, timeout.signal);
 
     // The node's tick goes on first.
@@ -302,7 +302,7 @@ function tidyingIn(catalog: CatalogService, { log }: QueueRunner): IncidentChang
 
 /** The differences between the open trouble of a partition and its records. */
 function changesOf({ state }: CatalogService, runner: QueueRunner): IncidentChange[] {
-  const open = OpenTrouble.of(runner);
+  const open = TroubleTracker.of(runner);
   const { groups, incidents } = runner.log.state;
   const troubled = [...open.groups.keys()].flatMap((id) => groups.get(id) ?? []);
   return [...new Set([...incidents.groups, ...troubled])].flatMap((group) =>

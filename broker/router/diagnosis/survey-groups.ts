@@ -6,7 +6,7 @@ import { incidentOf, needsChanges, troubleAfter } from '../../core/diagnosis/gro
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import type { IncidentKey } from '../../core/diagnosis/timetable.ts';
 import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
-import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
+import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
@@ -33,7 +33,7 @@ export function runnerOf({ ports, runtime }: CatalogService, record: GroupRecord
 export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknown) => void) {
   const { catalog } = survey;
   const beganAt = catalog.runtime.now;
-  const led = new Map(ledRunners(catalog).map((runner) => [runner, OpenTrouble.of(runner)]));
+  const led = new Map(ledRunners(catalog).map((runner) => [runner, TroubleTracker.of(runner)]));
   const suspects = led.size > 0 ? await suspectsOf(survey, led) : [];
   survey.waitForSlowLeaders();
 
@@ -60,7 +60,7 @@ export async function surveyGroups(survey: LeaderSurvey, onError: (error: unknow
 }
 
 /** The groups to judge: those that a leader suspects, and those that had trouble the last time. */
-async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, OpenTrouble>) {
+async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, TroubleTracker>) {
   const { catalog } = survey;
   const { state, ports, fullQuotas } = catalog;
 
@@ -98,7 +98,7 @@ async function suspectsOf(survey: LeaderSurvey, led: ReadonlyMap<QueueRunner, Op
 /** Judges some groups of one partition. After an error, the rest of them keep their last state. */
 async function judgeBatch(
   survey: LeaderSurvey,
-  open: OpenTrouble,
+  open: TroubleTracker,
   records: readonly GroupRecord[],
   onError: (error: unknown) => void,
 ): Promise<IncidentKey[]> {
@@ -127,7 +127,7 @@ async function judgeBatch(
 
 function judge(
   survey: LeaderSurvey,
-  open: OpenTrouble,
+  open: TroubleTracker,
   record: GroupRecord,
   parts: readonly GroupPart[],
   now: number,

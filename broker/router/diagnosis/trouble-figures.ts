@@ -2,11 +2,11 @@
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { incidentOf } from '../../core/diagnosis/group-trouble.ts';
-import { OpenTrouble } from '../../runtime/diagnosis/open-trouble.ts';
+import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
 import {
-  isNamedFor,
   type QueueStats,
   type TroubleStats,
+  visibilityPredicate,
 } from '../../runtime/figures/queue-figures.ts';
 import type { CatalogService } from '../directory.ts';
 import { ledRunners, runnerOf } from './survey-groups.ts';
@@ -25,12 +25,14 @@ export function troubleMetrics(
   caller: Actor | undefined,
 ): TroubleStats[] {
   const ids = new Set(listed.flatMap(({ id }) => id ?? []));
-  const open = ledRunners(catalog).flatMap((runner) => [...OpenTrouble.of(runner).groups.keys()]);
+  const open = ledRunners(catalog).flatMap((runner) => [
+    ...TroubleTracker.of(runner).groups.keys(),
+  ]);
   const all = [...new Set([...ids, ...open])].flatMap((id) => statsOf(catalog, id) ?? []);
 
   const healthy = all.filter(({ record, causes }) => causes.length === 0 && ids.has(record.id));
   const troubled = all.filter(({ causes }) => causes.length > 0);
-  const isNamed = isNamedFor(catalog.state, caller);
+  const isNamed = visibilityPredicate(catalog.state, caller);
   const hidden = troubled.filter(({ record }) => !isNamed(record));
   const named = troubled.filter(({ record }) => isNamed(record));
 
@@ -48,7 +50,7 @@ function statsOf(catalog: CatalogService, id: number): Judged | undefined {
     return undefined;
   }
 
-  const trouble = OpenTrouble.of(runner).get(id);
+  const trouble = TroubleTracker.of(runner).get(id);
   const isLate = incidentOf(trouble, 'late') !== undefined;
   const isKnown = !trouble.isUnsure && catalog.runtime.now - trouble.at < surveyValidMs;
   const { kind, name } = record;

@@ -398,8 +398,8 @@ test('letters that are sent again pass a full quota, so that the moves of the pa
   const storage = await withOlderTarget();
   await withRuntime(
     async (rig) => {
-      const { sharedCatalog, catalog } = rig.runtime;
-      const id = await sharedCatalog.append({
+      const { catalogClient, catalog } = rig.runtime;
+      const id = await catalogClient.append({
         userDefined: { name: 'ana', quotas: { maxBytes: 1 } },
       });
       await rig.router.quotas.countBytes();

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CapriciousStorage } from '../../runtime/test/capricious-storage.ts';
+import { FaultyStorage } from '../../runtime/test/capricious-storage.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
@@ -49,17 +49,17 @@ function withRemovals(
   { runtime }: RuntimeRig,
   removal: (append: () => Promise<number>) => Promise<number>,
 ): NodeRouter {
-  const real = runtime.sharedCatalog;
+  const real = runtime.catalogClient;
   const append = (entry: IEntry) =>
     entry.groupRemoved ? removal(() => real.append(entry)) : real.append(entry);
-  return new NodeRouter(override(runtime, { sharedCatalog: override(real, { append }) }), 'memory');
+  return new NodeRouter(override(runtime, { catalogClient: override(real, { append }) }), 'memory');
 }
 
 const refusedWith = (code: 'catalog_unavailable' | 'outcome_unknown') => () =>
   Promise.reject(new BrokerError(code));
 
 test('a queue is not deleted as empty while a send is under way, nor does it take one while it is deleted', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async (rig) => {
       const { router } = rig;
@@ -125,7 +125,7 @@ test('a queue whose removal was refused accepts messages again at once', () =>
   }));
 
 test('after a catalog outage, a sealed queue accepts messages again', () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   return withRuntime(
     async (rig) => {
       await rig.router.createQueue(ann, 'orders', { leaseMs: 7_000 });
@@ -184,7 +184,7 @@ test('a queue that is altered during a delete-if-empty stays, and the caller is 
   }));
 
 test('a queue that was sealed before a restart takes messages again after it', async () => {
-  const storage = new CapriciousStorage();
+  const storage = new FaultyStorage();
   await withRuntime(
     async (rig) => {
       await rig.router.createQueue(ann, 'orders', {});

@@ -14,7 +14,7 @@ const policy = {
 const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
 async function prepare({ runtime, router }: RuntimeRig, target = {}): Promise<void> {
-  await runtime.sharedCatalog.append({ userDefined: { name: 'ana' } });
+  await runtime.catalogClient.append({ userDefined: { name: 'ana' } });
   await router.createQueue(ana, 'failed', target);
 }
 
@@ -37,7 +37,7 @@ async function createByToken(
     form: 'signed',
     expiresAt: runtime.now + lifetimeMs,
   };
-  await runtime.sharedCatalog.append({ sessionDefined: session });
+  await runtime.catalogClient.append({ sessionDefined: session });
   const actor = { ...ana, scope, token: { id: name, name } };
   await router.createQueue(
     actor,
@@ -90,7 +90,7 @@ test("a RedrivePolicy outlives its token's expiry until the token is removed, an
       'it moves',
       async () => (await rig.router.getQueue(ana, 'failed')).counts.ready === 1,
     );
-    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: 'policy' } });
+    await rig.runtime.catalogClient.append({ sessionRemoved: { id: 'policy' } });
     assert.equal(await stopped(rig, 'policy'), [true]);
     for (const [name, ready] of Object.entries({ policy: 1, option: 0 })) {
       await fail(rig, name);
@@ -135,7 +135,7 @@ test('an ended lease acks a dead letter until its copy begins', () =>
     const tried = await fail(rig, 'policy');
     await whyNamesTheMove(rig, 'policy');
     assert.is(await ackEnded(tried), 'stored');
-    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: 'policy' } });
+    await rig.runtime.catalogClient.append({ sessionRemoved: { id: 'policy' } });
     const stuck = await fail(rig, 'policy');
     rig.clock.tick(5_000);
     await whyNamesTheMove(rig, 'policy');

@@ -1,4 +1,4 @@
-import { isBefore, Nearest, type RankWindow } from '../../runtime/lists/rank-queues.ts';
+import { isBefore, type RankWindow, TopQueues } from '../../runtime/lists/rank-queues.ts';
 import type {
   QueryOf,
   RankedPart,
@@ -70,8 +70,8 @@ function mergeRankings(
   parts: readonly RankedPart[],
   { order, ...count }: Counts & Pick<Ranking, 'order'>,
 ): RankedPart {
-  const before = new Nearest(count.before, (a, b) => isBefore(b, a, order));
-  const after = new Nearest(count.after, (a, b) => isBefore(a, b, order));
+  const before = new TopQueues(count.before, (a, b) => isBefore(b, a, order));
+  const after = new TopQueues(count.after, (a, b) => isBefore(a, b, order));
   for (const part of parts) {
     for (const queue of part.before) {
       before.offer(queue);

@@ -5,7 +5,7 @@ import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
-import { agreeMs } from '../../runtime/time/compare-clocks.ts';
+import { allowedSkewMs } from '../../runtime/time/compare-clocks.ts';
 import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
@@ -28,7 +28,7 @@ const queuesWithoutOlderJobs = new WeakMap<UserRecord, Set<number>>();
  * the clocks say.
  */
 function earliestSend(user: UserRecord | undefined, stream: number): number {
-  return user === undefined || stream > user.id ? 0 : user.createdAt - agreeMs;
+  return user === undefined || stream > user.id ? 0 : user.createdAt - allowedSkewMs;
 }
 
 /**

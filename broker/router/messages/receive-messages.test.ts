@@ -6,7 +6,7 @@ import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';
-import { WaitingLine } from '../../runtime/waiting/waiting-line.ts';
+import { WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { Target } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
@@ -68,7 +68,7 @@ const giveBack = (granted: readonly Granted[]) =>
 const backlogs = {
   survey: () => async () => false,
   lineOf(_group: number, partitions: readonly number[]) {
-    const line: WaitingLine = new WaitingLine({
+    const line: WaitingReceives = new WaitingReceives({
       steady: () => clock.steady(),
       polled: () => line.partitions,
       workersChanged: () => {},

@@ -3,10 +3,10 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import { memoryFor } from '../../core/dispatch/waiter-rooms.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
-import type { Requests } from '../../runtime/partition/partition-runner.ts';
+import type { RequestInputs } from '../../runtime/partition/partition-runner.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import type { BacklogWatch } from '../../runtime/waiting/backlog-watch.ts';
-import type { WaitingLine, WaitingReceive } from '../../runtime/waiting/waiting-line.ts';
+import type { WaitingReceive, WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { Target } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
@@ -35,7 +35,7 @@ interface RunningReceive {
   readonly reservation: Reservation;
   readonly backlogs: Pick<BacklogWatch, 'lineOf' | 'survey'>;
   /** The subscription's line at this node, if the receive may wait for several partitions. */
-  readonly line?: WaitingLine;
+  readonly line?: WaitingReceives;
   /**
    * Releases messages for redelivery if a partition leased them after the receive request had
    * stopped waiting.
@@ -249,7 +249,7 @@ class LongPoll implements WaitingReceive {
   readonly #target: Target;
   readonly #consumer: Consumer;
   readonly #call: RunningReceive;
-  readonly #line: WaitingLine;
+  readonly #line: WaitingReceives;
   readonly #until: number;
   /** The pending waits by partition. */
   readonly #open = new Map<number, Promise<void>>();
@@ -262,7 +262,7 @@ class LongPoll implements WaitingReceive {
   readonly #refusals: unknown[] = [];
   #isOver = false;
 
-  constructor(target: Target, consumer: Consumer, call: RunningReceive, line: WaitingLine) {
+  constructor(target: Target, consumer: Consumer, call: RunningReceive, line: WaitingReceives) {
     const { user, process, retries, readyOnly, hiddenRoutes } = consumer;
     this.worker = { user, consumer: consumer.consumer, process };
     this.kind = [retries, readyOnly, hiddenRoutes].join(' ');
@@ -375,7 +375,7 @@ async function receiveIn(
   { signal, reservation, line }: Pick<RunningReceive, 'signal' | 'reservation' | 'line'>,
   reserved = reservation.another(),
 ): Promise<Granted[]> {
-  const input: Requests<InputOf<'receive'>> = port.isLedHere
+  const input: RequestInputs<InputOf<'receive'>> = port.isLedHere
     ? { type: 'receive', group: record.id, room: reserved, ...consumer }
     : { type: 'receive', group: record.id, bytesMax: reserved.offer(), ...consumer };
 

@@ -39,7 +39,7 @@ export class ClientLog {
   expiryMsMax = Number.POSITIVE_INFINITY;
   readonly #topics: Pick<MqttTopics, 'publish'>;
   readonly #entries = new BatchedTask<Uint8Array, undefined>(async (entries) => {
-    await this.runtime.sharedCatalog.appendClientEntries(entries);
+    await this.runtime.catalogClient.appendClientEntries(entries);
     return [];
   });
 

@@ -162,7 +162,7 @@ test('sessions, filters and wildcard sessions beyond their limits are refused', 
   ));
 
 const setDropsAbsentQos0 = async ({ runtime }: RuntimeRig, dropsAbsentQos0: boolean) => {
-  await runtime.sharedCatalog.append({ settingsDefined: { dropsAbsentQos0 } });
+  await runtime.catalogClient.append({ settingsDefined: { dropsAbsentQos0 } });
   await runtime.definitions.catchUp();
 };
 

@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IWill } from '../../../proto/log/log-messages.ts';
-import type { NewConnection } from '../../cluster/peer-network.ts';
+import type { NewMqttConnection } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
@@ -91,7 +91,7 @@ export class ClientSessions implements SessionHost {
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
   /** The epochs of the sessions that a clean start could not end at once. */
   readonly #discarding = new Set<number>();
-  readonly #announcements = new BatchedTask<NewConnection, boolean>((connections) =>
+  readonly #announcements = new BatchedTask<NewMqttConnection, boolean>((connections) =>
     this.#announce(connections),
   );
   #serial = 0;
@@ -223,7 +223,7 @@ export class ClientSessions implements SessionHost {
    * Closes this node's connections whose client ids have connected to another node. Returns the
    * positions of refused ones.
    */
-  async takenOver(connections: readonly NewConnection[]): Promise<number[]> {
+  async takenOver(connections: readonly NewMqttConnection[]): Promise<number[]> {
     const refused: number[] = [];
     const closed = connections.map(({ name, from, at, claimant }, index) => {
       if (this.#byName.has(name) && !this.#yields(name, claimant)) {
@@ -321,8 +321,8 @@ export class ClientSessions implements SessionHost {
    * node's catalog. A node that is down causes a short delay, not an error. Returns for each
    * connection whether no node has refused it.
    */
-  async #announce(connections: NewConnection[]): Promise<boolean[]> {
-    const { name, membership, sharedCatalog, after } = this.log.runtime;
+  async #announce(connections: NewMqttConnection[]): Promise<boolean[]> {
+    const { name, membership, catalogClient, after } = this.log.runtime;
     const others = [...membership.nodes.keys()].filter((node) => node !== name);
     const accepted = connections.map(() => true);
     const calls = others.map(async (node) => {
@@ -332,7 +332,7 @@ export class ClientSessions implements SessionHost {
         accepted[index] = false;
       }
     });
-    await withinTime(after, takeOverMs, Promise.allSettled([...calls, sharedCatalog.catchUp()]));
+    await withinTime(after, takeOverMs, Promise.allSettled([...calls, catalogClient.catchUp()]));
     return accepted;
   }
 
@@ -370,7 +370,7 @@ export class ClientSessions implements SessionHost {
       // A failed attempt may have been committed. A second record would have a new epoch, and so a
       // second will.
       if (attempts++ > 0) {
-        await runtime.sharedCatalog.catchUp();
+        await runtime.catalogClient.catchUp();
         if (wasRecorded()) {
           return this.log.sessionOf(connection, wasRecorded);
         }

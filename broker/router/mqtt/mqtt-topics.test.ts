@@ -149,8 +149,8 @@ test("nobody gains control of another owner's grants by adopting an automatic to
     const { router, runtime } = rig;
     await publish(rig, ['bills=1'], {}, ben);
     await router.createQueue(ann, 'bills', { private: true });
-    await runtime.sharedCatalog.append({ userDefined: { name: 'eve' } });
-    await runtime.sharedCatalog.append({
+    await runtime.catalogClient.append({ userDefined: { name: 'eve' } });
+    await runtime.catalogClient.append({
       grantDefined: { user: 'eve', grant: { pattern: 'bills', rights: ['consume'] } },
     });
     assert.is(await refusalOf(router.topics.create(ben, 'bills', {})), 'forbidden');
@@ -306,7 +306,7 @@ test('an interrupted deletion of a topic delays only the messages of that topic'
       options: withDefaults(topicOptions),
       automatic: true,
     };
-    await rig.runtime.sharedCatalog.append({ topicDefined });
+    await rig.runtime.catalogClient.append({ topicDefined });
     await rig.runtime.definitions.catchUp();
     await rig.router.topics.create(ann, 'home', { partitions: rig.runtime.cluster.partitions });
     const { id, catalogOffset } = rig.runtime.catalog.log.state.topics.get('idle')!;

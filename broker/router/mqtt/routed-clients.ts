@@ -8,7 +8,7 @@ import {
 } from '../../../proto/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
-import type { ClientsQuestion } from '../../cluster/peer-network.ts';
+import type { ClientsQuery } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/may.ts';
@@ -256,7 +256,7 @@ export class RoutedClients implements ClientCalls {
 
     const { kind, name } = record;
     const user = isAllowed(this.#catalog.state, actor, 'share', record) ? undefined : actor.user;
-    const question: ClientsQuestion = { what: 'refusals', user, target: { kind, name }, names: [] };
+    const question: ClientsQuery = { what: 'refusals', user, target: { kind, name }, names: [] };
     const { responses } = await this.#askNodes<ClientSymptom>(question);
 
     // An earlier group of this name may have had another owner.
@@ -336,7 +336,7 @@ export class RoutedClients implements ClientCalls {
    * checks the permissions.
    */
   respond(
-    question: ClientsQuestion,
+    question: ClientsQuery,
   ): readonly (string | ConnectionFacts | Deliveries | ClientSymptom)[] {
     if (question.what === 'symptoms') {
       return this.symptoms(question.user, question.client);
@@ -378,7 +378,7 @@ export class RoutedClients implements ClientCalls {
   }
 
   async #findCauses(user: string | undefined, client?: string): Promise<ClientFinding[]> {
-    const question: ClientsQuestion = { what: 'symptoms', user, client, names: [] };
+    const question: ClientsQuery = { what: 'symptoms', user, client, names: [] };
     const { responses } = await this.#askNodes<ClientSymptom>(question);
     return findClientCauses([...responses.values()].flat());
   }
@@ -407,7 +407,7 @@ export class RoutedClients implements ClientCalls {
     return clientName(user, client);
   }
 
-  async #askNodes<T>(question: ClientsQuestion, nodes?: readonly string[]) {
+  async #askNodes<T>(question: ClientsQuery, nodes?: readonly string[]) {
     const { name, membership, featureLevel, after } = this.#catalog.runtime;
     // Older nodes do not know the call, and no node has MQTT clients while there are any.
     const asksPeers = !membership.isAlone && featureLevel.current >= mqttFeatureLevel;

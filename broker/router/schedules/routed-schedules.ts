@@ -20,7 +20,7 @@ import {
   type ScheduleAction,
 } from '../../core/schedules/schedule-rights.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
-import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
+import { ambiguityOf, nextThreeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
 import type { CatalogService } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
@@ -127,7 +127,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 
   firstTimes(timing: api.SchedulePatch): number[] {
-    return threeTimes(changedSchedule(scheduleOf({}), timing, this.#catalog.runtime.now));
+    return nextThreeTimes(changedSchedule(scheduleOf({}), timing, this.#catalog.runtime.now));
   }
 
   async delete(actor: Actor, name: string): Promise<void> {
@@ -212,7 +212,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
   async #view(actor: Actor, record: ScheduleRecord): Promise<api.ScheduleView> {
     const view = (await this.#views(actor, [record]))[0]!;
     return view.nextAt && !view.stopped
-      ? { ...view, nextTimes: threeTimes({ ...record, nextAt: view.nextAt }) }
+      ? { ...view, nextTimes: nextThreeTimes({ ...record, nextAt: view.nextAt }) }
       : view;
   }
 

@@ -546,7 +546,7 @@ class PartitionTail {
     const isNew = ({ privateTopic: id }: LiveMessage) =>
       id > 0 && (id >= highWatermark || state.topicById(id)?.automatic);
     if (messages.some(isNew)) {
-      await this.#runtime.sharedCatalog.catchUp();
+      await this.#runtime.catalogClient.catchUp();
     }
     const isRevived =
       this.#leaderEpoch !== undefined &&

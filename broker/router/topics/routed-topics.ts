@@ -174,7 +174,7 @@ export class RoutedTopics implements api.TopicCalls {
     }
     await this.#catalog.propagate(topic);
     if (
-      await runtime.unusedTopics.remove(topic, {
+      await runtime.unusedTopicCleaner.remove(topic, {
         request: (input) => ports.ofRecord(topic)[0]!.request(input),
       })
     ) {

@@ -112,12 +112,12 @@ test('a subscription or topic that was created after the preview is not deleted'
 
 test('a subscription that arrives in the middle of the deletion does not leave it half done', () =>
   withRuntime(async (rig) => {
-    const { sharedCatalog } = rig.runtime;
+    const { catalogClient } = rig.runtime;
     await createShop(rig);
-    const append = sharedCatalog.append.bind(sharedCatalog);
-    sharedCatalog.append = async (entry) => {
+    const append = catalogClient.append.bind(catalogClient);
+    catalogClient.append = async (entry) => {
       if (entry.topicRemoved) {
-        sharedCatalog.append = append;
+        catalogClient.append = append;
         await rig.router.subscriptions.put(eve, 'late', { filter: 'shop/#' }, {});
       }
       return append(entry);

@@ -8,7 +8,7 @@ import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import { TestClock } from '../test/with-runtime.ts';
-import { Definitions } from './definitions.ts';
+import { DefinitionCopier } from './definitions.ts';
 
 /**
  * A led partition and a local catalog. The test decides when the partition responds and the catalog
@@ -16,7 +16,7 @@ import { Definitions } from './definitions.ts';
  */
 class Rig {
   readonly clock = new TestClock();
-  readonly definitions: Definitions;
+  readonly definitions: DefinitionCopier;
   readonly asked: Omit<InputOf<'applyDefinitions'>, 'id'>[] = [];
   readonly #catalog = { state: new CatalogState(), highWatermark: 0 };
   readonly #runner = {
@@ -34,7 +34,11 @@ class Rig {
     };
     Object.assign(this.#runner, { request, isServing: true });
     const hosted = { catalog: { log: this.#catalog }, data: [this.runner] };
-    this.definitions = new Definitions(hosted as unknown as HostedPartitions, () => 1, this.clock);
+    this.definitions = new DefinitionCopier(
+      hosted as unknown as HostedPartitions,
+      () => 1,
+      this.clock,
+    );
     this.create();
   }
 

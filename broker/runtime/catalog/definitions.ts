@@ -33,7 +33,7 @@ interface CopyProgress {
  * partitions that this node leads. Only changes newer than the partition's last one are copied, in
  * order. So a leader with a stale catalog can neither undo a change nor bring a deleted queue back.
  */
-export class Definitions {
+export class DefinitionCopier {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #partitions: () => number;
   readonly #clock: Clock;

@@ -4,16 +4,16 @@ import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { withRuntime } from '../test/with-runtime.ts';
-import { FeatureLevel, type LevelNode } from './feature-level.ts';
+import { FeatureLevel, type FeatureLevelNode } from './feature-level.ts';
 
 /** The catalog's leader in a cluster at level 1. `done` lists its writes in order. */
 function leaderAmong(offers: Record<string, number | undefined>) {
   const state = new CatalogState();
   state.apply(1, { signingKeyDefined: { id: 'key' } });
   const done: string[] = [];
-  const node: LevelNode = {
+  const node: FeatureLevelNode = {
     catalog: { isServing: true, log: { state } },
-    sharedCatalog: {
+    catalogClient: {
       catchUp: async () => {},
       async append(entry) {
         state.apply(2, entry);
@@ -62,7 +62,7 @@ test('the level stays while the fence cannot be written', async () => {
 
 test('a node whose catalog is behind catches up before it refuses a feature', async () => {
   const { level, node, state, done } = leaderAmong({ n1: 2, n2: undefined });
-  node.sharedCatalog.catchUp = async () => state.apply(2, { featureLevelRaised: { level: 2 } });
+  node.catalogClient.catchUp = async () => state.apply(2, { featureLevelRaised: { level: 2 } });
   await level.ensure(2);
   assert.equal(done, []);
 });

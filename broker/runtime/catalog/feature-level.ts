@@ -9,9 +9,9 @@ import type { Membership } from '../membership/membership.ts';
 /** Delay between two attempts to raise the cluster's feature level after an upgrade. */
 const retryMs = 1_000;
 
-export interface LevelNode {
+export interface FeatureLevelNode {
   readonly catalog: { readonly isServing: boolean; readonly log: { readonly state: CatalogState } };
-  readonly sharedCatalog: { append(entry: IEntry): Promise<number>; catchUp(): Promise<void> };
+  readonly catalogClient: { append(entry: IEntry): Promise<number>; catchUp(): Promise<void> };
   readonly membership: Pick<Membership, 'featureLevels' | 'fenceOlderNodes'>;
   readonly events: Pick<EventLog, 'record'>;
 }
@@ -26,7 +26,7 @@ export class FeatureLevel {
    * to.
    */
   readonly offered: number;
-  readonly #node: LevelNode;
+  readonly #node: FeatureLevelNode;
   readonly #raising = new CoalescedTask(() => this.#raise());
   /**
    * The feature level that this process last wrote to the coordinator, to keep older nodes out of
@@ -35,7 +35,7 @@ export class FeatureLevel {
   #fenced = firstFeatureLevel;
   #retryAt = 0;
 
-  constructor(node: LevelNode, max = supportedFeatureLevel) {
+  constructor(node: FeatureLevelNode, max = supportedFeatureLevel) {
     this.#node = node;
     this.offered = Math.min(max, supportedFeatureLevel);
   }
@@ -54,7 +54,7 @@ export class FeatureLevel {
    */
   async ensure(level: number): Promise<void> {
     if (this.current < level) {
-      await this.#node.sharedCatalog.catchUp();
+      await this.#node.catalogClient.catchUp();
     }
     if (this.current >= level) {
       return;
@@ -94,7 +94,7 @@ export class FeatureLevel {
    * of each node.
    */
   async #raise(): Promise<ReadonlyMap<string, number | undefined>> {
-    const { membership, sharedCatalog, catalog, events } = this.#node;
+    const { membership, catalogClient, catalog, events } = this.#node;
     const offers = await membership.featureLevels();
     const level = Math.max(
       this.current,
@@ -112,7 +112,7 @@ export class FeatureLevel {
     }
     // A cluster creates its signing key when it first serves. Its first level is no news.
     const isNewCluster = catalog.log.state.signingKeys().length === 0;
-    await sharedCatalog.append({ featureLevelRaised: { level } });
+    await catalogClient.append({ featureLevelRaised: { level } });
     if (!isNewCluster) {
       events.record('feature_level_raised', { featureLevel: level }, String(level));
     }

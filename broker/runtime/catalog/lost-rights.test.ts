@@ -51,7 +51,7 @@ async function withHolder(
   };
   const revoker = new LeaseRevoker({
     catalog: { log: { state } },
-    sharedCatalog: { catchUp },
+    catalogClient: { catchUp },
   } as never);
   let changes = 0;
   revoker.onChange = () => changes++;

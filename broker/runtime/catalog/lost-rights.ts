@@ -2,11 +2,11 @@ import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { hasOtherToken, maySettle } from '../../core/catalog/resource-access.ts';
 import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
-import type { SharedCatalog } from './shared-catalog.ts';
+import type { CatalogClient } from './shared-catalog.ts';
 
-interface Surroundings {
+interface RevokerNode {
   readonly catalog: CatalogRunner;
-  readonly sharedCatalog: SharedCatalog;
+  readonly catalogClient: CatalogClient;
 }
 
 /** Takes leased messages back from consumers that have lost the permission to acknowledge them. */
@@ -16,7 +16,7 @@ export class LeaseRevoker {
    * permission.
    */
   onChange = (): void => {};
-  readonly #node: Surroundings;
+  readonly #node: RevokerNode;
   #seen: object | undefined;
   /**
    * Partition leader → the version of the permissions against which its consumers' leases were last
@@ -24,7 +24,7 @@ export class LeaseRevoker {
    */
   readonly #compared = new WeakMap<object, object>();
 
-  constructor(node: Surroundings) {
+  constructor(node: RevokerNode) {
     this.#node = node;
   }
 
@@ -56,7 +56,7 @@ export class LeaseRevoker {
    * first, because another node may have accepted a consumer by a grant that is not known here yet.
    */
   async #endLeases(runner: QueueRunner, holders: readonly LeaseHolder[]): Promise<void> {
-    await this.#node.sharedCatalog.catchUp();
+    await this.#node.catalogClient.catchUp();
     for (const holder of holders) {
       if (maySettle(this.#catalog, holder) || !runner.isServing) {
         continue;

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { TestClock } from '../test/with-runtime.ts';
 import { afterOn } from '../time/clock.ts';
-import { SharedCatalog } from './shared-catalog.ts';
+import { CatalogClient } from './shared-catalog.ts';
 
 const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -22,7 +22,7 @@ test('a wait for the catalog ends after 5 s, even if the node changes in between
     },
   };
   let code: string | undefined;
-  new SharedCatalog(laggingNode as never).catchUp().catch((error) => {
+  new CatalogClient(laggingNode as never).catchUp().catch((error) => {
     code = error.code;
   });
   await nextTick();

@@ -24,7 +24,7 @@ interface CatalogNode {
 }
 
 /** Writes to the catalog and catches up with it, whichever node leads it. */
-export class SharedCatalog {
+export class CatalogClient {
   readonly #runtime: CatalogNode;
   readonly #catchUp = new CoalescedTask(() => this.#learn());
 

@@ -10,7 +10,7 @@ const checkIntervalMs = 10_000;
 interface TopicsNode {
   readonly catalog: CatalogRunner;
   readonly queueRunners: readonly QueueRunner[];
-  readonly sharedCatalog: { append(entry: IEntry): Promise<number> };
+  readonly catalogClient: { append(entry: IEntry): Promise<number> };
   readonly definitions: { catchUp(): Promise<void> };
   readonly earliest: number;
 }
@@ -19,7 +19,7 @@ interface TopicsNode {
  * Deletes topics that were created by their first use, once they have no messages and no
  * subscriptions.
  */
-export class UnusedTopics {
+export class UnusedTopicCleaner {
   readonly #node: TopicsNode;
   #checkAt = 0;
 
@@ -48,18 +48,18 @@ export class UnusedTopics {
    */
   async remove(topic: TopicRecord, leader: Pick<QueueRunner, 'request'>): Promise<boolean> {
     const { id, catalogOffset: ifDefinedAt } = topic;
-    const { sharedCatalog, definitions } = this.#node;
+    const { catalogClient, definitions } = this.#node;
     // The seal keeps out new messages, which the removal would destroy.
     const sealed = await leader.request({ type: 'seal', group: id, definedAt: ifDefinedAt });
     if (sealed.type === 'refused') {
       return false;
     }
     const keepsPrivate = this.#catalog.featureLevel >= teamsFeatureLevel;
-    await sharedCatalog.append({ topicRemoved: { id, ifDefinedAt, keepsPrivate } });
+    await catalogClient.append({ topicRemoved: { id, ifDefinedAt, keepsPrivate } });
     const isRemoved = this.#catalog.topicById(id) === undefined;
     // A subscription or an adoption came first. A new definition ends the seal.
     if (!isRemoved) {
-      await sharedCatalog.append({ topicDefined: { ...topic, ifDefinedAt } });
+      await catalogClient.append({ topicDefined: { ...topic, ifDefinedAt } });
     }
     await definitions.catchUp();
     return isRemoved;

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
-import { chartsFetcher, keepCharts } from './keep-charts.ts';
+import { chartsFetcher, persistCharts } from './keep-charts.ts';
 
 const ann = { user: 'ann', admin: false };
 const blank = {
@@ -25,7 +25,7 @@ async function run(
   node: { storage: MemoryStorageAdapter; clock: TestClock },
   seconds: number,
 ) {
-  let keeper: Awaited<ReturnType<typeof keepCharts>> | undefined;
+  let keeper: Awaited<ReturnType<typeof persistCharts>> | undefined;
   const backlog = await withRuntime(
     async ({ router }) => {
       await router.createQueue(ann, 'q', {}).catch(() => {});
@@ -38,7 +38,7 @@ async function run(
     {
       ...node,
       beforeStart: async (runtime) => {
-        keeper = await keepCharts(runtime, node.clock, directory);
+        keeper = await persistCharts(runtime, node.clock, directory);
       },
     },
   );

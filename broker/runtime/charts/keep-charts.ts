@@ -12,7 +12,7 @@ import {
   encodeCharts,
   type PartitionCharts,
 } from './partition-charts.ts';
-import { bytesOf, halve } from './series.ts';
+import { dropOlderHalf, seriesBytes } from './series.ts';
 
 const trimMs = 10_000;
 /** The most memory for the chart data of all replicas on a node. */
@@ -27,7 +27,7 @@ const asking = { times: 120, delayMs: 250, timeoutMs: 5_000 };
  * directory. After a crash or a snapshot, a replica in a cluster fetches its leader's. The node
  * works without either, and shows a gap.
  */
-export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: string) {
+export async function persistCharts(runtime: NodeRuntime, clock: Clock, data: string) {
   const file = join(data, 'history.bin');
   const saved = await readFile(file)
     .then((bytes) => new Map<string, Uint8Array>(deserialize(bytes)))
@@ -116,12 +116,12 @@ export function shortenLargest(
   allCharts: readonly PartitionCharts[],
   capacity = bytesMax,
 ): boolean {
-  const sizes = allCharts.map(({ byId }) => sumOf([...byId.values()], bytesOf));
+  const sizes = allCharts.map(({ byId }) => sumOf([...byId.values()], seriesBytes));
   if (sumOf(sizes) <= capacity) {
     return false;
   }
   const largest = allCharts[sizes.indexOf(Math.max(...sizes))]!;
-  largest.since = halve(largest.total, largest.byId, largest.since);
+  largest.since = dropOlderHalf(largest.total, largest.byId, largest.since);
   return true;
 }
 

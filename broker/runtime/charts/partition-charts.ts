@@ -9,11 +9,11 @@ import {
   addFailure,
   addMarker,
   addSeries,
-  advance,
+  advanceSeries,
   type FailureCause,
   keptSeconds,
   newSeries,
-  type Series,
+  type TimeSeries,
 } from './series.ts';
 
 /**
@@ -46,8 +46,8 @@ export interface PartitionCharts {
   stoppedAt: number | undefined;
   /** The periods in which the broker was stopped. */
   gaps: readonly (readonly [from: number, until: number])[];
-  readonly total: Series;
-  readonly byId: Map<number, Series>;
+  readonly total: TimeSeries;
+  readonly byId: Map<number, TimeSeries>;
 }
 
 function newCharts(end: number, since: number): PartitionCharts {
@@ -191,7 +191,7 @@ export class ChartedPartitionState extends DataPartitionState {
    * Moves the chart data to an entry, and returns the partition's total. Missing entries make it
    * begin anew.
    */
-  #moveTo(offset: number, at: number): Series {
+  #moveTo(offset: number, at: number): TimeSeries {
     const second = Math.floor(at / 1000);
     if (
       offset > this.charts.end ||
@@ -206,7 +206,7 @@ export class ChartedPartitionState extends DataPartitionState {
       charts.gaps = [...charts.gaps.slice(1 - gapsMax), [charts.stoppedAt, at]];
       charts.stoppedAt = undefined;
     }
-    return advance(charts.total, Math.max(second, charts.total.second));
+    return advanceSeries(charts.total, Math.max(second, charts.total.second));
   }
 
   #recordChange(
@@ -240,10 +240,10 @@ export class ChartedPartitionState extends DataPartitionState {
     addSeries(this.#series(deletedId), removed, !isSubscription);
   }
 
-  #series(id: number): Series {
+  #series(id: number): TimeSeries {
     const { total, byId } = this.charts;
     const series = byId.get(id) ?? byId.set(id, newSeries(total.second)).get(id)!;
-    return advance(series, total.second);
+    return advanceSeries(series, total.second);
   }
 }
 

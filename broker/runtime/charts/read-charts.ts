@@ -2,7 +2,7 @@ import type { Measure } from '../../../proto/diagnosis/chart-spans.ts';
 import type { PackedReadings } from '../../core/diagnosis/reading-series.ts';
 import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';
-import { eachRow, type FailureCause, type Series, type StepCounts } from './series.ts';
+import { eachRow, type FailureCause, type StepCounts, type TimeSeries } from './series.ts';
 
 /**
  * Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones.
@@ -40,7 +40,7 @@ function countSteps(state: DataPartitionState, { total, byId }: PartitionCharts,
   const length = Math.ceil((until - from) / stepSeconds);
   const zeros = () => new Array<number>(length + 1).fill(0);
   const sums = { in: zeros(), done: zeros(), failed: zeros(), growth: zeros() };
-  const add = (series: Series | undefined, sign: number, inSign = sign) => {
+  const add = (series: TimeSeries | undefined, sign: number, inSign = sign) => {
     const count = (row: StepCounts) => {
       const step = row.second < until ? Math.floor((row.second - from) / stepSeconds) : length;
       sums.in[step]! += inSign * row.in;

@@ -23,7 +23,7 @@ export interface FailureCause {
 }
 
 /** The newest row, and the earlier ones as packed numbers. */
-export interface Series extends StepCounts {
+export interface TimeSeries extends StepCounts {
   packed: Uint8Array;
   length: number;
   /** The second of the last packed row. */
@@ -51,7 +51,7 @@ const tiers = Object.values(chartSpans).map(({ steps, stepSeconds }) => ({
 }));
 export const keptSeconds = tiers.at(-1)!.keptSeconds;
 
-export function newSeries(second: number): Series {
+export function newSeries(second: number): TimeSeries {
   return {
     second,
     in: 0,
@@ -75,7 +75,7 @@ const toSigned = (value: number): number => (value % 2 === 0 ? value / 2 : (-1 -
  * Calls `visit` with each row from the second `from` on, oldest first. The row's object is used
  * again.
  */
-export function eachRow(series: Series, visit: (row: StepCounts) => void, from = 0): void {
+export function eachRow(series: TimeSeries, visit: (row: StepCounts) => void, from = 0): void {
   const { packed, length, oldLength, oldUntil } = series;
   const row = { second: from > oldUntil ? oldUntil : 0, in: 0, done: 0, failed: 0, growth: 0 };
   let position = from > oldUntil ? oldLength : 0;
@@ -100,7 +100,7 @@ export function eachRow(series: Series, visit: (row: StepCounts) => void, from =
 }
 
 /** Makes `second` the newest row. It must not lie before the present one. */
-export function advance(series: Series, second: number): Series {
+export function advanceSeries(series: TimeSeries, second: number): TimeSeries {
   if (second === series.second) {
     return series;
   }
@@ -112,7 +112,7 @@ export function advance(series: Series, second: number): Series {
 }
 
 /** Adds the rows of `other` to a series, with or without their accepted messages. */
-export function addSeries(series: Series, other: Series, withIn: boolean): void {
+export function addSeries(series: TimeSeries, other: TimeSeries, withIn: boolean): void {
   const rows: StepCounts[] = [];
   for (const one of [series, other]) {
     eachRow(one, (row) => rows.push({ ...row, in: withIn || one === series ? row.in : 0 }));
@@ -122,11 +122,15 @@ export function addSeries(series: Series, other: Series, withIn: boolean): void 
 }
 
 /** The memory of a series, as measured: its objects, its rows, its markers and its causes. */
-export const bytesOf = ({ packed, marks, causes }: Series): number =>
+export const seriesBytes = ({ packed, marks, causes }: TimeSeries): number =>
   440 + packed.length + 80 * marks.length + 280 * causes.length;
 
 /** Drops the older half of a partition's time since `since`, in ms. Returns the new start. */
-export function halve(total: Series, byId: Map<number, Series>, since: number): number {
+export function dropOlderHalf(
+  total: TimeSeries,
+  byId: Map<number, TimeSeries>,
+  since: number,
+): number {
   const kept = Math.ceil(Math.min(keptSeconds, total.second - Math.floor(since / 1000)) / 2) - 1;
   // No merged row may reach across the cut, because a user's sums are the total without the series
   // hidden from them.
@@ -137,7 +141,7 @@ export function halve(total: Series, byId: Map<number, Series>, since: number): 
       byId.delete(id);
     }
   }
-  for (const series of [advance(total, Math.max(from, total.second)), ...byId.values()]) {
+  for (const series of [advanceSeries(total, Math.max(from, total.second)), ...byId.values()]) {
     if (series.length > 0 && new VarintReader(series.packed).read() < from) {
       repack(series, series.second, (visit) => eachRow(series, visit, from));
     }
@@ -152,7 +156,7 @@ export function halve(total: Series, byId: Map<number, Series>, since: number): 
 }
 
 /** Packs the newest row, and begins an empty one. */
-function pack(series: Series, next: number): void {
+function pack(series: TimeSeries, next: number): void {
   const { second, packedUntil, failed, growth } = series;
   // The messages that ended without an ack are few, so their number is shorter than `done`.
   const unacked = series.in - series.done - growth;
@@ -182,7 +186,7 @@ const scratch = new Uint8Array(
  * more rows.
  */
 function repack(
-  series: Series,
+  series: TimeSeries,
   now: number,
   rows: (visit: (row: StepCounts) => void) => void,
 ): void {
@@ -219,7 +223,7 @@ const markersMax = 8;
 /** An operation may take several entries or partitions. Equal markers within this time are one. */
 export const sameMarkerMs = 5_000;
 
-export function addMarker(series: Series, what: string, at: number): void {
+export function addMarker(series: TimeSeries, what: string, at: number): void {
   const last = series.marks.at(-1);
   if (last?.what !== what || at - last.at > sameMarkerMs) {
     series.marks = [...series.marks.slice(1 - markersMax), { at, what }];
@@ -231,7 +235,7 @@ export const causesMax = 5;
 const quietMs = 3_600_000;
 
 /** Counts a failed attempt. Errors of the same pattern have one cause. */
-export function addFailure(series: Series, text: string, at: number): void {
+export function addFailure(series: TimeSeries, text: string, at: number): void {
   let cause = series.causes.find(({ error }) => error === text);
   // The copy lets go of the whole text, which may be a long stack trace.
   const error = cause?.error ?? Buffer.from(errorLine(text)).toString();

@@ -24,8 +24,10 @@ const unknownError = 'error unknown';
 /**
  * The dead letters that have lately left a group by its `deadTo`. They still count as its failures.
  */
-export const movedOf = ({ leader, now }: QuerySource, { id, definition }: DeliveryGroup) =>
-  definition.deadTo ? leader?.attempts.movedOf(id, now) : undefined;
+export const movedDeadLettersOf = (
+  { leader, now }: QuerySource,
+  { id, definition }: DeliveryGroup,
+) => (definition.deadTo ? leader?.attempts.movedOf(id, now) : undefined);
 
 /** The causes among up to `max` failed messages of a group in one state. `readErrors` fills it. */
 export class CauseTally {
@@ -39,7 +41,8 @@ export class CauseTally {
 
   constructor(source: QuerySource, group: DeliveryGroup, state: FailedState, max: number) {
     const stored = group[state];
-    const { count = 0, letters = [] } = (state === 'dead' && movedOf(source, group)) || {};
+    const { count = 0, letters = [] } =
+      (state === 'dead' && movedDeadLettersOf(source, group)) || {};
     const at = (index: number) =>
       index < stored.count ? stored.at(index) : letters[index - stored.count]!;
     this.state = state;

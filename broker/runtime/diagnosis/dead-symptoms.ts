@@ -6,7 +6,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
-import { CauseTally, movedOf, readErrors } from './count-causes.ts';
+import { CauseTally, movedDeadLettersOf, readErrors } from './count-causes.ts';
 
 /** The commonest error is taken from this many dead letters, spread over all of them. */
 const lettersSampled = 100;
@@ -19,13 +19,13 @@ type Read = Pick<Symptoms, 'lastDead' | 'deadErrors'>;
 const cache = new WeakMap<DeliveryGroup, { readonly version: string; readonly read: Read }>();
 
 export const deadCountOf = (source: QuerySource, group: DeliveryGroup): number =>
-  group.dead.count + (movedOf(source, group)?.count ?? 0);
+  group.dead.count + (movedDeadLettersOf(source, group)?.count ?? 0);
 
 const versionOf = (source: QuerySource, group: DeliveryGroup): string =>
   `${deadCountOf(source, group)} ${source.leader?.activity.meters.get(group.id)?.died}`;
 
 /** Reads and caches the newest dead letter of each group, and a sample of its errors. */
-export async function loadDead(
+export async function loadDeadLetters(
   source: QuerySource,
   groups: readonly DeliveryGroup[],
 ): Promise<void> {
@@ -39,7 +39,9 @@ export async function loadDead(
   const max = Math.min(lettersSampled, Math.ceil(limits.errorsCountedMax / stale.length));
   const wanted = stale.flatMap((group) => {
     const newest =
-      group.dead.count > 0 ? group.dead.newest() : movedOf(source, group)?.letters.at(-1);
+      group.dead.count > 0
+        ? group.dead.newest()
+        : movedDeadLettersOf(source, group)?.letters.at(-1);
     // The moved letters may have become too old since they were counted.
     if (newest === undefined) {
       return [];
@@ -68,11 +70,11 @@ export async function loadDead(
   }
 }
 
-export function deadSymptoms(source: QuerySource, group: DeliveryGroup): Symptoms {
+export function deadLetterSymptoms(source: QuerySource, group: DeliveryGroup): Symptoms {
   if (deadCountOf(source, group) === 0) {
     return {};
   }
-  const count = movedOf(source, group)?.count;
+  const count = movedDeadLettersOf(source, group)?.count;
   return {
     ...cache.get(group)?.read,
     ...(count && { moved: [{ target: group.definition.deadTo!, count }] }),

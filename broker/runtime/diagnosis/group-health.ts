@@ -9,9 +9,9 @@ import { needsDeadTo } from '../../core/groups/moved-letters.ts';
 import { isScheduled } from '../../core/groups/postponed-messages.ts';
 import type { TrafficMeters } from '../../core/partition/activity.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import { endWaitsOf } from '../messages/message-ends.ts';
+import { endWaitersOf } from '../messages/message-ends.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { deadCountOf, deadSymptoms, loadDead } from './dead-symptoms.ts';
+import { deadCountOf, deadLetterSymptoms, loadDeadLetters } from './dead-symptoms.ts';
 import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-symptoms.ts';
 import { limitSymptoms, loadKeys } from './limit-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
@@ -28,7 +28,7 @@ export async function loadHealth(
 ): Promise<void> {
   await source.unlessStoreHangs(async () => {
     await loadOldest(source, groups, healthReadsMax);
-    await loadDead(source, groups);
+    await loadDeadLetters(source, groups);
     await loadWaits(source, groups);
     await loadErrors(source, groups);
     await loadKeys(source, groups);
@@ -36,7 +36,7 @@ export async function loadHealth(
 }
 
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
-export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
+export function isPlainlyHealthy(source: QuerySource, group: DeliveryGroup): boolean {
   const { leader, log } = source;
   if (group.postponeRule !== undefined || hasRecentFailures(source, group)) {
     return false;
@@ -79,7 +79,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (full) {
     symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
   }
-  Object.assign(symptoms, deadSymptoms(source, group));
+  Object.assign(symptoms, deadLetterSymptoms(source, group));
   if (isOldestMoved(group)) {
     symptoms.holdsDeadLetters = true;
   }
@@ -176,7 +176,7 @@ function awaitedSymptom({ leader, partition }: QuerySource, group: DeliveryGroup
   const { leases } = leader!.dispatcher(group.id)!;
   const isReady = (offset: number) =>
     !leases.has(offset) && !isScheduled(group, offset) && !leases.awaitsCancelledRun(offset);
-  const offset = endWaitsOf(leader!)?.find(group.id, isReady);
+  const offset = endWaitersOf(leader!)?.find(group.id, isReady);
   return offset === undefined ? {} : { awaited: { message: formatMessageId(partition, offset) } };
 }
 

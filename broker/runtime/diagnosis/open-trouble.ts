@@ -5,8 +5,8 @@ import type { QueueRunner } from '../partition/partition-runner.ts';
  * The present trouble of the groups that have their first partition here. It begins with the stored
  * open incidents, and ends with the leader's term. Surveys update it, and the metrics show it.
  */
-export class OpenTrouble {
-  static readonly #byTerm = new WeakMap<object, OpenTrouble>();
+export class TroubleTracker {
+  static readonly #byTerm = new WeakMap<object, TroubleTracker>();
   /** The groups by id. One that is known to be healthy has no entry. */
   readonly groups = new Map<number, GroupTrouble>();
   readonly leaderSince: number;
@@ -14,15 +14,15 @@ export class OpenTrouble {
   surveyedAt = 0;
 
   /** The trouble in a partition that this node leads. */
-  static of(runner: QueueRunner): OpenTrouble {
-    const known = OpenTrouble.#byTerm.get(runner.machine!) ?? new OpenTrouble(runner);
-    OpenTrouble.#byTerm.set(runner.machine!, known);
+  static of(runner: QueueRunner): TroubleTracker {
+    const known = TroubleTracker.#byTerm.get(runner.machine!) ?? new TroubleTracker(runner);
+    TroubleTracker.#byTerm.set(runner.machine!, known);
     return known;
   }
 
   /** The trouble of a group, if a survey of this leader has found any. */
   static known(leader: object | undefined, id: number): GroupTrouble | undefined {
-    return leader && OpenTrouble.#byTerm.get(leader)?.groups.get(id);
+    return leader && TroubleTracker.#byTerm.get(leader)?.groups.get(id);
   }
 
   private constructor({ machine, log }: QueueRunner) {

@@ -9,12 +9,12 @@ import type { QuerySource } from '../queries/query-source.ts';
 import { countErrors } from './count-errors.ts';
 import type { ErrorCount, ErrorCounts } from './error-counts.ts';
 import { recentErrors } from './failure-symptoms.ts';
-import { isCalm, loadHealth } from './group-health.ts';
-import { OpenTrouble } from './open-trouble.ts';
+import { isPlainlyHealthy, loadHealth } from './group-health.ts';
+import { TroubleTracker } from './open-trouble.ts';
 
 /** Whether a group needs a verdict. A webhook can have trouble without any message. */
 export const isSuspect = (source: QuerySource, group: DeliveryGroup): boolean =>
-  !isCalm(source, group) || group.definition.webhook !== undefined;
+  !isPlainlyHealthy(source, group) || group.definition.webhook !== undefined;
 
 /**
  * Returns the counts, symptoms and errors of the requested groups. Those that are plainly healthy
@@ -25,7 +25,7 @@ export async function troubledGroups(
   { ids, withCalm }: QueryOf<'groups'>,
 ): Promise<GroupPart[]> {
   // A subscription's first partition knows the start of its trouble, even if that lies in another.
-  const troubleOf = ({ id }: DeliveryGroup) => OpenTrouble.known(source.leader, id);
+  const troubleOf = ({ id }: DeliveryGroup) => TroubleTracker.known(source.leader, id);
   const groups = ids
     .map((id) => source.log.state.groups.get(id))
     .filter((group) => group !== undefined)

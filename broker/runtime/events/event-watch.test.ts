@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import type { RegisteredNode } from '../../cluster/coordinator.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { EventLog } from './event-log.ts';
-import { type ClusterState, EventWatch, type OwnState } from './event-watch.ts';
+import { type ClusterState, EventDetector, type LocalNodeState } from './event-watch.ts';
 
-const quiet: OwnState = {
+const quiet: LocalNodeState = {
   isCoordinatorReachable: true,
   isStoreUnavailable: false,
   isDiskFull: false,
@@ -54,7 +54,7 @@ class Story {
     firstRecords: evenlyLed(),
   };
   readonly #events = new EventLog('n1', { now: () => 0 });
-  readonly #watch = new EventWatch('n1', this.#events);
+  readonly #watch = new EventDetector('n1', this.#events);
   #now = 0;
   #read = this.#events.since();
 

@@ -23,11 +23,11 @@ export interface ClusterState {
   readonly stopped: ReadonlySet<string>;
   readonly seat: ControllerSeat | undefined;
   /** The leader and replicas of every partition; undefined unless this node is the controller. */
-  readonly records: Records | undefined;
+  readonly records: PartitionRecords | undefined;
   /**
    * The leader and replicas of every partition at the time when this node became the controller.
    */
-  readonly firstRecords: Records | undefined;
+  readonly firstRecords: PartitionRecords | undefined;
 }
 
 /** Interval between two checks of node and cluster for changes to report to operators. */
@@ -47,20 +47,20 @@ const graceMs = 3_000;
  * Reports operator events, such as a lost peer, by comparing the state of node and cluster with the
  * previous state. So other code need not report trouble itself, and nothing is reported twice.
  */
-export class EventWatch {
+export class EventDetector {
   readonly #node: string;
   readonly #events: EventLog;
-  readonly #own: OwnWatch;
-  readonly #peers: PeerWatch;
-  #placement: PlacementWatch | undefined;
+  readonly #own: SelfMonitor;
+  readonly #peers: PeerMonitor;
+  #placement: PlacementMonitor | undefined;
   #checkedAt: number | undefined;
   #graceUntil = Number.NEGATIVE_INFINITY;
 
   constructor(node: string, events: EventLog) {
     this.#node = node;
     this.#events = events;
-    this.#own = new OwnWatch(events);
-    this.#peers = new PeerWatch(node, events);
+    this.#own = new SelfMonitor(events);
+    this.#peers = new PeerMonitor(node, events);
   }
 
   /**
@@ -70,7 +70,7 @@ export class EventWatch {
    */
   tick(
     now: number,
-    own: () => OwnState,
+    own: () => LocalNodeState,
     cluster: () => ClusterState | undefined,
     isLinkToBlame = (_peer: string) => false,
   ): void {
@@ -98,7 +98,7 @@ export class EventWatch {
       return;
     }
     if (this.#placement?.firstRecords !== firstRecords) {
-      this.#placement = new PlacementWatch(this.#events, firstRecords);
+      this.#placement = new PlacementMonitor(this.#events, firstRecords);
     }
     this.#placement.check(
       records,
@@ -128,7 +128,7 @@ const lostMs = 1_000;
  * Reports peers that join, stop or fail, and controller changes. Every node reports them, with the
  * same event ids.
  */
-class PeerWatch {
+class PeerMonitor {
   readonly #own: string;
   readonly #events: EventLog;
   #peers: Map<string, KnownPeer> | undefined;
@@ -223,7 +223,7 @@ class PeerWatch {
 const processOf = (incarnation: string): string =>
   incarnation.slice(0, incarnation.lastIndexOf('-'));
 
-type Records = ReadonlyMap<number, VersionedRecord>;
+type PartitionRecords = ReadonlyMap<number, VersionedRecord>;
 
 /**
  * How long partition leaders and replicas must stay unchanged before a change is reported to
@@ -237,8 +237,8 @@ const leaderlessMs = 5_000;
  * Reports leader changes, and replicas that lag or move. Runs only on the controller, which sees
  * all partitions.
  */
-class PlacementWatch {
-  readonly firstRecords: Records;
+class PlacementMonitor {
+  readonly firstRecords: PartitionRecords;
   readonly #events: EventLog;
   readonly #behind = new Map<string, { readonly condition: Condition; isCatchingUp: boolean }>();
   readonly #moving = new Condition(settledMs);
@@ -252,7 +252,7 @@ class PlacementWatch {
    * Starts reporting leader changes relative to `firstRecords`, the partition assignments that the
    * new controller found. A later baseline would miss the controller's first elections.
    */
-  constructor(events: EventLog, firstRecords: Records) {
+  constructor(events: EventLog, firstRecords: PartitionRecords) {
     this.firstRecords = firstRecords;
     this.#reported = leadersOf(firstRecords);
     this.#events = events;
@@ -263,7 +263,7 @@ class PlacementWatch {
    * responds.
    */
   check(
-    records: Records,
+    records: PartitionRecords,
     nodes: RegisteredNodes,
     isUp: (node: string) => boolean,
     now: number,
@@ -296,7 +296,7 @@ class PlacementWatch {
   }
 
   /** Reports leaders once an election is over, in one line and not one for each partition. */
-  #checkLeaders(records: Records, now: number): void {
+  #checkLeaders(records: PartitionRecords, now: number): void {
     const leaders = leadersOf(records);
     const seen = JSON.stringify([...leaders].sort(([a], [b]) => a - b));
     if (seen !== this.#seen) {
@@ -353,7 +353,7 @@ class PlacementWatch {
   }
 }
 
-function leadersOf(records: Records): Map<number, string> {
+function leadersOf(records: PartitionRecords): Map<number, string> {
   return new Map(
     [...records].flatMap(([id, { record }]) =>
       record.leader === undefined ? [] : [[id, record.leader]],
@@ -362,7 +362,7 @@ function leadersOf(records: Records): Map<number, string> {
 }
 
 /** A node's view of its own health at one moment. */
-export interface OwnState {
+export interface LocalNodeState {
   readonly isCoordinatorReachable: boolean;
   readonly isStoreUnavailable: boolean;
   /** Whether the node has just refused sends, because it had no time for them. */
@@ -395,7 +395,7 @@ export interface OwnState {
 /**
  * Returns a warning for each current problem of this node, such as a full disk or a wrong clock.
  */
-export function warningsOf(state: OwnState): string[] {
+export function warningsOf(state: LocalNodeState): string[] {
   const { isCoordinatorReachable, isDiskFull, freeBytes, clockAheadMs, refusing } = state;
   return [
     ...(isCoordinatorReachable ? [] : [eventText('coordinator_away', {})]),
@@ -409,7 +409,7 @@ export function warningsOf(state: OwnState): string[] {
 const toMiB = (bytes = 0): number => Math.floor(bytes / 2 ** 20);
 
 /** Reports this node's own trouble: ZooKeeper, store, disk, clock, and refused sends. */
-class OwnWatch {
+class SelfMonitor {
   readonly #events: EventLog;
   readonly #coordinator = new Condition(0);
   readonly #store = new Condition(0);
@@ -429,7 +429,7 @@ class OwnWatch {
     this.#events = events;
   }
 
-  check(state: OwnState, now: number): void {
+  check(state: LocalNodeState, now: number): void {
     const {
       isCoordinatorReachable,
       isStoreUnavailable,
@@ -481,7 +481,7 @@ class OwnWatch {
     events.record('copies_fetched', { partitions });
   }
 
-  #checkSends({ refusing, isLeader, isOverloaded = false }: OwnState, now: number): void {
+  #checkSends({ refusing, isLeader, isOverloaded = false }: LocalNodeState, now: number): void {
     const overload = this.#overload.check(isOverloaded, now);
     if (overload !== undefined) {
       this.#events.record(overload === 'began' ? 'node_overloaded' : 'overload_ended', {});
@@ -496,7 +496,7 @@ class OwnWatch {
     }
   }
 
-  #checkDisk({ isDiskFull, freeBytes, findLargestPart }: OwnState, now: number): void {
+  #checkDisk({ isDiskFull, freeBytes, findLargestPart }: LocalNodeState, now: number): void {
     const disk = this.#disk.check(isDiskFull, now);
     if (disk === 'ended') {
       this.#events.record('disk_has_room', { freeMiB: toMiB(freeBytes) });

@@ -5,7 +5,7 @@ import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts'
 import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Clock } from '../time/clock.ts';
-import { BufferedMessages } from './buffered-messages.ts';
+import { FeedMemory } from './buffered-messages.ts';
 import { FeedBuffer, type FeedSubject, feedEntry, gapMarker } from './feed-buffer.ts';
 
 /** How often the hub looks for feeds without readers. */
@@ -28,7 +28,7 @@ export class FeedHub {
   readonly #byFilter = new Map<string, FeedBuffer>();
   readonly #filters = new FilterTrie<FeedBuffer>();
   readonly #budget: MemoryBudget;
-  readonly #messages: BufferedMessages;
+  readonly #messages: FeedMemory;
   #sweepAt = 0;
 
   constructor(
@@ -38,7 +38,7 @@ export class FeedHub {
   ) {
     this.#clock = clock;
     this.#budget = memory.openFeeds;
-    this.#messages = new BufferedMessages(memory.feeds);
+    this.#messages = new FeedMemory(memory.feeds);
     this.#notifyPartitions = notifyPartitions;
   }
 

@@ -4,7 +4,7 @@ import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 /**
  * Finds the backlog, the dead letters or the retention with the most bytes in a node's replicas.
  */
-export function largestPart(states: readonly DataPartitionState[]): Filler | undefined {
+export function findLargestDiskUsage(states: readonly DataPartitionState[]): Filler | undefined {
   // A subscription or a topic may have messages in several partitions.
   const sums = new Map<string, Filler>();
   const add = (id: number, part: Filler) => {

@@ -8,7 +8,7 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
 import { consumerNames, meanRunMsOf } from '../lists/partition-counts.ts';
-import { isBefore, Nearest } from '../lists/rank-queues.ts';
+import { isBefore, TopQueues } from '../lists/rank-queues.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import type { GroupPart, OldestMessage, RankedQueue } from '../queries/partition-query.ts';
@@ -171,8 +171,8 @@ interface Load {
 
 const anyone: Actor = { user: '', admin: false };
 
-/** Returns a test of whether the metrics may name a group to this caller. */
-export function isNamedFor(catalog: Parameters<typeof isVisibleTo>[0], caller = anyone) {
+/** Returns a predicate for whether the metrics may name a group to this caller. */
+export function visibilityPredicate(catalog: Parameters<typeof isVisibleTo>[0], caller = anyone) {
   const isOpen = isVisibleTo(catalog, anyone);
   const isShown = isVisibleTo(catalog, caller);
   return (record: GroupRecord) => isOpen(record) || isShown(record);
@@ -190,12 +190,12 @@ async function chooseGroups(
 ) {
   const { now } = runtime;
   const catalog = runtime.catalog.log.state;
-  const isNamed = isNamedFor(catalog, query.caller);
+  const isNamed = visibilityPredicate(catalog, query.caller);
   const matches = query.match === undefined ? undefined : nameMatcher(query.match);
-  const busiest = new Nearest(max, isHigher);
-  const unconsumed = new Nearest(extraMax, isHigher);
-  const backlogged = new Nearest(extraMax, isHigher);
-  const matching = new Nearest(extraMax, isHigher);
+  const busiest = new TopQueues(max, isHigher);
+  const unconsumed = new TopQueues(extraMax, isHigher);
+  const backlogged = new TopQueues(extraMax, isHigher);
+  const matching = new TopQueues(extraMax, isHigher);
   const rank = ({
     record: { id, name, options },
     perSecond,

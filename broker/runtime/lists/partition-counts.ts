@@ -16,7 +16,12 @@ import {
   copyOfCharts,
   trafficOf,
 } from '../charts/read-charts.ts';
-import { isCalm, loadHealth, partitionSymptoms, symptomsOf } from '../diagnosis/group-health.ts';
+import {
+  isPlainlyHealthy,
+  loadHealth,
+  partitionSymptoms,
+  symptomsOf,
+} from '../diagnosis/group-health.ts';
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import { areHoldersSilent, workOf } from '../diagnosis/waiting-times.ts';
 import type {
@@ -45,11 +50,13 @@ export async function groupParts(
   const isActive = (group: DeliveryGroup) => {
     const { inPerSecond = 0, outPerSecond = 0 } = leader?.rates(group.id, now) ?? {};
     return (
-      !isCalm(source, group) || leader?.isInUse(group.id) || inPerSecond + outPerSecond > 0.001
+      !isPlainlyHealthy(source, group) ||
+      leader?.isInUse(group.id) ||
+      inPerSecond + outPerSecond > 0.001
     );
   };
   return (skipIdle ? groups.filter(isActive) : groups).map((group) => ({
-    ...(symptoms ? healthReport(source, group) : partOf(source, group, now)),
+    ...(symptoms ? healthReport(source, group) : groupPartOf(source, group, now)),
     ...(span && { traffic: trafficOf(source, span, { id: group.id }) }),
   }));
 }
@@ -59,7 +66,7 @@ export async function groupParts(
  * memory.
  */
 export const healthReport = (source: QuerySource, group: DeliveryGroup): GroupPart =>
-  Object.assign(partOf(source, group, source.now), {
+  Object.assign(groupPartOf(source, group, source.now), {
     oldestAt: cachedOldest(group),
     symptoms: symptomsOf(source, group),
     work: group.live > 0 ? workOf(source, group.id) : undefined,
@@ -69,7 +76,7 @@ export const healthReport = (source: QuerySource, group: DeliveryGroup): GroupPa
 /** The times from send to ack are reported for this long after the last ack. */
 const ackTimesKeptMs = 3_600_000;
 
-function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
+function groupPartOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
   const { id, definition, liveBytes, fillFrom, seek, postponeRule: rule } = group;
   const dispatcher = leader?.dispatcher(id);
   const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? {

@@ -7,7 +7,7 @@ import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupDefinition } from '../../core/groups/group-definition.ts';
 import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
-import { isCalm, loadHealth } from '../diagnosis/group-health.ts';
+import { isPlainlyHealthy, loadHealth } from '../diagnosis/group-health.ts';
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import type {
   QueryOf,
@@ -158,8 +158,8 @@ export function rankAround(
   queues: readonly RankedQueue[],
   { order, from, ...count }: RankWindow,
 ): RankedPart {
-  const before = new Nearest(count.before, (a, b) => isBefore(b, a, order));
-  const after = new Nearest(count.after, (a, b) => isBefore(a, b, order));
+  const before = new TopQueues(count.before, (a, b) => isBefore(b, a, order));
+  const after = new TopQueues(count.after, (a, b) => isBefore(a, b, order));
   const preceding: RankedQueue[] = [];
   for (const queue of queues) {
     if (from === 'first' || (from !== 'last' && !isBefore(queue, from, order))) {
@@ -202,7 +202,7 @@ export function isBefore(a: Rank, b: Rank, order: Ranking['order']): boolean {
  * A top-N collector: keeps the first `count` queues in a given sort order, without sorting all of
  * them.
  */
-export class Nearest {
+export class TopQueues {
   readonly #count: number;
   readonly #isNearer: (a: RankedQueue, b: RankedQueue) => boolean;
   #kept: RankedQueue[] = [];
@@ -279,11 +279,11 @@ function measureOf(
     name: () => 0,
     oldest: (group) => oldestScore(cachedOldest(group)),
     trouble: (group) =>
-      isCalm(source, group)
+      isPlainlyHealthy(source, group)
         ? 0
         : troubleScore(queueHealth(source, group, now), group.live + group.dead.count),
     severity: (group) =>
-      isCalm(source, group) ? 0 : severityScore(queueHealth(source, group, now)),
+      isPlainlyHealthy(source, group) ? 0 : severityScore(queueHealth(source, group, now)),
     depth: ({ live }) => live,
     held: ({ live, dead }) => live + dead.count,
     bytes: ({ liveBytes }) => liveBytes,

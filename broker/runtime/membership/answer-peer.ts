@@ -3,8 +3,8 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CommittedLog } from '../../core/replica/divergences.ts';
 import { namesNode } from '../../core/replica/partition-record.ts';
-import type { Definitions } from '../catalog/definitions.ts';
-import type { SharedCatalog } from '../catalog/shared-catalog.ts';
+import type { DefinitionCopier } from '../catalog/definitions.ts';
+import type { CatalogClient } from '../catalog/shared-catalog.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { NodeHooks } from '../node-hooks.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
@@ -13,7 +13,7 @@ import { cancelHandOver, handOverLeases, type LeadingNode } from '../partition/s
 import type { PartitionQuery } from '../queries/partition-query.ts';
 import { countOf } from '../reply-count.ts';
 import { requireJournalCapacity } from '../store/journal.ts';
-import type { BacklogNotices } from '../waiting/backlog-notices.ts';
+import type { BacklogNotifier } from '../waiting/backlog-notices.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
 import { type PeerReply, packReply } from './peer-reply.ts';
@@ -21,10 +21,10 @@ import { type PeerReply, packReply } from './peer-reply.ts';
 interface CalledNode extends LeadingNode {
   readonly hooks: NodeHooks;
   readonly catalog: CatalogRunner;
-  readonly sharedCatalog: SharedCatalog;
-  readonly definitions: Definitions;
+  readonly catalogClient: CatalogClient;
+  readonly definitions: DefinitionCopier;
   readonly membership: Membership;
-  readonly notices: BacklogNotices;
+  readonly notices: BacklogNotifier;
   readonly events: EventLog;
   readonly description: NodeDescription;
   readonly inFlightBytes: number;
@@ -54,13 +54,13 @@ export async function handlePeerCall(
     case 'appendToCatalog':
       return countOf(await runtime.catalog.request({ type: 'append', entry: call.entry }));
     case 'appendClientEntries':
-      return runtime.sharedCatalog.appendAsLeader(call.entries);
+      return runtime.catalogClient.appendAsLeader(call.entries);
     case 'clients':
       return runtime.hooks.handleClients?.(call.question);
     case 'takeOver':
       return runtime.hooks.takeOver?.(call.connections);
     case 'catalogEnd':
-      return runtime.sharedCatalog.confirmedEnd();
+      return runtime.catalogClient.confirmedEnd();
     case 'releaseReplica':
       return releaseReplica(ledHere(runtime, call.partition), from, call);
     case 'watch':

@@ -4,7 +4,7 @@ import type { PartitionRecord, VersionedRecord } from '../../core/replica/partit
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 
 /** The knowledge and the operations that `setDraining` needs. */
-export interface DrainTools {
+export interface DrainDependencies {
   readonly nodes: RegisteredNodes;
   readonly absent: AbsentNodes;
   readonly coordinator: Pick<Coordinator, 'setDraining' | 'propose'>;
@@ -24,7 +24,7 @@ const triesMax = 5;
 export async function setDraining(
   node: string,
   isDraining: boolean,
-  tools: DrainTools,
+  tools: DrainDependencies,
 ): Promise<void> {
   const { nodes, absent, coordinator } = tools;
   const isDown = absent.has(node);
@@ -55,7 +55,7 @@ export async function setDraining(
  */
 async function dropReplicas(
   node: string,
-  { coordinator, readAll, nonce }: DrainTools,
+  { coordinator, readAll, nonce }: DrainDependencies,
 ): Promise<void> {
   const isNeedless = ({ replicas, inSync, target }: PartitionRecord) =>
     replicas.includes(node) &&

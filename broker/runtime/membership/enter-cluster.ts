@@ -12,8 +12,8 @@ import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import {
-  type Admission,
   type AdmissionSettings,
+  type ClusterAdmission,
   RecordsDistrusted,
   storeOfAnotherNode,
 } from '../recovery/admission.ts';
@@ -53,7 +53,7 @@ const takenAgainMs = 500;
 const takenMs = 30_000;
 
 /** The options that a node needs to join a cluster. */
-export interface NodeBasics {
+export interface BaseNodeOptions {
   readonly name: string;
   readonly storage: StorageAdapter;
   /**
@@ -88,7 +88,7 @@ export interface NodeBasics {
 export async function registerNode(
   opened: StoreIdentity,
   coordinator: Coordinator,
-  { name, cluster, clock, after }: NodeBasics & { readonly after: After },
+  { name, cluster, clock, after }: BaseNodeOptions & { readonly after: After },
   renew: () => Promise<string>,
 ) {
   let store = opened;
@@ -124,7 +124,7 @@ export async function registerNode(
 export interface JoiningNode {
   readonly name: string;
   readonly store: MemberStore;
-  readonly admission: Admission;
+  readonly admission: ClusterAdmission;
   readonly coordinator: Coordinator;
   readonly events: Pick<EventLog, 'record'>;
   /** How many nodes are registered now. */
@@ -138,7 +138,7 @@ export interface JoiningNode {
  * single node creates the cluster from its data at once. A member's store never does
  * (docs/internals/replication.md, rule 31).
  */
-export async function enterCluster(
+export async function joinCluster(
   entry: JoiningNode,
   { expectNodes, newCluster, given }: ClusterOptions,
 ): Promise<ClusterRecord> {

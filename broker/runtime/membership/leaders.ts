@@ -12,7 +12,7 @@ const refreshMs = 100;
  * This node's cache of partition leaders. It may be stale: a node that no longer leads refuses the
  * call.
  */
-export class Leaders {
+export class LeaderCache {
   readonly #coordinator: Pick<Coordinator, 'read'>;
   readonly #now: () => number;
   readonly #records = new Map<number, VersionedRecord>();

@@ -25,35 +25,35 @@ import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import { Admission, RecordsDistrusted } from '../recovery/admission.ts';
+import { ClusterAdmission, RecordsDistrusted } from '../recovery/admission.ts';
 import { MemberStore } from '../recovery/member-store.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import type { SpaceWatch } from '../store/space-watch.ts';
+import type { DiskSpaceMonitor } from '../store/space-watch.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
 import { ReplicationFactor } from './cluster-copies.ts';
 import { setDraining } from './drain-node.ts';
 import {
+  type BaseNodeOptions,
   type ClusterOptions,
-  enterCluster,
-  type NodeBasics,
+  joinCluster,
   registerNode,
 } from './enter-cluster.ts';
 import { fenceOlderNodes, offeredLevels } from './feature-offers.ts';
-import { Leaders } from './leaders.ts';
+import { LeaderCache } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { withinNodeLimit } from './node-limit.ts';
 import { SpeedMonitor } from './pace.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerInfoCache } from './peer-notes.ts';
-import { Reach } from './reach.ts';
+import { Connectivity } from './reach.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { RetiredReplicas } from './retired-replicas.ts';
-import { prepareToRunAlone } from './start-alone.ts';
+import { prepareStandaloneStore } from './start-alone.ts';
 
-export interface MembershipOptions extends NodeBasics {
+export interface MembershipOptions extends BaseNodeOptions {
   readonly hosted: HostedPartitions;
   readonly syncs: SyncTimer;
   readonly cpuMs?: (() => number) | undefined;
@@ -66,7 +66,7 @@ export interface MembershipOptions extends NodeBasics {
   readonly onFailure: (error: Error) => void;
 }
 
-type OwnSpace = Pick<SpaceWatch, 'isFull' | 'freeBytes'>;
+type OwnSpace = Pick<DiskSpaceMonitor, 'isFull' | 'freeBytes'>;
 
 const reportMs = 300;
 /** The interval between reports without news. The controller forgets a report after 2 s. */
@@ -90,11 +90,11 @@ const readMs = 500;
  * peers. A single node is a cluster of one.
  */
 export class Membership {
-  readonly leaders: Leaders;
+  readonly leaders: LeaderCache;
   readonly calls: PeerCalls;
   readonly peerInfo: PeerInfoCache;
   readonly replicas: ReplicaOpener;
-  readonly reach: Reach;
+  readonly reach: Connectivity;
   readonly speed: SpeedMonitor;
   readonly clocks: ClusterClocks;
   readonly replication = new ReplicationFactor();
@@ -105,7 +105,7 @@ export class Membership {
   /** Whether the session with the coordinator has expired, and no new one has begun. */
   isSessionOver = false;
   /** Undefined on a single node. */
-  admission: Admission | undefined;
+  admission: ClusterAdmission | undefined;
   /** Undefined on a single node. */
   retired: RetiredReplicas | undefined;
   /**
@@ -143,7 +143,7 @@ export class Membership {
   constructor(options: MembershipOptions) {
     this.#options = options;
     const { name, clock, cluster, after, hosted, handleCall } = options;
-    this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () =>
+    this.leaders = new LeaderCache({ read: (...call) => this.coordinator.read(...call) }, () =>
       clock.steady(),
     );
     const isServing = (partition: number) => hosted.runnerOf(partition)?.isServing === true;
@@ -156,7 +156,7 @@ export class Membership {
       answer: handleCall,
     });
     this.peerInfo = new PeerInfoCache(this.calls);
-    this.reach = new Reach({ ...options, membership: this });
+    this.reach = new Connectivity({ ...options, membership: this });
     this.speed = new SpeedMonitor({
       ...options,
       nodes: () => this.#nodes,
@@ -248,7 +248,7 @@ export class Membership {
   async join(opened: StorageIdentity): Promise<void> {
     const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
     const identity =
-      cluster === undefined ? await prepareToRunAlone(opened, this.#options) : opened;
+      cluster === undefined ? await prepareStandaloneStore(opened, this.#options) : opened;
     this.#storageId = identity.storageId;
     this.process = identity.boots.at(-1)!;
     this.#coordinator = newCoordinator(name, identity, partitions);
@@ -287,7 +287,7 @@ export class Membership {
       missingNodes: () => missingNodes(this.#absent),
       replicaSettings: () => this.replication.settings,
     };
-    const admission = new Admission({
+    const admission = new ClusterAdmission({
       ...this.#options,
       ...cluster,
       ...known,
@@ -317,7 +317,7 @@ export class Membership {
       coordinator,
       liveNodes: () => this.#nodes.size,
     };
-    const record = await enterCluster({ ...entry, news: this.#nextEvent }, cluster);
+    const record = await joinCluster({ ...entry, news: this.#nextEvent }, cluster);
     this.replication.joined(record);
     const isStamped = await admission.joined();
     this.#cluster = record;

@@ -4,7 +4,7 @@ import type { RegisteredNode } from '../../cluster/coordinator.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { type LeaderChange, moveLeader } from './move-leader.ts';
+import { type MoveLeaderDependencies, moveLeader } from './move-leader.ts';
 
 const member = (node: string) => ({ node, storageId: `${node}-store` });
 const record: PartitionRecord = {
@@ -34,7 +34,7 @@ const live = (node: string, changes: Partial<RegisteredNode> = {}): [string, Reg
  * A partition that `a` leads with `b` in sync. `c` lags, `d` has no replica and `e` drains. Actions
  * are recorded in order.
  */
-class World implements LeaderChange {
+class World implements MoveLeaderDependencies {
   readonly done: string[] = [];
   readonly proposals: Proposal[] = [];
   readonly #outcomes: ProposalOutcome[];

@@ -5,7 +5,7 @@ import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 
 /** The operations that `moveLeader` needs for one partition. */
-export interface LeaderChange {
+export interface MoveLeaderDependencies {
   readonly nodes: () => RegisteredNodes;
   /**
    * Reads the partition's current leader and replicas; undefined if the coordinator does not
@@ -25,7 +25,7 @@ export interface LeaderChange {
 const triesMax = 5;
 
 /** Makes `node` the leader, unless it already is. Rejects with `BrokerError`. */
-export async function moveLeader(node: string, change: LeaderChange): Promise<void> {
+export async function moveLeader(node: string, change: MoveLeaderDependencies): Promise<void> {
   for (let tries = 0; tries < triesMax; tries++) {
     const versioned = await change.read();
     if (versioned === undefined) {
@@ -47,7 +47,7 @@ export async function moveLeader(node: string, change: LeaderChange): Promise<vo
 async function tryToMove(
   node: string,
   versioned: VersionedRecord,
-  change: LeaderChange,
+  change: MoveLeaderDependencies,
 ): Promise<ProposalOutcome> {
   const nodes = change.nodes();
   const live = nodes.get(node);

@@ -16,7 +16,7 @@ export interface ClientAddresses {
 }
 
 /** Facts about a node for operators and clients. */
-export interface NodeAbout extends ClientAddresses {
+export interface NodeInfo extends ClientAddresses {
   readonly version: string;
   /** When the node started, in ms since 1970. */
   readonly startedAt: number;
@@ -46,7 +46,7 @@ export interface LedPartition {
 }
 
 /** A node's report about itself and the partitions that it leads, for the cluster's status. */
-export interface NodeDescription extends NodeAbout {
+export interface NodeDescription extends NodeInfo {
   /**
    * Free space in the node's store; undefined if unknown, or if the node is too old to report it.
    */

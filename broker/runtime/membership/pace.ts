@@ -10,7 +10,7 @@ import {
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { tickMs } from '../time/ticker.ts';
-import type { NodeBasics } from './enter-cluster.ts';
+import type { BaseNodeOptions } from './enter-cluster.ts';
 
 /** The interval between the test writes to an idle store. */
 const testWriteMs = 500;
@@ -20,7 +20,7 @@ const starvedSyncMs = 1_000;
 const isSameSet = (one: ReadonlySet<string>, other: ReadonlySet<string>): boolean =>
   one.size === other.size && [...one].every((node) => other.has(node));
 
-interface SpeedMonitorDependencies extends Pick<NodeBasics, 'name' | 'cluster'> {
+interface SpeedMonitorDependencies extends Pick<BaseNodeOptions, 'name' | 'cluster'> {
   readonly hosted: Pick<HostedPartitions, 'fetching' | 'notifySlowNodes' | 'setTimerFactor'>;
   /** Returns the CPU time of the process. Without it, the node never counts as starved. */
   readonly cpuMs?: (() => number) | undefined;

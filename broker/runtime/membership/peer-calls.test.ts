@@ -2,14 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import { Leaders } from './leaders.ts';
+import { LeaderCache } from './leaders.ts';
 import { PeerCalls } from './peer-calls.ts';
 
 const call: PeerCall = { type: 'catalogEnd' };
 
 /** The calls of the single node `a`, which responds to its own calls with 7. */
 function callsOfOneNode() {
-  const leaders = new Leaders({ read: () => {} }, () => 0);
+  const leaders = new LeaderCache({ read: () => {} }, () => 0);
   const node = { isServing: false, checks: 0, giveUp: () => {} };
   const isServing = (): boolean => {
     node.checks += 1;

@@ -9,7 +9,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { EventPosition } from '../events/event-log.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import type { Leaders } from './leaders.ts';
+import type { LeaderCache } from './leaders.ts';
 import type { NodeDescription } from './node-description.ts';
 
 /**
@@ -25,10 +25,10 @@ const leaderWaitMs = 500;
 
 const neverAborted = new AbortController().signal;
 
-export interface PeerCallTools {
+export interface PeerCallDependencies {
   /** This node's name. */
   readonly name: string;
-  readonly leaders: Leaders;
+  readonly leaders: LeaderCache;
   /** The transport for calls to other nodes. Undefined on a single node. */
   readonly network: PeerNetwork | undefined;
   readonly after: After;
@@ -40,9 +40,9 @@ export interface PeerCallTools {
 
 /** Sends calls to a named node or to a partition's leader, which may be this node. */
 export class PeerCalls {
-  readonly #tools: PeerCallTools;
+  readonly #tools: PeerCallDependencies;
 
-  constructor(tools: PeerCallTools) {
+  constructor(tools: PeerCallDependencies) {
     this.#tools = tools;
   }
 

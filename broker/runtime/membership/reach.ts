@@ -14,8 +14,8 @@ import {
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, sleep } from '../time/clock.ts';
-import type { NodeBasics } from './enter-cluster.ts';
-import type { Leaders } from './leaders.ts';
+import type { BaseNodeOptions } from './enter-cluster.ts';
+import type { LeaderCache } from './leaders.ts';
 import type { SpeedMonitor } from './pace.ts';
 
 /** The shortest time between two requests to the coordinator for a proof of contact. */
@@ -24,10 +24,10 @@ const startPollMs = 10;
 /** The silence after which a node with enough CPU has given up on a peer. */
 const overdueMs = 1_800;
 
-interface ReachTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
+interface ConnectivityDependencies extends Pick<BaseNodeOptions, 'name' | 'clock' | 'cluster'> {
   readonly membership: {
     readonly nodes: ReadonlyMap<string, { readonly zone?: string }>;
-    readonly leaders: Leaders;
+    readonly leaders: LeaderCache;
     readonly speed: Pick<SpeedMonitor, 'cpu'>;
     readonly coordinator: Coordinator;
     readonly isReachable: boolean;
@@ -39,14 +39,14 @@ interface ReachTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
 }
 
 /** The state "cut off", as listeners see it. */
-export type Contact = Pick<Reach, 'isCutOff' | 'mustBeInContact' | 'onCutOff'>;
+export type ClusterContact = Pick<Connectivity, 'isCutOff' | 'mustBeInContact' | 'onCutOff'>;
 
 /**
  * This node's contact with its cluster: whether it is cut off, and which of its links are broken
  * (docs/internals/replication.md, rules 40 to 42). A single node is never cut off.
  */
-export class Reach {
-  readonly #tools: ReachTools;
+export class Connectivity {
+  readonly #tools: ConnectivityDependencies;
   readonly #links = new LinkMonitor();
   readonly #watch = new IsolationDetector();
   readonly #listeners = new Set<() => void>();
@@ -58,7 +58,7 @@ export class Reach {
   #cutAt: number | undefined;
   #reportedLinks: readonly string[] = [];
 
-  constructor(tools: ReachTools) {
+  constructor(tools: ConnectivityDependencies) {
     this.#tools = tools;
   }
 

@@ -4,19 +4,19 @@ import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
-import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
+import { replaceDoubtfulReplica } from '../recovery/replace-doubtful.ts';
 import { isOnServer } from '../store/space-watch.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import type { NodeBasics } from './enter-cluster.ts';
-import type { Leaders } from './leaders.ts';
+import type { BaseNodeOptions } from './enter-cluster.ts';
+import type { LeaderCache } from './leaders.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
 /** How often a node that waits for the records checks whether it was closed. */
 const closeCheckMs = 1_000;
 
-interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
+interface OpenerDependencies extends Pick<BaseNodeOptions, 'name' | 'storage'> {
   readonly hosted: HostedPartitions;
-  readonly leaders: Leaders;
+  readonly leaders: LeaderCache;
   readonly calls: PeerCalls;
   readonly events: EventLog;
   readonly after: After;
@@ -40,11 +40,11 @@ interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
 
 /** Opens the replicas that the cluster has placed on this node, each once. */
 export class ReplicaOpener {
-  readonly #tools: OpenerTools;
+  readonly #tools: OpenerDependencies;
   /** Partition → the end of the last work that opens, closes or deletes its replica. */
   readonly #lastTasks = new Map<number, Promise<void>>();
 
-  constructor(tools: OpenerTools) {
+  constructor(tools: OpenerDependencies) {
     this.#tools = tools;
   }
 
@@ -112,7 +112,7 @@ export class ReplicaOpener {
       this.#tools;
     const store = this.#tools.store();
     if (store?.metadata.doubtful.includes(partition)) {
-      await replaceDoubtful(partition, {
+      await replaceDoubtfulReplica(partition, {
         ...this.#tools,
         store,
         read: () => this.#read(partition),

@@ -24,23 +24,23 @@ import { namesNode, type VersionedRecord } from '../../core/replica/partition-re
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import type { Admission, TrustedRecords } from '../recovery/admission.ts';
+import type { ClusterAdmission, TrustedRecords } from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import type { After, Clock } from '../time/clock.ts';
-import type { Leaders } from './leaders.ts';
+import type { LeaderCache } from './leaders.ts';
 import type { PeerCalls } from './peer-calls.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
-interface RetiringTools {
+interface RetirementDependencies {
   readonly name: string;
   /** How long a retired replica is kept. */
   readonly keepMs: number;
   readonly hosted: HostedPartitions;
   readonly store: MemberStore;
-  readonly admission: Pick<Admission, 'trustedRecords'>;
+  readonly admission: Pick<ClusterAdmission, 'trustedRecords'>;
   readonly membership: {
-    readonly leaders: Leaders;
+    readonly leaders: LeaderCache;
     readonly calls: PeerCalls;
     readonly replicas: ReplicaOpener;
     readonly nodes: StoredReplica['nodes'];
@@ -64,14 +64,14 @@ const confirmMs = 5_000;
 
 /** Closes the replicas that have moved away from this node, and later deletes them. */
 export class RetiredReplicas {
-  readonly #tools: RetiringTools;
+  readonly #tools: RetirementDependencies;
   /** Partition → the monotonic time since which its replica is closed. */
   readonly #since = new Map<number, number>();
   #checkAt = 0;
   #showAt = 0;
   #deleteAt = 0;
 
-  constructor(tools: RetiringTools) {
+  constructor(tools: RetirementDependencies) {
     this.#tools = tools;
   }
 

@@ -8,15 +8,15 @@ import {
 import { emptyMetadata } from '../../core/recovery/member-note.ts';
 import { aloneTimeline, recoveryEpochAbove } from '../../core/recovery/timeline.ts';
 import { replicasOf, StoreMetadata } from '../store/store-notes.ts';
-import type { NodeBasics } from './enter-cluster.ts';
+import type { BaseNodeOptions } from './enter-cluster.ts';
 
 /**
  * Prepares a store for a single node, and returns its identity after that. A store that may have
  * gone back in time begins a new timeline.
  */
-export async function prepareToRunAlone(
+export async function prepareStandaloneStore(
   identity: StorageIdentity,
-  basics: NodeBasics,
+  basics: BaseNodeOptions,
 ): Promise<StorageIdentity> {
   const { loss } = identity;
   refuseUnfinishedCopy(identity);
@@ -70,7 +70,7 @@ async function beginTimeline(
  */
 async function leaveCluster(
   identity: StorageIdentity,
-  { storage, acceptAlone }: NodeBasics,
+  { storage, acceptAlone }: BaseNodeOptions,
 ): Promise<boolean> {
   const stored = StoreMetadata.ofMember(storage);
   const metadata =

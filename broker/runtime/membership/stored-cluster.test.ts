@@ -2,20 +2,20 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { withRuntime } from '../test/with-runtime.ts';
-import { adoptedRecords, storedCluster } from './stored-cluster.ts';
+import { adoptedRecords, readStoredCluster } from './stored-cluster.ts';
 
 test('a store records which cluster it belongs to, with a checkpoint and without one; an empty one belongs to none', async () => {
   const storage = new MemoryStorageAdapter();
-  assert.is(await withStore(storage, storedCluster), undefined);
+  assert.is(await withStore(storage, readStoredCluster), undefined);
   await withRuntime(async () => {}, { storage });
-  assert.is((await withStore(storage, storedCluster))?.id, 'test');
+  assert.is((await withStore(storage, readStoredCluster))?.id, 'test');
   const young = new MemoryStorageAdapter();
   await withRuntime(
     async (rig) => {
       const end = rig.runtime.catalog.log.logEnd;
       const state = { partition: 0, floor: 0, end, currentEpoch: 1, epochs: [] };
       const identity = { storageId: 's', bootSequence: 1, boots: ['b'], partitions: [state] };
-      const found = await storedCluster(young, identity);
+      const found = await readStoredCluster(young, identity);
       assert.equal(
         [found?.id, found?.partitions, found?.leaseSecret],
         ['test', 3, new Uint8Array(16).fill(7)],

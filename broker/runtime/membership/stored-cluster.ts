@@ -11,7 +11,7 @@ import { storedLog } from '../store/stored-rows.ts';
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };
 
 /** Reads from a store's catalog which cluster it belongs to; undefined for an empty store. */
-export async function storedCluster(
+export async function readStoredCluster(
   storage: StorageAdapter,
   { partitions }: StorageIdentity,
 ): Promise<ClusterIdentity | undefined> {

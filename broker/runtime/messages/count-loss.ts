@@ -22,7 +22,7 @@ import { offsetsInState } from './browse-group.ts';
 /** The most messages of one state that are read for a count, and their most bytes. */
 const readMax = { rows: 2_000, bytes: 16 * 1024 * 1024 };
 
-export const exactly = (count: number): CountRange => ({ atLeast: count, atMost: count });
+export const exactRange = (count: number): CountRange => ({ atLeast: count, atMost: count });
 
 export const mergeRanges = (ranges: readonly CountRange[]): CountRange => ({
   atLeast: sumOf(ranges, ({ atLeast }) => atLeast),
@@ -35,15 +35,15 @@ const largestOf = (ranges: readonly CountRange[]): CountRange => ({
   atMost: Math.max(...ranges.map(({ atMost }) => atMost)),
 });
 
-export function topicLoss(
+export function countTopicDeletions(
   source: QuerySource,
   { topic, retention }: QueryOf<'topicLoss'>,
 ): QueryResults['topicLoss'] {
   const count = topicIn(source, topic).countBeyond(retention, source.now + soonMs);
-  return { messages: exactly(count), deadLetters: exactly(0) };
+  return { messages: exactRange(count), deadLetters: exactRange(0) };
 }
 
-export async function groupLoss(
+export async function countGroupDeletions(
   source: QuerySource,
   { group: id, options }: QueryOf<'groupLoss'>,
 ): Promise<QueryResults['groupLoss']> {
@@ -53,7 +53,7 @@ export async function groupLoss(
     options,
     group.isSubscription,
   );
-  const none = exactly(0);
+  const none = exactRange(0);
 
   const expired = expiry ? await countExpiring(source, group, options) : none;
   const dropped = size ? await countExcess(source, group, options) : none;
@@ -84,7 +84,7 @@ async function countExcess(
   { maxLength, maxBytes }: RetentionOptions,
 ): Promise<CountRange> {
   const tooMany = maxLength === 0 ? 0 : Math.max(0, group.live - maxLength);
-  const byLength = exactly(Math.min(tooMany, group.live - leasedIn(source, group)));
+  const byLength = exactRange(Math.min(tooMany, group.live - leasedIn(source, group)));
   let excessBytes = maxBytes === 0 ? 0 : group.liveBytes - maxBytes;
   if (excessBytes <= 0) {
     return byLength;

@@ -38,7 +38,7 @@ type Span = { lowest: number; highest: number };
  * Finds the entries that ended messages. There is no stored index, because it would slow down every
  * ack. A search remembers the span of each block of the log, so later searches skip most blocks.
  */
-export class EndSearch {
+export class MessageEndSearch {
   readonly #spans = new Map<number, Span>();
 
   /**

@@ -38,7 +38,7 @@ const progressOf = (queue: DeliveryGroup | undefined): string =>
  * The calls that wait at a partition's leader for messages to end. A commit wakes them, without
  * reading the log.
  */
-export class EndWaits {
+export class MessageEndWaiters {
   readonly #queues = new Map<number, WatchedQueue>();
   readonly #byWaiter = new Map<string, Wait>();
   #messages = 0;

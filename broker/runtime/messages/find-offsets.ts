@@ -31,7 +31,7 @@ export async function waitingInOrder(
   return offsets;
 }
 
-export type Range = Readonly<Record<'from' | 'below', number>>;
+export type SearchRange = Readonly<Record<'from' | 'below', number>>;
 
 /**
  * The offsets of the last `count` messages of a queue, subscription or topic in [from, below),
@@ -41,7 +41,7 @@ export type Range = Readonly<Record<'from' | 'below', number>>;
 export async function lastOffsets(
   source: QuerySource,
   id: number,
-  range: Range,
+  range: SearchRange,
   count: number,
 ): Promise<number[]> {
   const first = Math.max(
@@ -60,7 +60,7 @@ export async function lastOffsets(
 async function lastBetween(
   source: QuerySource,
   id: number,
-  { from, below }: Range,
+  { from, below }: SearchRange,
   count: number,
 ): Promise<number[]> {
   let last: number[] = [];

@@ -9,7 +9,7 @@ import { hashText } from '../../../proto/log/partition-hash.ts';
 import { historyStartOf } from '../../core/log/first-kept.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
-import type { Range } from './find-offsets.ts';
+import type { SearchRange } from './find-offsets.ts';
 import { type LastCandidates, lastCandidates } from './history-offsets.ts';
 
 /** The log entries in one block. */
@@ -93,7 +93,7 @@ export class HistoryIdSearch {
   }
 
   /** Searches a range block by block, from its end. */
-  async findIn(range: Range): Promise<Outcome> {
+  async findIn(range: SearchRange): Promise<Outcome> {
     const source = this.#source;
     const hash = hashText(this.#dedupId);
     for (let { below } = range; ; ) {
@@ -119,7 +119,7 @@ export class HistoryIdSearch {
   /**
    * Reads a block, or a part of one. Returns undefined if the search goes on in the block before.
    */
-  async #readBlock({ from, below }: Range): Promise<Outcome | undefined> {
+  async #readBlock({ from, below }: SearchRange): Promise<Outcome | undefined> {
     const hashes: number[] = [];
     const kept = { from: Math.max(from, historyStartOf(this.#source.log)), below };
     for await (const { offset, size, id } of idsBackwards(this.#source, this.#queue, kept)) {
@@ -146,7 +146,7 @@ export class HistoryIdSearch {
 const rowsAtOnce = 200;
 
 /** Yields the dedup ids of a queue's messages in a range, newest first. */
-async function* idsBackwards(source: QuerySource, queue: number, { from, below }: Range) {
+async function* idsBackwards(source: QuerySource, queue: number, { from, below }: SearchRange) {
   for (let until: number | undefined = below; until !== undefined; ) {
     const { offsets, next }: LastCandidates = await lastCandidates(
       source,

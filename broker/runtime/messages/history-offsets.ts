@@ -6,7 +6,7 @@ import type { ReadRow } from '../../core/dispatch/read-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/first-kept.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
-import { lastOffsets, type Range } from './find-offsets.ts';
+import { lastOffsets, type SearchRange } from './find-offsets.ts';
 
 /** The most log entries in one read, and in one call of `lastCandidates`. */
 const examinedMax = { read: 4_096, call: 16_384 };
@@ -85,7 +85,7 @@ export interface LastCandidates {
 export async function lastCandidates(
   source: QuerySource,
   id: number,
-  { from, below }: Range,
+  { from, below }: SearchRange,
   count: number,
 ): Promise<LastCandidates> {
   const indexedFrom = () => Math.max(from, groupIn(source, id).cursor);

@@ -6,14 +6,14 @@ import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import { historyStartOf } from '../../core/log/first-kept.ts';
 import type { EndReport, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
-import { EndSearch, endOfOutcome } from './end-search.ts';
-import { type AwaitedMessage, EndWaits, isLive } from './end-waits.ts';
+import { endOfOutcome, MessageEndSearch } from './end-search.ts';
+import { type AwaitedMessage, isLive, MessageEndWaiters } from './end-waits.ts';
 import { polledJobsOf } from './polled-jobs.ts';
 
 /** A leader's in-memory state for `ends` queries. The next leader rebuilds it from the log. */
 class LeaderMemory {
-  readonly search = new EndSearch();
-  readonly waits = new EndWaits();
+  readonly search = new MessageEndSearch();
+  readonly waits = new MessageEndWaiters();
   /**
    * Recently awaited messages, by offset. This saves reading them at each poll. It also keeps the
    * queue and sender of a message that is older than the history, because such a message is pruned
@@ -47,10 +47,11 @@ function memoryOf({ leader }: QuerySource): LeaderMemory {
   return memory;
 }
 
-export const endSearchOf = (source: QuerySource): EndSearch => memoryOf(source).search;
+export const endSearchOf = (source: QuerySource): MessageEndSearch => memoryOf(source).search;
 
 /** The calls that wait at this leader. Undefined if none ever did. */
-export const endWaitsOf = (leader: object): EndWaits | undefined => memories.get(leader)?.waits;
+export const endWaitersOf = (leader: object): MessageEndWaiters | undefined =>
+  memories.get(leader)?.waits;
 
 /** An offset without a message of a queue: it was pruned, or it holds another kind of entry. */
 type Missing = { readonly offset: number; readonly origin?: undefined; readonly isPruned: boolean };
@@ -146,7 +147,7 @@ function askedOf(offset: number, { message, timestamp }: IEntry): Asked {
 
 async function report(
   source: QuerySource,
-  search: EndSearch,
+  search: MessageEndSearch,
   asked: readonly Asked[],
 ): Promise<EndReport[]> {
   const reports: EndReport[] = [];
@@ -179,7 +180,7 @@ function progressOf(
 
 async function reportFromLog(
   source: QuerySource,
-  search: EndSearch,
+  search: MessageEndSearch,
   asked: readonly Asked[],
 ): Promise<EndReport[]> {
   const wanted = asked.map((one) => ({

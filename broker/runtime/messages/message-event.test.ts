@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type IEntry, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
-import { eventOf } from './message-event.ts';
+import { messageEventOf } from './message-event.ts';
 
 const message = { group: 1, offset: 5 };
-const typeOf = (entry: IEntry, before: Parameters<typeof eventOf>[3]) =>
-  eventOf(entry, 9, message, before)?.type;
+const typeOf = (entry: IEntry, before: Parameters<typeof messageEventOf>[3]) =>
+  messageEventOf(entry, 9, message, before)?.type;
 const event = (type: 'returned' | 'dead' | 'acked') => ({ at: 0, type });
 
 test('a settled interval ends waiting messages, but not returned ones inside it', () => {

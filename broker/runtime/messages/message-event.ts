@@ -31,7 +31,7 @@ interface MessageLocation {
  * Reports what a log entry did to one message of a group, such as an ack, if anything. `before` is
  * the message's previous event, or `unknown` if that was pruned.
  */
-export function eventOf(
+export function messageEventOf(
   entry: IEntry,
   entryOffset: number,
   message: Omit<MessageLocation, 'isInOrder'>,

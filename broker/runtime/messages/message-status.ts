@@ -23,7 +23,7 @@ import {
 import { offsetsFrom } from '../store/stored-offsets.ts';
 import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { endSearchOf } from './message-ends.ts';
-import { droppedReasons, eventOf } from './message-event.ts';
+import { droppedReasons, messageEventOf } from './message-event.ts';
 import { polledJobsOf } from './polled-jobs.ts';
 
 /**
@@ -382,7 +382,7 @@ function recordEntry(
     return;
   }
   const before = events.at(-1) ?? (isIncomplete ? 'unknown' : undefined);
-  const event = eventOf(entry, entryOffset, { group, offset }, before);
+  const event = messageEventOf(entry, entryOffset, { group, offset }, before);
   if (event === undefined) {
     return;
   }

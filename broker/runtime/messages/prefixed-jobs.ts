@@ -12,7 +12,7 @@ const readsMax = 20;
 /** The most candidates of one read, and the most jobs that are examined for it. */
 const stepMax = { rows: batchSize.rows, checks: 5_000 };
 
-export async function prefixedJobs(
+export async function findJobsByPrefix(
   source: QuerySource,
   query: PrefixedJobsQuery,
 ): Promise<PrefixedJobs> {

@@ -7,9 +7,9 @@ import {
 import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-watch.ts';
 import { StoreMonitor } from '../../core/node-health/store-watch.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import type { NodeBasics } from '../membership/enter-cluster.ts';
+import type { BaseNodeOptions } from '../membership/enter-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
-import type { SpaceWatch } from '../store/space-watch.ts';
+import type { DiskSpaceMonitor } from '../store/space-watch.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { restMs } from '../time/ticker.ts';
 import { runnableMs } from './runnable-time.ts';
@@ -20,9 +20,9 @@ import { runnableMs } from './runnable-time.ts';
  */
 const checkIntervalMs = 100;
 
-interface HealthTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
+interface HealthDependencies extends Pick<BaseNodeOptions, 'name' | 'clock' | 'cluster'> {
   readonly syncs: Pick<SyncTimer, 'typical' | 'restedMs' | 'lastStall'>;
-  readonly spaceWatch: Pick<SpaceWatch, 'waitedMs'>;
+  readonly diskSpaceMonitor: Pick<DiskSpaceMonitor, 'waitedMs'>;
 }
 
 interface WatchedNode {
@@ -38,7 +38,7 @@ export class NodeHealth {
   /** The problems of the whole cluster at the last check. */
   sicknesses: readonly HealthProblem[] = [];
   readonly #node: WatchedNode;
-  readonly #tools: HealthTools;
+  readonly #tools: HealthDependencies;
   readonly #checkIntervalMs: number;
   readonly #outages: OutageDetector;
   readonly #store = new StoreMonitor();
@@ -48,7 +48,7 @@ export class NodeHealth {
   #own: readonly NodeProblem[] = [];
   #byNode: ReadonlyMap<string, readonly NodeProblem[]> = new Map();
 
-  constructor(node: WatchedNode, tools: HealthTools) {
+  constructor(node: WatchedNode, tools: HealthDependencies) {
     this.#node = node;
     this.#tools = tools;
     this.#checkIntervalMs = tools.cluster === undefined ? restMs : checkIntervalMs;
@@ -147,7 +147,7 @@ export class NodeHealth {
 
   #findOwnProblems(now: number): NodeProblem[] {
     const { typical, restedMs, lastStall } = this.#tools.syncs;
-    const waitedMs = this.#tools.spaceWatch.waitedMs(now);
+    const waitedMs = this.#tools.diskSpaceMonitor.waitedMs(now);
     const compared = this.#node.membership.speed.own;
     const state = { waitedMs, typical, restedMs, lastStall, compared };
     const ofStore = this.#store.check(state, this.#outages.runningMs(now), now);

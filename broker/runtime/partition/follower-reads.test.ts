@@ -2,11 +2,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { settled } from '../test/runner-rig.ts';
 import { TestClock } from '../test/with-runtime.ts';
-import { FollowerReads } from './follower-reads.ts';
+import { FollowerReadThrottle } from './follower-reads.ts';
 
 test('reads for followers run one at a time, urgent ones first, and take half of the time', async () => {
   const clock = new TestClock();
-  const reads = new FollowerReads(clock);
+  const reads = new FollowerReadThrottle(clock);
   const begun: number[] = [];
   const open: (() => void)[] = [];
   for (const lag of [900, 500, 20]) {
@@ -29,7 +29,7 @@ test('reads for followers run one at a time, urgent ones first, and take half of
 });
 
 test('a failed read rejects for its caller, and the next one begins', async () => {
-  const reads = new FollowerReads(new TestClock());
+  const reads = new FollowerReadThrottle(new TestClock());
   const failed = reads
     .run(false, () => Promise.reject(new Error('broken')))
     .catch(({ message }) => message);

@@ -12,7 +12,7 @@ const delayMsMax = 1_000;
  * long as the read. Refilling an empty node thus leaves half of the store's time to clients,
  * however slow the machine is.
  */
-export class FollowerReads {
+export class FollowerReadThrottle {
   readonly #clock: Clock;
   readonly #waiting: WaitingRead[] = [];
   #isBusy = false;

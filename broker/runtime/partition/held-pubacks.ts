@@ -11,7 +11,7 @@ const heldBytesMax = 16 * 1024;
  * for. They go to the disk and to the followers in one batch with the partition's next entries, so
  * no replica syncs for them alone. Any other transaction of this node also takes them along.
  */
-export class HeldPubacks {
+export class DeferredPubacks {
   readonly #journal: Journal;
   readonly #clock: Clock;
   readonly #after: After;

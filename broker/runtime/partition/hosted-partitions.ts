@@ -30,18 +30,21 @@ import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
 import type { SnapshotChunk } from '../store/snapshot.ts';
-import type { SpaceWatch } from '../store/space-watch.ts';
-import { type InstalledLog, takeSnapshot } from '../store/take-snapshot.ts';
+import type { DiskSpaceMonitor } from '../store/space-watch.ts';
+import { type InstalledLog, receiveSnapshot } from '../store/take-snapshot.ts';
 import { afterOn } from '../time/clock.ts';
-import { FollowerReads } from './follower-reads.ts';
+import { FollowerReadThrottle } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
-import type { RunnerTools } from './runner-types.ts';
+import type { RunnerDependencies } from './runner-types.ts';
 import { sendSnapshot } from './send-snapshot.ts';
 
 interface HostOptions
-  extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install'> {
+  extends Omit<
+    RunnerDependencies,
+    'cache' | 'readAhead' | 'followerReadThrottle' | 'send' | 'install'
+  > {
   readonly maintenance: Maintenance;
-  readonly space: SpaceWatch;
+  readonly space: DiskSpaceMonitor;
   readonly network: PeerNetwork | undefined;
   readonly rowCacheBytes: number | undefined;
 }
@@ -69,9 +72,9 @@ export class HostedPartitions {
   /** The number of snapshots fetched since the start. */
   fetched = 0;
   readonly #runners = new Map<number, CatalogRunner | QueueRunner>();
-  readonly #tools: RunnerTools;
+  readonly #tools: RunnerDependencies;
   readonly #maintenance: Maintenance;
-  readonly #space: SpaceWatch;
+  readonly #space: DiskSpaceMonitor;
   readonly #network: PeerNetwork | undefined;
   #shrinkScope: ShrinkScope = 'all';
   #settings: ReplicaInput;
@@ -88,7 +91,7 @@ export class HostedPartitions {
       ...tools,
       cache: new RowCache(rowCacheBytes),
       readAhead: new ReadAhead(tools.storage, tools.clock, readAheadBytesMax),
-      followerReads: new FollowerReads(tools.clock),
+      followerReadThrottle: new FollowerReadThrottle(tools.clock),
       send: (to, partition, message) => network?.send(to, partition, message),
       install: (from, partition) => this.#install(network!, from, partition),
       onLoaded: (partition, checkpointOffset) => {
@@ -255,7 +258,7 @@ export class HostedPartitions {
 
       const chunks = network.snapshot(from, partition);
       const stored = await this.#space.reservingFreedSpace(() =>
-        takeSnapshot(storage, partition, chunks, this.#space, afterOn(clock)),
+        receiveSnapshot(storage, partition, chunks, this.#space, afterOn(clock)),
       );
       if (stored !== undefined && stored.end > 0) {
         this.fetched += 1;

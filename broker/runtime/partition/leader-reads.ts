@@ -8,9 +8,9 @@ import { TimeSliceQueue, TimeSlicer } from '../queries/paced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import { storedOffsets } from '../store/stored-offsets.ts';
-import { skipOlder } from '../topics/skip-older.ts';
+import { findStartOffset } from '../topics/skip-older.ts';
 
-export interface ReadTools {
+export interface ReadDependencies {
   readonly storage: StorageAdapter;
   readonly cache: RowCache;
   readonly readAhead: ReadAhead;
@@ -66,7 +66,7 @@ function cachedRows(
  * `onRead`.
  */
 export async function readStored(
-  { storage, cache, readAhead }: ReadTools,
+  { storage, cache, readAhead }: ReadDependencies,
   partition: number,
   effect: ReadEffect,
   onRead: (input: PartitionInput) => void,
@@ -117,5 +117,5 @@ function startOf(
   { topics, time, below, state }: SkippableMessages,
 ): Promise<number> {
   const source = { partition, storage, log: { state }, timeSlicer: new TimeSlicer() };
-  return skipOlder(source, topics, time, { from, below });
+  return findStartOffset(source, topics, time, { from, below });
 }

@@ -14,13 +14,13 @@ import {
 } from '../../core/log/row-batch.ts';
 import type { Journal, JournalOwner } from '../store/journal.ts';
 import type { RowCache } from '../store/row-cache.ts';
-import type { FollowerReads } from './follower-reads.ts';
+import type { FollowerReadThrottle } from './follower-reads.ts';
 
-export interface StoreTools {
+export interface LogStoreDependencies {
   readonly storage: StorageAdapter;
   readonly journal: Journal;
   readonly cache: RowCache;
-  readonly followerReads: FollowerReads;
+  readonly followerReadThrottle: FollowerReadThrottle;
 }
 
 const replayReadLimit = { rows: 2_000, bytes: 4 * 1024 * 1024 };
@@ -31,7 +31,7 @@ const recentBytesMax = 256 * 1024;
 export class LogStore {
   readonly #partition: number;
   readonly #owner: JournalOwner;
-  readonly #tools: StoreTools;
+  readonly #tools: LogStoreDependencies;
   /**
    * The newest batches, for followers that are slightly behind. Includes every batch that is not on
    * disk yet.
@@ -47,7 +47,7 @@ export class LogStore {
    * Sets up the disk I/O of a partition's log. `owner` is the partition. It is notified of the
    * outcome of each write, and must pass that on to this object.
    */
-  constructor(owner: JournalOwner, tools: StoreTools) {
+  constructor(owner: JournalOwner, tools: LogStoreDependencies) {
     this.#partition = owner.partition;
     this.#owner = owner;
     this.#tools = tools;
@@ -174,9 +174,9 @@ export class LogStore {
       return;
     }
 
-    const { followerReads, storage } = this.#tools;
+    const { followerReadThrottle, storage } = this.#tools;
     const isUrgent = until - from <= followerReadLimit.rows;
-    const rows = await followerReads.run(isUrgent, () =>
+    const rows = await followerReadThrottle.run(isUrgent, () =>
       storage.read(this.#partition, from, until, followerReadLimit),
     );
     onRead(toBatches(rows, from));

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
-import { OpenRequests } from './open-requests.ts';
+import { PendingRequests } from './open-requests.ts';
 
 const said = (count: number): ReplyValue => ({ type: 'done', count });
 const committed = said(1);
@@ -18,7 +18,7 @@ function decide(
   starts: Record<number, number>,
   now = 0,
 ): ReplyValue | undefined {
-  const requests = new OpenRequests();
+  const requests = new PendingRequests();
   let response: ReplyValue | undefined;
   const id = requests.add({ type: 'publish' }, 0, 10, (value) => {
     response = value;

@@ -4,7 +4,7 @@ import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';
 import { undecidedMs } from '../../core/replica/replica-settings.ts';
 
-interface OpenRequest {
+interface PendingRequest {
   readonly resolve: (value: ReplyValue) => void;
   /** When the request arrived, in monotonic ms. */
   readonly at: number;
@@ -22,8 +22,8 @@ type CommittedLog = Pick<PartitionLog, 'epochs' | 'highWatermark'>;
  * appending its entries. The node then learns as a follower whether they were committed
  * (docs/internals/replication.md, rule 16).
  */
-export class OpenRequests {
-  readonly #requests = new BusyMap<number, OpenRequest>();
+export class PendingRequests {
+  readonly #requests = new BusyMap<number, PendingRequest>();
   readonly #undecided = new Set<Undecided & { readonly until: number }>();
   #nextId = 1;
 

@@ -28,12 +28,17 @@ import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/r
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { outageText } from '../store/space-watch.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
-import { GatheredSends } from './gathered-sends.ts';
-import { HeldPubacks } from './held-pubacks.ts';
+import { SendBatcher } from './gathered-sends.ts';
+import { DeferredPubacks } from './held-pubacks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
-import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
-import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from './runner-types.ts';
+import { grantsLease, PendingRequests, withoutLeases } from './open-requests.ts';
+import type {
+  CommonInput,
+  LeaderMachine,
+  PartitionFactory,
+  RunnerDependencies,
+} from './runner-types.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;
 export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, PartitionLeader>;
@@ -41,7 +46,7 @@ export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, Pa
  * The state machine inputs in `I` that expect a reply, without the request id that is assigned
  * later.
  */
-export type Requests<I> = I extends { readonly id: number } ? Omit<I, 'id'> : never;
+export type RequestInputs<I> = I extends { readonly id: number } ? Omit<I, 'id'> : never;
 
 /**
  * Drives one partition on this node. It feeds two pure state machines and performs their I/O. One
@@ -64,11 +69,11 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
   delivered = 0;
   readonly redelivered = new RateMeter();
   readonly #factory: PartitionFactory<F, I, M>;
-  readonly #tools: RunnerTools;
+  readonly #tools: RunnerDependencies;
   readonly #store: LogStore;
-  readonly #heldPubacks: HeldPubacks;
-  readonly #requests = new OpenRequests();
-  readonly #gathered = new GatheredSends((input) => this.notify(input as I));
+  readonly #deferredPubacks: DeferredPubacks;
+  readonly #requests = new PendingRequests();
+  readonly #gathered = new SendBatcher((input) => this.notify(input as I));
   readonly #confirms = new BusyMap<number, (isLeader: boolean) => void>();
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
@@ -90,13 +95,13 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
   /** The clock's `doubtMs` that the leader last saw. */
   #clockDoubtMs = 0;
 
-  constructor(partition: number, factory: PartitionFactory<F, I, M>, tools: RunnerTools) {
+  constructor(partition: number, factory: PartitionFactory<F, I, M>, tools: RunnerDependencies) {
     this.partition = partition;
     this.log = factory.newLog(emptyLog);
     this.#factory = factory;
     this.#tools = tools;
     this.#store = new LogStore(this, tools);
-    this.#heldPubacks = new HeldPubacks(tools, (batch) => this.#append(batch));
+    this.#deferredPubacks = new DeferredPubacks(tools, (batch) => this.#append(batch));
   }
 
   get isClosed(): boolean {
@@ -170,7 +175,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
    * Passes a request to the leader's state machine. `begun` gets its id at once, so that the caller
    * can cancel it.
    */
-  request(input: Requests<I>, begun?: (id: number) => void): Promise<ReplyValue> {
+  request(input: RequestInputs<I>, begun?: (id: number) => void): Promise<ReplyValue> {
     if (this.#refusal !== undefined || !this.isServing) {
       const refused = this.#refusal ?? 'partition_unavailable';
       return Promise.resolve({ type: 'refused', refused });
@@ -190,7 +195,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     return Promise.resolve({ type: 'refused', refused: 'partition_unavailable', detail });
   }
 
-  #pass(input: Requests<I>, begun?: (id: number) => void): Promise<ReplyValue> {
+  #pass(input: RequestInputs<I>, begun?: (id: number) => void): Promise<ReplyValue> {
     return new Promise((resolve) => {
       const id = this.#requests.add(input, this.#tools.clock.steady(), this.log.writeEnd, resolve);
       begun?.(id);
@@ -202,7 +207,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
 
       this.#gathered.passOn();
       this.notify({ ...input, id } as I);
-      this.#heldPubacks.releaseFor(input);
+      this.#deferredPubacks.releaseFor(input);
     });
   }
 
@@ -374,7 +379,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     this.#refusal = laterCode;
     this.#isClosed = true;
     this.#gathered.forget();
-    this.#heldPubacks.forget();
+    this.#deferredPubacks.forget();
     this.#requests.refuseAll(code);
     this.#refuseConfirms();
   }
@@ -450,7 +455,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     for (const effect of effects) {
       switch (effect.type) {
         case 'append':
-          this.#heldPubacks.append(effect.batch, effect.waitMs);
+          this.#deferredPubacks.append(effect.batch, effect.waitMs);
           break;
         case 'reply':
           this.#reply(effect.id, effect.value);
@@ -683,7 +688,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
     if (machine !== undefined) {
       this.machine = undefined;
       this.#gathered.forget();
-      this.#heldPubacks.forget();
+      this.#deferredPubacks.forget();
       const effects = machine.stepDown();
       this.#perform(effects);
 
@@ -705,7 +710,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
    */
   #drop(from: number): void {
     if (this.isServing) {
-      this.#heldPubacks.forget();
+      this.#deferredPubacks.forget();
       this.#store.evictFrom(from);
       this.notify({ type: 'notStored', from, code: 'storage_full' });
       return;

@@ -5,7 +5,7 @@ import type {
   ReplyValue,
 } from '../../core/partition/partition-input.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
-import type { QueueRunner, Requests } from './partition-runner.ts';
+import type { QueueRunner, RequestInputs } from './partition-runner.ts';
 
 /**
  * A large publish batch is split into pieces of at most this many payload bytes, unless one message
@@ -13,7 +13,7 @@ import type { QueueRunner, Requests } from './partition-runner.ts';
  */
 const partBytesMax = 1024 * 1024;
 
-type Publish = Requests<InputOf<'publish'>>;
+type Publish = RequestInputs<InputOf<'publish'>>;
 
 /**
  * Publishes a large batch part by part, so that the writes of other clients get in between. The

@@ -9,9 +9,9 @@ import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { InstalledLog } from '../store/take-snapshot.ts';
 import type { Clock } from '../time/clock.ts';
-import type { BacklogNotices } from '../waiting/backlog-notices.ts';
-import type { ReadTools } from './leader-reads.ts';
-import type { StoreTools } from './log-store.ts';
+import type { BacklogNotifier } from '../waiting/backlog-notices.ts';
+import type { ReadDependencies } from './leader-reads.ts';
+import type { LogStoreDependencies } from './log-store.ts';
 
 /**
  * The inputs that a leader's state machine accepts in the catalog and in data partitions, such as
@@ -59,9 +59,9 @@ export interface PartitionFactory<F extends StateMachine, I, M> {
 }
 
 /** The node's services, such as store, clock and network, shared by all its partition replicas. */
-export interface RunnerTools extends StoreTools, ReadTools {
+export interface RunnerDependencies extends LogStoreDependencies, ReadDependencies {
   readonly clock: Clock;
-  readonly notices?: BacklogNotices;
+  readonly notices?: BacklogNotifier;
   readonly feeds: FeedHub;
   readonly replicaSettings: ReplicaSettings;
   coordinator(): Pick<Coordinator, 'propose' | 'read' | 'checkVersion'>;

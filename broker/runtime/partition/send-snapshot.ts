@@ -5,7 +5,7 @@ import type { CheckpointPin, Maintenance } from '../store/maintenance.ts';
 import { emptyChunk, exportSnapshot, type SnapshotChunk } from '../store/snapshot.ts';
 import { afterOn, type Clock } from '../time/clock.ts';
 import type { CatalogRunner, QueueRunner } from './partition-runner.ts';
-import type { RunnerTools } from './runner-types.ts';
+import type { RunnerDependencies } from './runner-types.ts';
 
 /** The interval of empty chunks. The receiver needs them while finished messages are skipped. */
 const keepAliveMs = 1_000;
@@ -19,7 +19,7 @@ export async function* sendSnapshot(
   runner: CatalogRunner | QueueRunner,
   follower: string | undefined,
   maintenance: Maintenance,
-  { storage, followerReads, clock, replicaSettings }: RunnerTools,
+  { storage, followerReadThrottle, clock, replicaSettings }: RunnerDependencies,
 ): AsyncGenerator<SnapshotChunk> {
   const { partition, log } = runner;
   let progress: SnapshotProgress = {
@@ -51,7 +51,7 @@ export async function* sendSnapshot(
     pin = await maintenance.pin(runner, follower !== undefined);
     report({ end: pin.offset });
 
-    const chunks = followerReads.each(exportSnapshot(storage, partition, log, onRead));
+    const chunks = followerReadThrottle.each(exportSnapshot(storage, partition, log, onRead));
     for await (const chunk of withFewEmptyChunks(chunks, clock)) {
       // Without the pin, rows may be missing. The manifest would not show that.
       if (!pin.isHeld()) {

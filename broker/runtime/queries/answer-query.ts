@@ -13,14 +13,14 @@ import {
 } from '../lists/partition-counts.ts';
 import { handleRankingQuery, measureQueue } from '../lists/rank-queues.ts';
 import { browseGroup } from '../messages/browse-group.ts';
-import { groupLoss, topicLoss } from '../messages/count-loss.ts';
+import { countGroupDeletions, countTopicDeletions } from '../messages/count-loss.ts';
 import { findJob } from '../messages/find-job.ts';
 import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
 import { readLatest } from '../messages/latest-messages.ts';
 import { messageEnds } from '../messages/message-ends.ts';
 import { locateMessage, messageStatus } from '../messages/message-status.ts';
 import { endOfOlderJobs } from '../messages/older-jobs.ts';
-import { prefixedJobs } from '../messages/prefixed-jobs.ts';
+import { findJobsByPrefix } from '../messages/prefixed-jobs.ts';
 import { matchesAmong, matchesPage } from '../messages/search-matches.ts';
 import { readUnfinished } from '../messages/unfinished-messages.ts';
 import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
@@ -58,8 +58,8 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   postponement: postponementOf,
   finished: finishedMessages,
   historyStart,
-  groupLoss,
-  topicLoss,
+  groupLoss: countGroupDeletions,
+  topicLoss: countTopicDeletions,
   failureSample: sampleFailures,
   waitSample: sampleWaits,
   suspects: suspectGroups,
@@ -70,7 +70,7 @@ const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T
   unfinished: readUnfinished,
   endOfOlderJobs,
   job: findJob,
-  prefixedJobs,
+  prefixedJobs: findJobsByPrefix,
   topicPage: readTopicPage,
   newest: readNewest,
   latest: readLatest,

@@ -28,7 +28,7 @@ import type { Steps } from '../../../proto/steps.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import { WorkMeter } from './work-meter.ts';
+import { CpuMeter } from './work-meter.ts';
 
 /**
  * The time that time-sliced work may take in one tick of the event loop. The simulator lifts it,
@@ -72,12 +72,12 @@ const lineOfReads = new TimeSliceQueue();
 /** Splits long work into short time slices, and stops it when `signal` aborts. */
 export class TimeSlicer {
   readonly #signal: AbortSignal | undefined;
-  readonly #meter: WorkMeter | undefined;
+  readonly #meter: CpuMeter | undefined;
   readonly #line: TimeSliceQueue;
 
   constructor(signal?: AbortSignal, line = lineOfReads) {
     this.#signal = signal;
-    this.#meter = WorkMeter.of(signal);
+    this.#meter = CpuMeter.of(signal);
     this.#line = line;
   }
 

@@ -617,7 +617,7 @@ export interface PageOf<Row> {
 }
 
 /** The messages and dead letters that a change of options deletes. */
-export type Loss = Readonly<Record<'messages' | 'deadLetters', CountRange>>;
+export type DeletionCounts = Readonly<Record<'messages' | 'deadLetters', CountRange>>;
 
 export interface QueryResults extends AddressQueryResults {
   /** The statistics of the requested groups that exist in this partition. */
@@ -674,8 +674,8 @@ export interface QueryResults extends AddressQueryResults {
     readonly id: number;
     readonly incidents: readonly StoredIncident[];
   }[];
-  readonly groupLoss: Loss;
-  readonly topicLoss: Loss;
+  readonly groupLoss: DeletionCounts;
+  readonly topicLoss: DeletionCounts;
   readonly failureSample: FailureSample;
   readonly waitSample: WaitSample;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };

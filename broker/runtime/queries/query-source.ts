@@ -221,12 +221,15 @@ export async function buildPage<Row>(
 ): Promise<PageOf<Row>> {
   const page: PartialPage<Row> = { rows: [], looks: 0, bytes: 0 };
   let next: number | undefined = start;
-  while (next !== undefined && !isFull(page, until)) {
+  while (next !== undefined && !isPageFull(page, until)) {
     next = await addSlice(next, page);
   }
   return { ...page, next };
 }
 
-export function isFull<Row>({ rows, looks, bytes }: PartialPage<Row>, until: PageLimits): boolean {
+export function isPageFull<Row>(
+  { rows, looks, bytes }: PartialPage<Row>,
+  until: PageLimits,
+): boolean {
   return rows.length >= until.rows || looks >= until.looks || bytes >= until.bytes;
 }

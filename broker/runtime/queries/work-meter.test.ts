@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { TimeSlicer } from './paced-reader.ts';
-import { WorkMeter } from './work-meter.ts';
+import { CpuMeter } from './work-meter.ts';
 
 const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -9,7 +9,7 @@ const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 async function measure(otherMs: number): Promise<number> {
   let cpuMs = 0;
   const { signal } = new AbortController();
-  const meter = new WorkMeter(signal, () => cpuMs);
+  const meter = new CpuMeter(signal, () => cpuMs);
   await nextTick();
 
   for (let step = 0; step < 3; step++) {

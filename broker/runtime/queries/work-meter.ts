@@ -10,8 +10,8 @@ export function processCpuMs(): number {
  * Estimates the CPU time of one task, although other work runs during its waits. Each time-sliced
  * step opens a stretch, which ends when the thread has no promise left to continue.
  */
-export class WorkMeter {
-  static readonly #bySignal = new WeakMap<AbortSignal, WorkMeter>();
+export class CpuMeter {
+  static readonly #bySignal = new WeakMap<AbortSignal, CpuMeter>();
   readonly #cpuMs: () => number;
   readonly #beganAt: number;
   #stretchBeganAt: number | undefined;
@@ -21,11 +21,11 @@ export class WorkMeter {
   constructor(signal: AbortSignal, cpuMs: () => number) {
     this.#cpuMs = cpuMs;
     this.#beganAt = cpuMs();
-    WorkMeter.#bySignal.set(signal, this);
+    CpuMeter.#bySignal.set(signal, this);
   }
 
-  static of(signal: AbortSignal | undefined): WorkMeter | undefined {
-    return signal && WorkMeter.#bySignal.get(signal);
+  static of(signal: AbortSignal | undefined): CpuMeter | undefined {
+    return signal && CpuMeter.#bySignal.get(signal);
   }
 
   /** The estimate. It is never above the time that the whole process has used meanwhile. */

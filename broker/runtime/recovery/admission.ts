@@ -34,7 +34,7 @@ import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, sleep, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportReplica } from './report-store.ts';
-import { catalogText, fullText, notKeptText, restoredText, waitText } from './wait-text.ts';
+import { catalogText, fullText, notKeptText, restoredText, waitReasonText } from './wait-text.ts';
 
 /** Interval at which a waiting node polls the coordinator. */
 const pollMs = 500;
@@ -79,7 +79,7 @@ export interface TrustedRecords {
   areValid(): boolean;
 }
 
-export interface AdmissionTools extends AdmissionSettings {
+export interface AdmissionDependencies extends AdmissionSettings {
   readonly name: string;
   readonly identity: StorageIdentity;
   readonly store: MemberStore;
@@ -100,12 +100,12 @@ export interface AdmissionTools extends AdmissionSettings {
  * (docs/internals/replication.md, rules 31 to 39). It keeps the store's metadata current, and
  * responds to `cluster recover`.
  */
-export class Admission {
+export class ClusterAdmission {
   /** The reason why the node waits, for the operator. Undefined once it is admitted. */
   waiting: string | undefined;
   /** Whether the store has a stamp from after this process registered. */
   isStamped = false;
-  readonly #tools: AdmissionTools;
+  readonly #tools: AdmissionDependencies;
   readonly #store: MemberStore;
   readonly #checking = new CoalescedTask(() => this.#checkWhileRunning());
   readonly #stamping = new CoalescedTask(() => this.#stamp());
@@ -123,7 +123,7 @@ export class Admission {
   /** A counter that rises with each sign of a recovery. */
   #recoverySigns = 0;
 
-  constructor(tools: AdmissionTools) {
+  constructor(tools: AdmissionDependencies) {
     this.#tools = tools;
     this.#store = tools.store;
   }
@@ -152,7 +152,7 @@ export class Admission {
         this.#stage = 'admitted';
         this.waiting = undefined;
         await this.#refuseTwin(view);
-        await this.#mark(view);
+        await this.#markAsMember(view);
         if (this.#awaitsCatalog(view)) {
           this.#tools.onWaiting?.(catalogText);
         }
@@ -189,7 +189,7 @@ export class Admission {
     if (judgeStore(this.#judged(), view) !== 'join') {
       throw new RecordsDistrusted();
     }
-    await this.#mark(view);
+    await this.#markAsMember(view);
     this.#stage = 'joined';
     this.#checking.run().catch(this.#failed);
     return this.#stamping.run();
@@ -397,7 +397,7 @@ export class Admission {
    * Records in the store that it is a member of the cluster in `view`. On a full disk, the next
    * stamp tries again.
    */
-  async #mark(
+  async #markAsMember(
     { cluster, history, records, stamps, stores }: CoordinatorView,
     doubtful?: number[],
   ): Promise<void> {
@@ -463,7 +463,7 @@ export class Admission {
           reason: 'a recovery chose another replica',
         }),
     );
-    await this.#mark(view, doubtful);
+    await this.#markAsMember(view, doubtful);
     this.#report = undefined;
     events.record('cluster_recovered', { stores: history.stores.length }, history.id);
   }
@@ -503,7 +503,7 @@ export class Admission {
     const ofRestored = isRestored({ storageId, note: metadata, copies })
       ? restoredText(reason, coordinatorUrl, metadata.place)
       : undefined;
-    const sentence = ofRestored ?? waitText(reason, coordinatorUrl, metadata.place);
+    const sentence = ofRestored ?? waitReasonText(reason, coordinatorUrl, metadata.place);
     await this.#announce(view, reason, () => isStillFull || this.#say(sentence));
   }
 

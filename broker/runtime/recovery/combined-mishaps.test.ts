@@ -18,7 +18,7 @@ import {
 } from '../../core/recovery/test/reports.ts';
 import { refuseUnfinishedCopy } from '../membership/start-alone.ts';
 import { StoreMetadata } from '../store/store-notes.ts';
-import { Admission, type AdmissionTools } from './admission.ts';
+import { type AdmissionDependencies, ClusterAdmission } from './admission.ts';
 import { MemberStore } from './member-store.ts';
 
 const nodes = ['a', 'b', 'c'];
@@ -99,7 +99,7 @@ test('a node on a full disk keeps waiting when a recovery asks for its report', 
     events: { record() {} },
     after: () => waits.resolve('waits'),
   };
-  const entered = new Admission(tools as unknown as AdmissionTools).enter();
+  const entered = new ClusterAdmission(tools as unknown as AdmissionDependencies).enter();
   assert.is(await Promise.race([entered.catch((error) => error.code), waits.promise]), 'waits');
 });
 

@@ -13,7 +13,7 @@ import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { StoredLogEnd } from '../../core/recovery/judge-store.ts';
 import { emptyMetadata, type MemberMetadata } from '../../core/recovery/member-note.ts';
 import type { CatalogExtension, RecoveredStore } from '../../core/recovery/timeline.ts';
-import { storedCluster } from '../membership/stored-cluster.ts';
+import { readStoredCluster } from '../membership/stored-cluster.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type CommitMetadata, replicasOf, StoreMetadata } from '../store/store-notes.ts';
 import { type After, sleep } from '../time/clock.ts';
@@ -205,7 +205,7 @@ export class MemberStore {
     const metadata = await this.#storedMetadata.read(identity);
     this.commits = (await this.#commits.read(identity)) ?? {};
     this.cluster =
-      metadata?.cluster ?? (await storedCluster(this.storage, identity).catch(ignoreDamage));
+      metadata?.cluster ?? (await readStoredCluster(this.storage, identity).catch(ignoreDamage));
     // An older release leaves no metadata. But only a member of a large cluster lacks partitions.
     const isPartial =
       this.replicas.length > 0 && this.replicas.length <= (this.cluster?.partitions ?? Infinity);

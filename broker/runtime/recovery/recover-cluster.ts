@@ -84,7 +84,10 @@ export async function prepareRecovery(options: RecoveryOptions): Promise<Recover
  * Writes a plan to the coordinator. The nodes then go on by themselves. Rejects with
  * `RecoveryRefusal`.
  */
-export async function carryOut({ change }: RecoveryPlan, calls: RecoveryCalls): Promise<void> {
+export async function applyRecoveryPlan(
+  { change }: RecoveryPlan,
+  calls: RecoveryCalls,
+): Promise<void> {
   const outcome = await new Promise((resolve) => calls.recover(change, resolve));
   if (outcome === 'done') {
     return;

@@ -6,9 +6,9 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import { recordOn } from '../../core/recovery/test/reports.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { MemberStore } from './member-store.ts';
-import { replaceDoubtful } from './replace-doubtful.ts';
+import { replaceDoubtfulReplica } from './replace-doubtful.ts';
 
-type Tools = Parameters<typeof replaceDoubtful>[1];
+type Tools = Parameters<typeof replaceDoubtfulReplica>[1];
 
 const ledByB = () => recordOn(['b'], { leaderEpoch: 2 });
 const unchanged = { isStored: true, doubtful: [1] };
@@ -28,7 +28,7 @@ async function afterOneCheck(
   await storage.append([{ partition: 1, baseOffset: 0, leaderEpoch: 1, ...rows }]);
   await store.save({ doubtful: [1] });
   let checks = 0;
-  await replaceDoubtful(1, {
+  await replaceDoubtfulReplica(1, {
     name: 'a',
     store,
     events: { record() {} },

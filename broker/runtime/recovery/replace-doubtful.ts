@@ -5,7 +5,7 @@ import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, sleep } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 
-interface DoubtTools {
+interface ReplaceDependencies {
   readonly name: string;
   readonly store: MemberStore;
   readonly calls: Pick<PeerCalls, 'describe'>;
@@ -23,7 +23,10 @@ const askAgainMs = 250;
  * deleted once an in-sync replica on another node leads the partition. It is kept as it is if a
  * recovery has chosen it.
  */
-export async function replaceDoubtful(partition: number, tools: DoubtTools): Promise<void> {
+export async function replaceDoubtfulReplica(
+  partition: number,
+  tools: ReplaceDependencies,
+): Promise<void> {
   const { name, store, events, after, read, isClosed } = tools;
   const { floor = 0, end = 0 } = (await store.storage.readState(partition)) ?? {};
   while (end > 0) {
@@ -54,7 +57,7 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
 async function isLedElsewhere(
   partition: number,
   { record }: VersionedRecord,
-  { name, calls }: DoubtTools,
+  { name, calls }: ReplaceDependencies,
 ) {
   if (record.leader === undefined || record.leader === name) {
     return false;

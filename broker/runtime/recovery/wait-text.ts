@@ -43,7 +43,7 @@ export function restoredText(
  * The one line that tells the operator why a node waits at the coordinator `coordinatorUrl`, and
  * what to do.
  */
-export function waitText(
+export function waitReasonText(
   reason: WaitReason,
   coordinatorUrl: string,
   joinedAt: string | undefined,

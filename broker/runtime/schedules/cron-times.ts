@@ -51,7 +51,7 @@ const fieldNames: Readonly<Record<string, string>> = {
  * Lists three times of a schedule, from `nextAt` on. Fewer if there are no more, or this node lacks
  * the zone.
  */
-export function threeTimes({ cron, timezone, everyMs, nextAt }: ScheduleRecord): number[] {
+export function nextThreeTimes({ cron, timezone, everyMs, nextAt }: ScheduleRecord): number[] {
   const after = (time: number) =>
     everyMs > 0 ? time + everyMs : time && nextCronTime(cron, timezone, time);
   const second = everyMs > 0 || resolveZone(timezone) ? after(nextAt) : 0;

@@ -22,7 +22,7 @@ const reportsMax = 10;
 interface SchedulingNode {
   readonly catalog: CatalogRunner;
   readonly queueRunners: readonly QueueRunner[];
-  readonly sharedCatalog: { catchUp(): Promise<void> };
+  readonly catalogClient: { catchUp(): Promise<void> };
   readonly definitions: { applyCatalog(runner: QueueRunner, upTo: number): Promise<void> };
   readonly events: { readonly record: ReportEvent };
   /**
@@ -83,12 +83,12 @@ export class Scheduler {
 
   /** Sends or skips the due run of one schedule, and returns whether the schedule advanced. */
   async #run(runner: QueueRunner, state: ScheduleState): Promise<boolean> {
-    const { catalog, sharedCatalog } = this.#node;
+    const { catalog, catalogClient } = this.#node;
     const destination = () =>
       destinationOf(catalog.log.state, state.definition, this.#node.earliest);
     // The queue or the owner's permission may be newer than this node's replica of the catalog.
     if (destination().reason) {
-      await sharedCatalog.catchUp();
+      await catalogClient.catchUp();
     }
     const { stream, reason: obstacle } = destination();
     const plan = this.#plan(state);

@@ -15,7 +15,7 @@ interface LargeRow {
  * The latest large entries that were read from the store. Their readers share one copy for as long
  * as any keeps it.
  */
-export class LargeRows {
+export class LargeRowCache {
   #rows: LargeRow[] = [];
 
   add(partition: number, rows: readonly ReadRow[]): void {

@@ -1,6 +1,6 @@
 import { countBefore } from '../../../proto/binary-search.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { LargeRows, largeRowBytes } from './large-rows.ts';
+import { LargeRowCache, largeRowBytes } from './large-rows.ts';
 
 // The positions of a batch's fields in the ring. `ends` has a number for each entry, which says
 // where the entry ends. The entries follow these numbers.
@@ -22,7 +22,7 @@ export const cachedBytes = (entryBytes: number, entries: number): number =>
  * A position counts all bytes since the start, so it also tells whether a batch was overwritten.
  */
 export class RowCache {
-  readonly large = new LargeRows();
+  readonly large = new LargeRowCache();
   readonly #ring: Buffer;
   /** Reads and writes the numbers in the ring. */
   readonly #numbers: DataView;

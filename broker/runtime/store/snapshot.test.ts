@@ -7,7 +7,7 @@ import { contents, maintenance, makeHistory } from '../test/pruned-history.ts';
 import { withRuntime } from '../test/with-runtime.ts';
 import type { After } from '../time/clock.ts';
 import { installSnapshot, type SnapshotChunk } from './snapshot.ts';
-import { takeSnapshot } from './take-snapshot.ts';
+import { receiveSnapshot } from './take-snapshot.ts';
 
 const MiB = 1024 * 1024;
 const full = new StorageError('full', 'The disk is full.');
@@ -93,7 +93,7 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
         ({ log }) => log.state.liveTotal > 5,
       )!.partition;
       const take = (count: number) =>
-        takeSnapshot(
+        receiveSnapshot(
           copy,
           partition,
           brokenOff(rig.runtime.snapshot(partition), count),
@@ -134,7 +134,7 @@ test('a snapshot that a full disk does not let begin leaves the replica as it wa
   const store = await storeWithOneEntry();
   store.beginInstall = () => Promise.reject(full);
 
-  assert.is(await takeSnapshot(store, 1, largeRows(0), withFree(), atOnce), undefined);
+  assert.is(await receiveSnapshot(store, 1, largeRows(0), withFree(), atOnce), undefined);
   assert.is((await store.readState(1))!.end, 1);
 });
 
@@ -144,7 +144,7 @@ test('an interrupted snapshot is cancelled as soon as a full disk allows that', 
   let refusals = 2;
   store.truncate = (...call) => (refusals-- > 0 ? Promise.reject(full) : truncate(...call));
 
-  assert.is((await takeSnapshot(store, 1, largeRows(0), withFree(), atOnce))!.end, 0);
+  assert.is((await receiveSnapshot(store, 1, largeRows(0), withFree(), atOnce))!.end, 0);
   assert.is(refusals, -1);
 });
 
@@ -157,7 +157,7 @@ async function copyOnto(freeMiB: number, freedMiB: number, totalMiB = 20) {
   store.stats = async () => ({ bytes: 0, freeBytes: freeBytes(), durability: {} });
 
   const space = withFree(freeMiB * MiB);
-  const installed = await takeSnapshot(store, 1, largeRows(totalMiB), space, atOnce);
+  const installed = await receiveSnapshot(store, 1, largeRows(totalMiB), space, atOnce);
   const { cancelledFreeBytes } = installed!;
   return { writtenMiB, cancelledAt: cancelledFreeBytes && cancelledFreeBytes / MiB };
 }
@@ -187,7 +187,7 @@ test('a deletion that a full disk has stopped does not count as a cancelled snap
   const beginInstall = store.beginInstall.bind(store);
   store.beginInstall = (partition) => beginInstall(partition).then(() => Promise.reject(full));
 
-  const installed = await takeSnapshot(store, 1, largeRows(1), withFree(0), atOnce);
+  const installed = await receiveSnapshot(store, 1, largeRows(1), withFree(0), atOnce);
   assert.equal([installed!.end, installed!.cancelledFreeBytes], [0, undefined]);
 });
 

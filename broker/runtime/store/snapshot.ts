@@ -50,7 +50,7 @@ export async function* exportSnapshot(
   const end = checkpoint.offset;
   let retained = noRows;
   // The catalog retains no rows: its checkpoint has all its state.
-  const state = groupsAt(partition, checkpoint);
+  const state = restorePartitionState(partition, checkpoint);
   if (state !== undefined) {
     for await (const blocks of storedBlocks(storage, partition, state, end)) {
       yield { type: 'blocks', blocks };
@@ -131,7 +131,7 @@ export async function* storedBlocks(
 }
 
 /** Restores the state of a partition's groups from a checkpoint. Undefined for the catalog. */
-export function groupsAt(
+export function restorePartitionState(
   partition: number,
   { header, parts }: Checkpoint,
 ): DataPartitionState | undefined {

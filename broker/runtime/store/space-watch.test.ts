@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
-import { SpaceWatch } from './space-watch.ts';
+import { DiskSpaceMonitor } from './space-watch.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -15,7 +15,7 @@ function withSpace(freeBytes: number | undefined) {
     asked.times += 1;
     return Promise.resolve({ bytes: 0, freeBytes, durability: {} });
   };
-  const watch = new SpaceWatch(
+  const watch = new DiskSpaceMonitor(
     { stats, supports } as unknown as StorageAdapter,
     journal as Journal,
   );
@@ -70,7 +70,7 @@ test('the space that a low disk has freed for a snapshot counts only after the c
   const duringAndAfter = async (startMiB: number) => {
     let freeBytes = startMiB * mebibyte;
     const storage = { stats: async () => ({ bytes: 0, freeBytes, durability: {} }) };
-    const watch = new SpaceWatch(storage as StorageAdapter, { handedInBytes: 0 } as Journal);
+    const watch = new DiskSpaceMonitor(storage as StorageAdapter, { handedInBytes: 0 } as Journal);
     const measure = async (now: number) => [(await watch.measure(now))! / mebibyte, watch.isFull];
     await measure(1_000);
 
@@ -85,7 +85,7 @@ test('the space that a low disk has freed for a snapshot counts only after the c
 test('a disk counts as full until clearly more space is free', async () => {
   const space = { freeBytes: 0 };
   const stats = () => Promise.resolve({ bytes: 0, ...space, durability: {} });
-  const watch = new SpaceWatch(
+  const watch = new DiskSpaceMonitor(
     { stats } as unknown as StorageAdapter,
     { handedInBytes: 0 } as Journal,
   );
@@ -104,7 +104,7 @@ test('a database is unavailable when it does not respond, a local store when it 
   const silent = (freeBytes: boolean, writingMs: number) => {
     const storage = { supports: { freeBytes }, stats: () => new Promise(() => {}) };
     const journal = { handedInBytes: 0, writingMs };
-    const watch = new SpaceWatch(storage as unknown as StorageAdapter, journal as Journal);
+    const watch = new DiskSpaceMonitor(storage as unknown as StorageAdapter, journal as Journal);
     watch.measure(1_000);
     return [2_000, 4_000].map((now) => watch.isUnavailable(now));
   };
@@ -115,7 +115,10 @@ test('a database is unavailable when it does not respond, a local store when it 
 
 test('an overloaded node does not blame its store for a write of 3 s, but for one that hangs', () => {
   const isUnavailableAfter = (writingMs: number) => {
-    const watch = new SpaceWatch({ supports: {} } as StorageAdapter, { writingMs } as Journal);
+    const watch = new DiskSpaceMonitor(
+      { supports: {} } as StorageAdapter,
+      { writingMs } as Journal,
+    );
     return watch.isUnavailable(0, true);
   };
   assert.equal([3_000, 6_000].map(isUnavailableAfter), [false, true]);

@@ -29,7 +29,7 @@ export const isOnServer = ({ supports }: StorageAdapter): boolean =>
   supports.onServer ?? !supports.freeBytes;
 
 /** Polls the store's size and free space. The less space is left, the more often it asks. */
-export class SpaceWatch {
+export class DiskSpaceMonitor {
   readonly #storage: StorageAdapter;
   readonly #journal: Journal;
   #isMeasuring = false;

@@ -77,18 +77,18 @@ export async function readStoreFile(data: string): Promise<FoundStoreRecord | un
   return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
 }
 
-export type Written = StoreFileRecord & Pick<FoundStoreRecord, 'code'>;
+export type WrittenStoreRecord = StoreFileRecord & Pick<FoundStoreRecord, 'code'>;
 
-function parse(text: string): Written | undefined {
+function parse(text: string): WrittenStoreRecord | undefined {
   try {
-    const record = JSON.parse(text) as Written;
+    const record = JSON.parse(text) as WrittenStoreRecord;
     return typeof record.code === 'string' ? record : undefined;
   } catch {
     return undefined;
   }
 }
 
-const unreadable = (path: string, writtenAt: Date): Written => ({
+const unreadable = (path: string, writtenAt: Date): WrittenStoreRecord => ({
   place: undefined,
   cluster: undefined,
   failure: `${path} cannot be read`,

@@ -147,7 +147,7 @@ export async function markAsBackup(
 }
 
 /** Marks a store that was put back from a copy. A single node then begins a new timeline on it. */
-export async function markAsGoneBack(
+export async function markAsRolledBack(
   storage: StorageAdapter,
   identity: StorageIdentity,
 ): Promise<void> {

@@ -5,13 +5,13 @@ import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/room-for
 import { type After, sleep } from '../time/clock.ts';
 import { ignoreFullDisk } from './journal.ts';
 import { type SnapshotChunk, storeChunks } from './snapshot.ts';
-import { remeasureFraction, type SpaceWatch } from './space-watch.ts';
+import { type DiskSpaceMonitor, remeasureFraction } from './space-watch.ts';
 
 /** The most bytes between two measurements. Other writers may fill a large disk meanwhile. */
 const unmeasuredBytesMax = 8 * 1024 * 1024;
 const cancelAgainMs = 1_000;
 
-type WatchedSpace = Pick<SpaceWatch, 'freeBytes' | 'recordWritten'>;
+type WatchedSpace = Pick<DiskSpaceMonitor, 'freeBytes' | 'recordWritten'>;
 
 /** The log that a snapshot has left in the store. It is empty if the snapshot was incomplete. */
 export interface InstalledLog extends StoredLog {
@@ -23,7 +23,7 @@ export interface InstalledLog extends StoredLog {
  * Installs a snapshot received from another node. Resolves with undefined if a full disk has left
  * the old replica untouched. Rejects only if the store fails.
  */
-export async function takeSnapshot(
+export async function receiveSnapshot(
   storage: StorageAdapter,
   partition: number,
   chunks: AsyncIterable<SnapshotChunk>,

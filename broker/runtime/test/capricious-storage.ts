@@ -8,7 +8,7 @@ import {
 } from '../../../storage-adapters/storage-adapter.ts';
 
 /** A memory store that a test can make full or slow. */
-export class CapriciousStorage extends MemoryStorageAdapter {
+export class FaultyStorage extends MemoryStorageAdapter {
   /** Makes the writes of data partitions fail. The catalog still works. */
   isFull = false;
   isFullForCatalog = false;

@@ -14,13 +14,13 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
-import { FollowerReads } from '../partition/follower-reads.ts';
+import { FollowerReadThrottle } from '../partition/follower-reads.ts';
 import { PartitionRunner } from '../partition/partition-runner.ts';
-import type { CommonInput, LeaderMachine, RunnerTools } from '../partition/runner-types.ts';
+import type { CommonInput, LeaderMachine, RunnerDependencies } from '../partition/runner-types.ts';
 import { Journal } from '../store/journal.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
-import { CapriciousStorage } from './capricious-storage.ts';
+import { FaultyStorage } from './capricious-storage.ts';
 import { TestClock } from './with-runtime.ts';
 
 export const partition = 1;
@@ -64,7 +64,7 @@ class ScriptedMachine implements LeaderMachine<Asked> {
  * other nodes.
  */
 export class RunnerRig {
-  readonly storage: CapriciousStorage;
+  readonly storage: FaultyStorage;
   readonly runner: PartitionRunner<Asked, DataPartitionState, ScriptedMachine>;
   readonly sent: { readonly to: string; readonly message: PeerMessage }[] = [];
   readonly failures: Error[] = [];
@@ -74,7 +74,7 @@ export class RunnerRig {
   readonly #storageId: string;
   #version = 0;
 
-  private constructor(storage: CapriciousStorage, storageId: string) {
+  private constructor(storage: FaultyStorage, storageId: string) {
     this.storage = storage;
     this.#storageId = storageId;
     const newLog = (stored: StoredLog) => new PartitionLog(new DataPartitionState(), stored);
@@ -84,7 +84,7 @@ export class RunnerRig {
 
   /** Creates a rig whose store holds these entries of epoch 1. */
   static async open(entries: readonly IEntry[] = []): Promise<RunnerRig> {
-    const storage = new CapriciousStorage();
+    const storage = new FaultyStorage();
     const { storageId } = await storage.open();
     if (entries.length > 0) {
       await storage.append([{ partition, ...batchOf(0, 1, entries) }]);
@@ -206,7 +206,7 @@ export class RunnerRig {
       .findLast((message) => message.type === type) as MessageOf<T>;
   }
 
-  #tools(): RunnerTools {
+  #tools(): RunnerDependencies {
     const { storage } = this;
     const clock = this.#clock;
     const onFailure = (error: Error) => this.failures.push(error);
@@ -218,7 +218,7 @@ export class RunnerRig {
       journal: new Journal(storage, onFailure),
       cache: new RowCache(0),
       readAhead: new ReadAhead(storage, clock, 0),
-      followerReads: new FollowerReads(clock),
+      followerReadThrottle: new FollowerReadThrottle(clock),
       feeds: new FeedHub(clock, new NodeMemory(), () => {}),
       coordinator: () => ({ propose: () => {}, read: () => {}, checkVersion: () => {} }),
       send: (to, _, message) => this.sent.push({ to, message }),

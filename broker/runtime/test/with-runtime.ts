@@ -1,6 +1,6 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import { coordinateAlone } from '../../cluster/standalone/standalone-coordinator.ts';
+import { createStandaloneCoordinator } from '../../cluster/standalone/standalone-coordinator.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import { NodeRuntime, type RuntimeOptions } from '../node-runtime.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from '../store/maintenance.ts';
@@ -76,7 +76,7 @@ export async function withRuntime<T>(
   const { storage = new MemoryStorageAdapter(), clock = new TestClock(), failures = [] } = options;
   const runtime = new NodeRuntime({
     name: 'n1',
-    coordinator: options.coordinator ?? coordinateAlone,
+    coordinator: options.coordinator ?? createStandaloneCoordinator,
     maxFeatureLevel: options.maxFeatureLevel,
     storage,
     clock,

@@ -2,7 +2,13 @@ import { listWords } from '../../../proto/text/list-words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { type After, sleep } from './clock.ts';
 import { formatClockSpan } from './clock-gap.ts';
-import { agree, isMost, machineOffsetOf, offsetOf, type PeerClock } from './compare-clocks.ts';
+import {
+  clocksAgree,
+  isMajority,
+  machineOffsetOf,
+  offsetOf,
+  type PeerClock,
+} from './compare-clocks.ts';
 import type { NodeClock } from './node-clock.ts';
 
 /** How long a difference between clocks must last before it is reported. */
@@ -16,7 +22,7 @@ const obviousMs = 60_000;
 const startMs = 5_000;
 const startPollMs = 50;
 
-export interface ClockTools {
+export interface ClockDependencies {
   readonly name: string;
   /**
    * The node's clock and the peers that it sees. Undefined on a single node, which has nothing to
@@ -57,11 +63,11 @@ export class ClusterClocks {
    */
   wrong: ReadonlyMap<string, number> = new Map();
   dispute: ClockDispute | undefined;
-  readonly #tools: ClockTools;
+  readonly #tools: ClockDependencies;
   readonly #gaps = new Map<string, Gap>();
   #disputedSince: number | undefined;
 
-  constructor(tools: ClockTools) {
+  constructor(tools: ClockDependencies) {
     this.#tools = tools;
   }
 
@@ -119,7 +125,7 @@ export class ClusterClocks {
     const gaps = this.#gaps;
     const measured = clock.isConfirmed ? this.#measure(clock, peers) : undefined;
     for (const [node, aheadMs] of measured ?? []) {
-      if (agree(aheadMs, 0)) {
+      if (clocksAgree(aheadMs, 0)) {
         gaps.delete(node);
       } else {
         gaps.set(node, { aheadMs, since: gaps.get(node)?.since ?? now });
@@ -133,7 +139,7 @@ export class ClusterClocks {
       }
     }
     // If most machines were set, the nodes will follow them.
-    const isKnown = clock.isConfirmed && !isMost(gaps.size, members.size);
+    const isKnown = clock.isConfirmed && !isMajority(gaps.size, members.size);
     const lasting = isKnown
       ? [...gaps].filter(([, { since }]) => now - since >= reportAfterMs)
       : [];
@@ -167,7 +173,7 @@ export class ClusterClocks {
     this.#disputedSince ??= now;
     const own = clock.told.clock - now;
     const differing = [...peers]
-      .filter(([, peer]) => !agree(offsetOf(peer), own))
+      .filter(([, peer]) => !clocksAgree(offsetOf(peer), own))
       .map(([node]) => node);
     if (now - this.#disputedSince < reportAfterMs * timerFactor || differing.length === 0) {
       return;

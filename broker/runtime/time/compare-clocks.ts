@@ -26,9 +26,9 @@ export interface PeerClock extends ReportedClocks {
 }
 
 /** The allowed skew: clocks count as equal up to this difference. */
-export const agreeMs = 2_000;
+export const allowedSkewMs = 2_000;
 
-export const agree = (a: number, b: number): boolean => Math.abs(a - b) <= agreeMs;
+export const clocksAgree = (a: number, b: number): boolean => Math.abs(a - b) <= allowedSkewMs;
 
 /**
  * A peer's time minus this node's monotonic time. Running clocks are compared by such offsets,
@@ -39,7 +39,7 @@ export const offsetOf = ({ clock, heardAt }: PeerClock): number => clock - heard
 export const machineOffsetOf = ({ machineClock, heardAt }: PeerClock): number =>
   machineClock - heardAt;
 
-export const isMost = (count: number, all: number): boolean => count * 2 > all;
+export const isMajority = (count: number, all: number): boolean => count * 2 > all;
 
 /** Whether most nodes of the cluster, this one included, have the time with this offset. */
 export function isSharedByMost(
@@ -47,8 +47,8 @@ export function isSharedByMost(
   peers: readonly PeerClock[],
   nodeCount: number,
 ): boolean {
-  const sharing = peers.filter((peer) => agree(offsetOf(peer), offset));
-  return isMost(sharing.length + 1, nodeCount);
+  const sharing = peers.filter((peer) => clocksAgree(offsetOf(peer), offset));
+  return isMajority(sharing.length + 1, nodeCount);
 }
 
 /**
@@ -56,7 +56,7 @@ export function isSharedByMost(
  * nodes follow a common jump one after another.
  */
 const contradicts = (peer: PeerClock, offset: number): boolean =>
-  !agree(offsetOf(peer), offset) && !agree(machineOffsetOf(peer), offset);
+  !clocksAgree(offsetOf(peer), offset) && !clocksAgree(machineOffsetOf(peer), offset);
 
 /** Whether a peer has another time, which is confirmed or was so until a dispute. */
 export const isRival = (peer: PeerClock, offset: number): boolean =>
@@ -69,7 +69,7 @@ export function isContradictedByMost(
   nodeCount: number,
 ): boolean {
   const others = peers.filter((peer) => contradicts(peer, offset));
-  return isMost(others.length, nodeCount);
+  return isMajority(others.length, nodeCount);
 }
 
 /** Whether most nodes of the cluster have the time with this offset, or are about to follow it. */
@@ -79,7 +79,7 @@ export function isBackedByMost(
   nodeCount: number,
 ): boolean {
   const backing = peers.filter((peer) => !contradicts(peer, offset));
-  return isMost(backing.length + 1, nodeCount);
+  return isMajority(backing.length + 1, nodeCount);
 }
 
 /** A peer whose time most nodes of the cluster have, without counting this node. */
@@ -87,8 +87,9 @@ export function peerOfMajority(
   peers: readonly PeerClock[],
   nodeCount: number,
 ): PeerClock | undefined {
-  const sharing = (one: PeerClock) => peers.filter((peer) => agree(offsetOf(peer), offsetOf(one)));
-  return peers.find((peer) => isMost(sharing(peer).length, nodeCount));
+  const sharing = (one: PeerClock) =>
+    peers.filter((peer) => clocksAgree(offsetOf(peer), offsetOf(one)));
+  return peers.find((peer) => isMajority(sharing(peer).length, nodeCount));
 }
 
 /** A peer whose time is confirmed, and has no rival among the other peers. */
@@ -108,10 +109,10 @@ export function isJumpShared(
   peers: readonly PeerClock[],
   hasLasted: boolean,
 ): boolean {
-  const nodes = peers.filter((peer) => agree(offsetOf(peer), offset));
-  const machines = peers.filter((peer) => agree(machineOffsetOf(peer), offset));
+  const nodes = peers.filter((peer) => clocksAgree(offsetOf(peer), offset));
+  const machines = peers.filter((peer) => clocksAgree(machineOffsetOf(peer), offset));
   return (
-    isMost(nodes.length, peers.length) ||
-    (hasLasted && isMost(machines.length + 1, peers.length + 1))
+    isMajority(nodes.length, peers.length) ||
+    (hasLasted && isMajority(machines.length + 1, peers.length + 1))
   );
 }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EventLog } from '../events/event-log.ts';
-import { ExpiryWatch } from './expiry-watch.ts';
+import { CredentialExpiryMonitor } from './expiry-watch.ts';
 
 const dayMs = 24 * 3_600_000;
 const endsAt = Date.UTC(2030, 0, 31);
@@ -19,7 +19,10 @@ function createWatch() {
   };
   const clock = { now: () => now, every };
   const texts: string[] = [];
-  const watch = new ExpiryWatch(clock, new EventLog('n1', clock, ({ text }) => texts.push(text)));
+  const watch = new CredentialExpiryMonitor(
+    clock,
+    new EventLog('n1', clock, ({ text }) => texts.push(text)),
+  );
   const eventsAt = (daysBefore: number) => {
     now = endsAt - daysBefore * dayMs;
     check();

@@ -4,19 +4,19 @@ import type { EventLog } from '../events/event-log.ts';
 import type { Clock } from './clock.ts';
 
 /** A certificate or a token that something depends on. */
-export interface Expiring {
+export interface ExpiringCredential {
   /** The purpose of the credential, from a fixed list. It is a label of a public metric. */
   readonly use: string;
   /** The end of the credential, in ms since 1970. */
   readonly endsAt: number;
 }
 
-export interface ExpiringCertificate extends Expiring {
+export interface ExpiringCertificate extends ExpiringCredential {
   readonly file: string;
   readonly subject: string;
 }
 
-export interface ExpiringToken extends Expiring {
+export interface ExpiringToken extends ExpiringCredential {
   readonly id: string;
   /** The token's whole lifetime. A short one is reported later. */
   readonly lifetimeMs: number;
@@ -36,7 +36,7 @@ const eventsAtOnce = 10;
 const nearTokensMax = 20;
 
 /** Reports certificates and tokens that end soon, as events, metrics and causes. */
-export class ExpiryWatch {
+export class CredentialExpiryMonitor {
   certificates: () => readonly ExpiringCertificate[] = () => [];
   tokens: () => readonly ExpiringToken[] = () => [];
   readonly close: () => void;
@@ -69,7 +69,7 @@ export class ExpiryWatch {
   }
 
   /** Selects the credentials that end soon, the earliest first. */
-  #nearOf<Credential extends Expiring>(credentials: readonly Credential[]): Credential[] {
+  #nearOf<Credential extends ExpiringCredential>(credentials: readonly Credential[]): Credential[] {
     const near = credentials.filter((one) => this.#daysLeft(one) !== undefined);
     return near.sort((a, b) => a.endsAt - b.endsAt);
   }
@@ -114,7 +114,7 @@ export class ExpiryWatch {
     let count = 0;
     const warn = (
       id: string,
-      credential: Expiring,
+      credential: ExpiringCredential,
       report: (validTo: string, occurrence: string) => void,
     ) => {
       const { endsAt } = credential;
@@ -155,7 +155,7 @@ export class ExpiryWatch {
   }
 }
 
-function earliestByUse(credentials: readonly Expiring[]): Record<string, number> {
+function earliestByUse(credentials: readonly ExpiringCredential[]): Record<string, number> {
   const ends: Record<string, number> = {};
   for (const { use, endsAt } of credentials) {
     ends[use] = Math.min(ends[use] ?? Number.POSITIVE_INFINITY, endsAt / 1000);

@@ -8,7 +8,7 @@ const checkIntervalMs = 1_000;
  * Lets the node's date follow the machine's clock, and reports jumps as events. Returns a function
  * that stops it.
  */
-export function keepTime(clock: NodeClock, events: Pick<EventLog, 'record'>): () => void {
+export function followMachineClock(clock: NodeClock, events: Pick<EventLog, 'record'>): () => void {
   return clock.every(checkIntervalMs, () => {
     const news = clock.follow();
     if (news?.type === 'jumped') {

@@ -1,6 +1,6 @@
 import { type Clock, type MachineClock, machineClock } from './clock.ts';
 import {
-  agree,
+  clocksAgree,
   confirmedPeer,
   isBackedByMost,
   isContradictedByMost,
@@ -35,13 +35,13 @@ const aloneMs = 60_000;
 /**
  * The node's reaction to a jump of the machine's clock, which is `byMs` ahead of the node's time.
  */
-export interface ClockNews {
+export interface ClockReaction {
   readonly type: 'jumped' | 'returned' | 'followed';
   readonly byMs: number;
 }
 
 /** The facts about a cluster by which a node judges its time. */
-export interface ClockSurroundings {
+export interface ClockContext {
   /** The peers that the node sees, by name. */
   readonly peers: ReadonlyMap<string, PeerClock>;
   /** The number of nodes in the cluster, running or not. Infinite while that is unknown. */
@@ -168,7 +168,7 @@ export class NodeClock implements Clock {
   }
 
   /** Judges the node's time by the clocks of its cluster. A member calls it at each tick. */
-  compare({ peers: byName, nodeCount, canCommitAlone, timerFactor = 1 }: ClockSurroundings): void {
+  compare({ peers: byName, nodeCount, canCommitAlone, timerFactor = 1 }: ClockContext): void {
     const peers = [...byName.values()];
     this.#peers = peers;
     if (peers.length > 0) {
@@ -198,12 +198,12 @@ export class NodeClock implements Clock {
    * step is followed at once. A jump is followed when most peers use the new time, or when it has
    * lasted and most system clocks agree.
    */
-  follow(): ClockNews | undefined {
+  follow(): ClockReaction | undefined {
     const offset = this.#machineOffset;
     const byMs = offset - this.#own;
     const jump = this.#jump;
 
-    if (agree(offset, this.#own)) {
+    if (clocksAgree(offset, this.#own)) {
       if (Math.abs(byMs) > jitterMs) {
         this.#own = offset;
       }
@@ -211,7 +211,7 @@ export class NodeClock implements Clock {
       return jump && { type: 'returned', byMs: jump.byMs };
     }
 
-    const isNewJump = jump === undefined || !agree(byMs, jump.byMs);
+    const isNewJump = jump === undefined || !clocksAgree(byMs, jump.byMs);
     if (isNewJump) {
       this.#jump = { byMs, since: this.steady() };
       return { type: 'jumped', byMs };
@@ -250,7 +250,7 @@ export class NodeClock implements Clock {
   #updateRivals(peers: ReadonlyMap<string, PeerClock>, nodeCount: number): void {
     const isBacked = isBackedByMost(this.#own, this.#peers, nodeCount);
     for (const [name, peer] of peers) {
-      if (agree(offsetOf(peer), this.#own)) {
+      if (clocksAgree(offsetOf(peer), this.#own)) {
         this.#rivals.delete(name);
       } else if (!isBacked && isRival(peer, this.#own)) {
         this.#rivals.add(name);
@@ -270,12 +270,12 @@ export class NodeClock implements Clock {
     }
 
     const reported = { offset: offsetOf(peer), since: peer.heardAt };
-    if (agree(reported.offset, this.#own)) {
+    if (clocksAgree(reported.offset, this.#own)) {
       this.#confirm();
       return;
     }
 
-    const isSameOffer = before !== undefined && agree(before.offset, reported.offset);
+    const isSameOffer = before !== undefined && clocksAgree(before.offset, reported.offset);
     const { offset, since } = isSameOffer ? before : reported;
     // The latest reading is the one with the least delay.
     this.#offer = { offset: Math.max(offset, reported.offset), since };
@@ -288,7 +288,7 @@ export class NodeClock implements Clock {
 
     // The machine's clock has not jumped, so `follow` must not report that.
     const byMs = this.#machineOffset - this.#own;
-    this.#jump = agree(byMs, 0) ? undefined : { byMs, since: this.steady() };
+    this.#jump = clocksAgree(byMs, 0) ? undefined : { byMs, since: this.steady() };
   }
 
   /** Ends the doubt if the node can trust its own time, and otherwise measures it anew. */
@@ -305,7 +305,7 @@ export class NodeClock implements Clock {
 
   #measureDoubt(): void {
     const leads = this.#peers.map((peer) => Math.round(offsetOf(peer) - this.#own));
-    const differing = leads.filter((lead) => !agree(lead, 0));
+    const differing = leads.filter((lead) => !clocksAgree(lead, 0));
     const aheadMs = Math.max(0, ...differing);
     const behindMs = Math.max(0, ...differing.map((lead) => -lead));
 

@@ -8,7 +8,7 @@ type Range = Readonly<Record<'from' | 'below', number>>;
  * Finds the offset in a range at which a read of topics from a time can start. All their messages
  * that it skips are older. The reader must still test the later ones.
  */
-export async function skipOlder(
+export async function findStartOffset(
   source: IndexedLog & TimeSlicedLog,
   topics: readonly TopicStream[],
   time: number,

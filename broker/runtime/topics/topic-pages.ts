@@ -9,13 +9,13 @@ import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
 import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition-query.ts';
 import {
   buildPage,
-  isFull,
+  isPageFull,
   type QuerySource,
   readAtOnce,
   topicIn,
 } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
-import { skipOlder } from './skip-older.ts';
+import { findStartOffset } from './skip-older.ts';
 
 /**
  * Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or
@@ -38,7 +38,7 @@ export async function readTopicPage(
     unorderedTimeRanges.learn(from, next, () => latestTimeOf(rows));
 
     for (const { offset, bytes } of rows) {
-      if (isFull(page, until)) {
+      if (isPageFull(page, until)) {
         return offset;
       }
       page.looks += 1;
@@ -56,7 +56,7 @@ export async function readTopicPage(
 function startOf(source: QuerySource, { topic, since }: TopicSelection, from: number) {
   const stream = topicIn(source, topic);
   const range = { from: Math.max(from, stream.trimmed), below: stream.nextMatchFrom };
-  return skipOlder(source, [stream], since, range);
+  return findStartOffset(source, [stream], since, range);
 }
 
 const latestTimeOf = (rows: readonly ReadRow[]): number =>

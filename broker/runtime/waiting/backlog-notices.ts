@@ -5,7 +5,7 @@ import type { BacklogWatchers } from '../../core/partition/leader-state.ts';
 import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
 import type { After } from '../time/clock.ts';
 import {
-  type Notice,
+  type BacklogNotice,
   repeatMs,
   unknownBacklog,
   type WatchedGroup,
@@ -35,7 +35,7 @@ interface LeadingNode {
 interface Watcher {
   readonly node: string;
   /** The unsent notices, at most one for each subscription and partition. */
-  notices: Map<string, Notice>;
+  notices: Map<string, BacklogNotice>;
   /** Whether the open or next call gets a response at once. */
   hasNews: boolean;
   serial: number;
@@ -62,7 +62,7 @@ interface Subscription {
 /**
  * Reports to the watching nodes where a backlog begins: the leader's side of `backlog-watch.ts`.
  */
-export class BacklogNotices implements BacklogWatchers {
+export class BacklogNotifier implements BacklogWatchers {
   readonly #node: LeadingNode;
   readonly #watchers = new Map<string, Watcher>();
   readonly #subscriptions = new Map<number, Subscription>();
@@ -187,7 +187,7 @@ export class BacklogNotices implements BacklogWatchers {
     }
     this.#repeatIfDue(this.#node.steadyNow);
 
-    const notices = new Map<string, Notice>();
+    const notices = new Map<string, BacklogNotice>();
     const watcher = { node, notices, hasNews: true, serial: 0, respondedAt: 0, wake: undefined };
     this.#watchers.set(node, watcher);
     return watcher;

@@ -12,11 +12,11 @@
 // call covers is always asked. A receive that has no time for a notice asks each leading node once.
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { Leaders } from '../membership/leaders.ts';
+import type { LeaderCache } from '../membership/leaders.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';
-import { WaitingLine } from './waiting-line.ts';
-import type { Notice, WatchedGroup, WatchResponse } from './watch-calls.ts';
+import { WaitingReceives } from './waiting-line.ts';
+import type { BacklogNotice, WatchedGroup, WatchResponse } from './watch-calls.ts';
 import { WatchLink } from './watch-link.ts';
 
 /** The interval at which leaders learn of changes among the waiting workers. */
@@ -31,14 +31,14 @@ interface WatchingNode {
   readonly after: After;
   readonly cluster: { readonly partitions: number };
   readonly featureLevel: { readonly current: number };
-  readonly membership: { readonly leaders: Leaders; readonly calls: PeerCalls };
+  readonly membership: { readonly leaders: LeaderCache; readonly calls: PeerCalls };
   runner(partition: number): { readonly isServing: boolean } | undefined;
 }
 
 /** This node's knowledge of where subscriptions have a backlog. */
 export class BacklogWatch {
   readonly #node: WatchingNode;
-  readonly #lines = new Map<number, WaitingLine>();
+  readonly #lines = new Map<number, WaitingReceives>();
   readonly #links = new Map<string, WatchLink>();
   #polled = new Set<number>();
   #serial = 0;
@@ -54,7 +54,7 @@ export class BacklogWatch {
   }
 
   /** Returns the line of a subscription, and watches these partitions from now on. */
-  lineOf(group: number, partitions: readonly number[]): WaitingLine {
+  lineOf(group: number, partitions: readonly number[]): WaitingReceives {
     const line = this.#lines.get(group) ?? this.#addLine(group);
     line.usedAt = this.#node.steadyNow;
     if (partitions.every((partition) => line.partitions.has(partition))) {
@@ -114,8 +114,8 @@ export class BacklogWatch {
     }
   }
 
-  #addLine(group: number): WaitingLine {
-    const line = new WaitingLine({
+  #addLine(group: number): WaitingReceives {
+    const line = new WaitingReceives({
       steady: () => this.#node.steadyNow,
       polled: () => this.#polled,
       workersChanged: () => this.#change(group),
@@ -214,7 +214,7 @@ export class BacklogWatch {
     return { group, partitions: [...partitions], workers: reportedWorkers };
   }
 
-  #onNotices(notices: readonly Notice[]): void {
+  #onNotices(notices: readonly BacklogNotice[]): void {
     for (const notice of notices) {
       this.#lines.get(notice.group)?.notice(notice);
     }

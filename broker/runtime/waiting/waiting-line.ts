@@ -1,7 +1,7 @@
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Notice, unknownBacklog } from './watch-calls.ts';
+import { type BacklogNotice, unknownBacklog } from './watch-calls.ts';
 
 /** How long leaders still count a receive that has ended. So a renewed long poll is no news. */
 const lingerMs = 1_000;
@@ -17,7 +17,7 @@ export interface WaitingReceive {
   waitIn(partition: number, share: number): boolean;
 }
 
-export interface LineOwner {
+export interface WaitingReceivesOwner {
   steady(): number;
   /** The partitions that send no notices, and are always asked. */
   polled(): ReadonlySet<number>;
@@ -26,11 +26,11 @@ export interface LineOwner {
 }
 
 /** The receives that wait at this node for one subscription, and the backlogs that it knows. */
-export class WaitingLine {
+export class WaitingReceives {
   readonly partitions = new Set<number>();
   readonly createdAt: number;
   usedAt: number;
-  readonly #owner: LineOwner;
+  readonly #owner: WaitingReceivesOwner;
   /** The receives by kind. The one that is served next comes first. */
   readonly #kinds = new Map<string, Set<WaitingReceive>>();
   /** The receives that ended a moment ago, by worker, oldest first. */
@@ -40,7 +40,7 @@ export class WaitingLine {
   #size = 0;
   #rivals = 0;
 
-  constructor(owner: LineOwner) {
+  constructor(owner: WaitingReceivesOwner) {
     this.#owner = owner;
     this.createdAt = owner.steady();
     this.usedAt = this.createdAt;
@@ -101,7 +101,7 @@ export class WaitingLine {
     this.offerAll();
   }
 
-  notice({ partition, backlog, rivals }: Notice): void {
+  notice({ partition, backlog, rivals }: BacklogNotice): void {
     this.#backlogs.set(partition, { count: backlog });
     this.#rivals = rivals;
     this.offer(partition);

@@ -29,7 +29,7 @@ export interface WatchRequest {
 }
 
 /** The news that a subscription has messages in a partition. */
-export interface Notice {
+export interface BacklogNotice {
   readonly group: number;
   readonly partition: number;
   readonly backlog: number;
@@ -40,5 +40,5 @@ export interface Notice {
 export interface WatchResponse {
   /** The partitions for which the node sends notices. */
   readonly led: readonly number[];
-  readonly notices: readonly Notice[];
+  readonly notices: readonly BacklogNotice[];
 }

@@ -1,6 +1,6 @@
 import { type After, sleep, withinTime } from '../time/clock.ts';
 import {
-  type Notice,
+  type BacklogNotice,
   repeatMs,
   type WatchedGroup,
   type WatchRequest,
@@ -11,7 +11,7 @@ const timeoutMs = 2 * repeatMs;
 /** The delay after a watch could not be started. */
 const retryMs = 500;
 
-export interface LinkOwner {
+export interface WatchLinkOwner {
   readonly after: After;
   nextSerial(): number;
   ask(request: WatchRequest, signal: AbortSignal): Promise<WatchResponse>;
@@ -20,12 +20,12 @@ export interface LinkOwner {
   /** Whether a receive waits for the subscription at this node. */
   isAwaited(group: number): boolean;
   /** Called after each response, and when the watch could not be started. */
-  onNotices(notices: readonly Notice[]): void;
+  onNotices(notices: readonly BacklogNotice[]): void;
 }
 
 /** Keeps one watch call open at one leading node. */
 export class WatchLink {
-  readonly #owner: LinkOwner;
+  readonly #owner: WatchLinkOwner;
   /** The subscriptions that the next call must describe. */
   readonly #changed = new Set<number>();
   /** The partitions for which the node sends notices. Undefined until the first call ends. */
@@ -34,7 +34,7 @@ export class WatchLink {
   #withdrawal = new AbortController();
   readonly #closing = new AbortController();
 
-  constructor(owner: LinkOwner) {
+  constructor(owner: WatchLinkOwner) {
     this.#owner = owner;
     void this.#run();
   }

@@ -27,7 +27,7 @@ import type { NodeEvent } from '../../runtime/events/event-log.ts';
 import type { NodeDescription } from '../../runtime/membership/node-description.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery, QueryResults } from '../../runtime/queries/partition-query.ts';
-import type { Written } from '../../runtime/store/store-file.ts';
+import type { WrittenStoreRecord } from '../../runtime/store/store-file.ts';
 import type { WatchResponse } from '../../runtime/waiting/watch-calls.ts';
 
 /** Data that nodes send to each other with its keys. A cluster may run two releases at once. */
@@ -59,7 +59,7 @@ export interface StoredTypes {
   incidentFindings: Findings;
   incidentMetrics: Changes;
   feedTicketClaims: AccessClaims;
-  'store.json': Written;
+  'store.json': WrittenStoreRecord;
   'events.json': NodeEvent;
   'history.bin': PartitionCharts;
   'node.json': LocalNode;

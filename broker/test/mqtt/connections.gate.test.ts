@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CapriciousStorage } from '../../runtime/test/capricious-storage.ts';
+import { FaultyStorage } from '../../runtime/test/capricious-storage.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, numbers, testsOnOneNode, withMqttNode } from './mqtt-node.ts';
 
-const storage = new CapriciousStorage();
+const storage = new FaultyStorage();
 const scenario = testsOnOneNode({}, storage);
 const willOn = (topic: string) =>
   ({ topic, payload: Buffer.from('offline'), qos: 1, retain: true }) as const;

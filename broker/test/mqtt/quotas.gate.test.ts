@@ -86,7 +86,7 @@ test('a quota of an earlier release makes MQTT 5 wait, also with a new limit, un
     const device = await node.connect({ clientId: 'device' });
     await device.publish('full/a', 'first');
     const userDefined = { id: catalog.user('ana')!.id, name: 'ana', quotas: { maxBytes: 1 } };
-    await runtime.sharedCatalog.append({ userDefined });
+    await runtime.catalogClient.append({ userDefined });
     assert.is((await node.call('PATCH', '/users/ana', { maxBytes: 2 })).mqtt5WhenFull, 'wait');
     const response = device.publish('full/a', 'second');
     await waitsWith(node, 'device', 1);

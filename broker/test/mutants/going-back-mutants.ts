@@ -8,7 +8,7 @@ import type { Mutant } from './mutant.ts';
 export const goingBackMutants: readonly Mutant[] = [
   {
     name: 'going back: a restored node continues its old history',
-    find: 'await markAsGoneBack(storage, identity);',
+    find: 'await markAsRolledBack(storage, identity);',
     file: 'offline/restore-store',
     replace: '',
     killer: { seams: 'restore' },

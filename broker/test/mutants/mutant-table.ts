@@ -203,8 +203,9 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'time: a node follows a clock change at once',
-    find: '(hasLasted && isMost(machines.length + 1, peers.length + 1))',
-    replace: '((hasLasted || peers.length >= 0) && isMost(machines.length + 1, peers.length + 1))',
+    find: '(hasLasted && isMajority(machines.length + 1, peers.length + 1))',
+    replace:
+      '((hasLasted || peers.length >= 0) && isMajority(machines.length + 1, peers.length + 1))',
     killer: { simulator: 'standalone' },
   },
   {

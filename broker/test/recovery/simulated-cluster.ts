@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { Router } from '../../router/router.ts';
-import { carryOut, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
+import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
 import { markAsBackup } from '../../runtime/store/store-notes.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { type CalmShape, calmCluster } from '../simulation/scenarios/calm-cluster.ts';
@@ -158,7 +158,7 @@ export class SimulatedCluster extends Simulation {
         say() {},
       });
       if (!isDryRun) {
-        await carryOut(plan!, session.recovery);
+        await applyRecoveryPlan(plan!, session.recovery);
       }
       return plan!;
     };

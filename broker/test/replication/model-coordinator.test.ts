@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import {
   type CoordinatorKind,
-  coordinatorContract,
+  testCoordinatorContract,
 } from '../../cluster/test/coordinator-contract.ts';
 import { Random } from '../simulation/random.ts';
 import { VirtualTime } from '../simulation/virtual-time.ts';
@@ -36,6 +36,6 @@ const kind: CoordinatorKind = {
   },
 };
 
-coordinatorContract(test, kind);
+testCoordinatorContract(test, kind);
 
 test.run();

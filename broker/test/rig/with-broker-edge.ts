@@ -62,8 +62,8 @@ export function withBrokerEdge(
     const auth = createAuth({
       catalog: {
         state: runtime.catalog.log.state,
-        append: (entry) => runtime.sharedCatalog.append(entry),
-        catchUp: () => runtime.sharedCatalog.catchUp(),
+        append: (entry) => runtime.catalogClient.append(entry),
+        catchUp: () => runtime.catalogClient.catchUp(),
       },
       clock,
       after: runtime.after,

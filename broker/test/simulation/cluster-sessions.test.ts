@@ -211,7 +211,7 @@ for (const response of ['lost', 'late'] as const) {
       const resume = await cluster.stallAttach('n2', 'lamp', response);
       const judgeGone = (router: unknown) => {
         const { log } = (router as NodeRouter).sessions;
-        return log.runtime.sharedCatalog
+        return log.runtime.catalogClient
           .catchUp()
           .then(() => log.detach([...log.catalog.clients.values()][0]!));
       };
@@ -230,7 +230,7 @@ testCluster('a will passes a full quota through every node', async (cluster) => 
   const fill = async (router: unknown) => {
     const { runtime, catalog } = (router as NodeRouter).sessions.log;
     const name = cluster.world.actor.user;
-    await runtime.sharedCatalog.append({
+    await runtime.catalogClient.append({
       userDefined: { id: catalog.user(name)?.id ?? 0, name, quotas: { maxBytes: 1 } },
     });
   };

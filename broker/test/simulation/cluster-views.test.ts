@@ -112,10 +112,10 @@ testCluster(
       );
       queueAt.set(cluster.leaderOf(partition), queue);
     }
-    const { sharedCatalog } = cluster.nodes.get('n1')!.runtime!;
-    const id = await cluster.at('n1', () => sharedCatalog.append({ userDefined: { name: 'ana' } }));
+    const { catalogClient } = cluster.nodes.get('n1')!.runtime!;
+    const id = await cluster.at('n1', () => catalogClient.append({ userDefined: { name: 'ana' } }));
     await cluster.at('n1', () =>
-      sharedCatalog.append({ userDefined: { id, name: 'ana', quotas: { maxBytes: 303 } } }),
+      catalogClient.append({ userDefined: { id, name: 'ana', quotas: { maxBytes: 303 } } }),
     );
     const send = async (node: string, leader: string) => {
       const sent = { ...message, queue: queueAt.get(leader)!, dueAt: 0, sequence: undefined };

@@ -1,7 +1,7 @@
 import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import { lostPartitions } from '../../core/recovery/plan-recovery.ts';
 import { RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
-import { carryOut, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
+import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
 import { markAsBackup } from '../../runtime/store/store-notes.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
@@ -354,7 +354,7 @@ export class Disaster implements Participant {
     if (unsafe.length > 0) {
       this.#acceptLoss(unsafe.map(({ partition }) => partition));
     }
-    await carryOut(plan, session.recovery);
+    await applyRecoveryPlan(plan, session.recovery);
     const whole =
       plan.missing.length === 0 ? 'recovery with all nodes' : 'recovery with some nodes';
     this.#happen(

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
   type PeerCall,
-  type PeerEnd,
+  type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
 } from '../../cluster/peer-network.ts';
@@ -20,8 +20,8 @@ interface TestNode {
   readonly network: PeerNetwork;
   readonly process: ProcessTime;
   readonly received: string[];
-  respond: PeerEnd['answer'];
-  snapshot: PeerEnd['snapshot'];
+  respond: PeerHandlers['answer'];
+  snapshot: PeerHandlers['snapshot'];
 }
 
 function setUp({ lost = 0, brokenSnapshot = 0 } = {}) {

@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/sum.ts';
 import {
   type PeerCall,
-  type PeerEnd,
+  type PeerHandlers,
   type PeerNetwork,
   type PeerResponse,
   PeerUnreachable,
@@ -40,7 +40,7 @@ type SayVitals = () => Vitals;
 interface Socket {
   readonly node: string;
   readonly process: ProcessTime;
-  readonly end: PeerEnd;
+  readonly end: PeerHandlers;
   readonly say: SayVitals;
   readonly history: () => string;
   /** The peers that the process knows. */
@@ -279,7 +279,7 @@ export class ModelPeerNetwork {
   async *#snapshot(caller: Caller, from: string, partition: number): AsyncGenerator<SnapshotChunk> {
     const sender = this.#sockets.get(from);
     let chunks: AsyncIterator<SnapshotChunk> | undefined;
-    const next = (end: PeerEnd) => {
+    const next = (end: PeerHandlers) => {
       chunks ??= end.snapshot(partition, caller.node)[Symbol.asyncIterator]();
       return chunks.next();
     };
@@ -322,7 +322,7 @@ export class ModelPeerNetwork {
   #exchange<T>(
     { node, process, history }: Caller,
     to: string,
-    work: (end: PeerEnd) => Promise<T>,
+    work: (end: PeerHandlers) => Promise<T>,
     controller = new AbortController(),
   ): Promise<T> {
     return new Promise((resolve, reject) => {

@@ -1,12 +1,12 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
-import { coordinateAlone } from '../../cluster/standalone/standalone-coordinator.ts';
+import { createStandaloneCoordinator } from '../../cluster/standalone/standalone-coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import type { Router } from '../../router/router.ts';
 import { NodeRuntime, type RuntimeOptions } from '../../runtime/node-runtime.ts';
-import { keepTime } from '../../runtime/time/keep-time.ts';
+import { followMachineClock } from '../../runtime/time/keep-time.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
@@ -274,12 +274,14 @@ export class SimulatedNode {
       router: undefined,
       lost: new Set<(r: ResponseLost) => void>(),
     };
-    const surroundings = isAlone ? { coordinator: coordinateAlone } : this.#clusterOf(boot);
+    const surroundings = isAlone
+      ? { coordinator: createStandaloneCoordinator }
+      : this.#clusterOf(boot);
     const whole: Boot = {
       ...boot,
       runtime: this.#makeRuntime(boot, surroundings, (error) => this.#failed(whole, error)),
     };
-    keepTime(boot.clock, {
+    followMachineClock(boot.clock, {
       record: (code) => this.#around.trace(`${this.name} reports ${code}`),
     });
     return whole;

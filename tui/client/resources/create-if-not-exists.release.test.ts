@@ -272,7 +272,7 @@ test('a stored schedule with an ambiguous timing can be applied and resumed, wit
     await alice('POST', '/v1/schedules', { json: { name: 'tick', ...tick, paused: true } });
     const timing = { cron: '0 12 * * ? *', timezone: 'BST' };
     const stored = runtime.catalog.log.state.schedules.get('tick')!;
-    await runtime.sharedCatalog.append({ scheduleDefined: { ...stored, ...timing } });
+    await runtime.catalogClient.append({ scheduleDefined: { ...stored, ...timing } });
     const token = (await call('POST', '/v1/sessions', { json: { username: 'alice', password } }))
       .body.accessToken;
     await using client = await connect({

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
-import { CapriciousStorage } from '../../../broker/runtime/test/capricious-storage.ts';
+import { FaultyStorage } from '../../../broker/runtime/test/capricious-storage.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { registerUser } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
@@ -212,7 +212,7 @@ test('below feature level 4, a worker with results stops before it takes a messa
 
 test('a nearly full disk takes plain acks but no results, and a worker waits for space without repeating its work', () =>
   withTemporaryDirectory(async (data) => {
-    const storage = new CapriciousStorage();
+    const storage = new FaultyStorage();
     const node = await startNode(testNodeSettings(data, { store: 'memory:' }), storage);
     try {
       const nodes = node.addresses[0]!;

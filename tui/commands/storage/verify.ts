@@ -67,8 +67,8 @@ async function adviseOnFailure(
   isDamaged: boolean,
   { note }: CommandContext,
 ): Promise<void> {
-  const { failureOf } = await import('../../../broker/offline/verify-store.ts');
-  const failure = await failureOf(store, data);
+  const { recordedFailureOf } = await import('../../../broker/offline/verify-store.ts');
+  const failure = await recordedFailureOf(store, data);
   if (failure === undefined) {
     return;
   }

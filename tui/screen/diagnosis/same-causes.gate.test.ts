@@ -8,8 +8,8 @@ import type { ClusterView } from '../../../broker/router/cluster/cluster-view.ts
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { RoutedClients } from '../../../broker/router/mqtt/routed-clients.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
-import { CallLine } from '../../../broker/runtime/call-line.ts';
-import { ExpiryWatch } from '../../../broker/runtime/time/expiry-watch.ts';
+import { AdmissionQueue } from '../../../broker/runtime/call-line.ts';
+import { CredentialExpiryMonitor } from '../../../broker/runtime/time/expiry-watch.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { type BrokerCause, connect } from '../../client/client.ts';
@@ -151,8 +151,8 @@ test('everyone sees an overload and a certificate, but other users and tokens se
       (cause) => nodeCases[cause]!.n3!.expiries![0]!,
     );
     const deleted = { kind: 'token', usedBy: 'the schedule nightly' };
-    mock.getter(ExpiryWatch.prototype, 'near', () => [certificate, ofAna, deleted]);
-    mock.getter(CallLine.prototype, 'isOverloaded', () => true);
+    mock.getter(CredentialExpiryMonitor.prototype, 'near', () => [certificate, ofAna, deleted]);
+    mock.getter(AdmissionQueue.prototype, 'isOverloaded', () => true);
 
     const forAll = ['certificate_expires', 'node_overloaded'];
     assert.equal(kindsOf((await run('why')).rows), [...forAll, 'token_expires']);

@@ -4,7 +4,7 @@ import { UnreliableLink } from '../../../test/rig/unreliable-link.ts';
 import { waitUntil } from '../../../test/rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/with-zookeeper.ts';
 import { ZooKeeperConnection } from '../zookeeper-connection.ts';
-import { type SessionNews, ZooKeeperSession } from '../zookeeper-session.ts';
+import { type SessionChange, ZooKeeperSession } from '../zookeeper-session.ts';
 
 /**
  * All tests share one server. A new JVM responds to its first requests too slowly for short
@@ -17,7 +17,7 @@ export class SessionRig {
   readonly ensemble: ZooKeeperEnsemble;
   readonly links: readonly UnreliableLink[];
   /** State changes of the newest session. */
-  news: SessionNews[] = [];
+  news: SessionChange[] = [];
   /** Timeout of new sessions. Tests that wait for it set a shorter one. */
   timeoutMs = 10_000;
   readonly #sessions: ZooKeeperSession[] = [];
@@ -28,7 +28,7 @@ export class SessionRig {
   }
 
   start(): ZooKeeperSession {
-    const news: SessionNews[] = [];
+    const news: SessionChange[] = [];
     this.news = news;
     const session = new ZooKeeperSession({
       servers: this.links.map(({ port }) => ({ host: '127.0.0.1', port })),

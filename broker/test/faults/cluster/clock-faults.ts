@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { messagePaths, queuePaths } from '../../../../proto/http/paths.ts';
-import { agreeMs } from '../../../runtime/time/compare-clocks.ts';
+import { allowedSkewMs } from '../../../runtime/time/compare-clocks.ts';
 import { missingPackage } from '../../rig/test-unless.ts';
 import { slowly, waitUntil } from '../../rig/wait-until.ts';
 import { WrongClock } from '../../rig/wrong-clock.ts';
@@ -77,7 +77,7 @@ async function checkWatchers(storm: Storm, queue: string, sentAt: number): Promi
   const { ready, scheduled, expired } = (await waitUntil(`${queue} is counted`, read, slowly)).body
     .counts;
   const earlyMs = Math.round(sentAt + lastingMs - now());
-  if (earlyMs <= agreeMs || (ready === 1 && scheduled === 1)) {
+  if (earlyMs <= allowedSkewMs || (ready === 1 && scheduled === 1)) {
     return;
   }
   const text = `${queue} has ${expired} expired, ${ready} ready and ${scheduled} delayed, ${earlyMs} ms before their time`;

@@ -67,7 +67,7 @@ export class Host implements Participant {
         return grants.remove(actor, name, pattern);
       }
       if (runtime.catalog.log.state.user(name) === undefined) {
-        await runtime.sharedCatalog.append(newUser(name));
+        await runtime.catalogClient.append(newUser(name));
       }
       await grants.put(actor, name, pattern, permissions);
     };
@@ -89,8 +89,8 @@ function grantsAt(runtime: NodeRuntime): Grants {
     get state() {
       return runtime.catalog.log.state;
     },
-    append: (entry: IEntry) => runtime.sharedCatalog.append(entry),
-    catchUp: () => runtime.sharedCatalog.catchUp(),
+    append: (entry: IEntry) => runtime.catalogClient.append(entry),
+    catchUp: () => runtime.catalogClient.catchUp(),
   };
   return new Grants({ catalog, clock: { now: () => 1 } } as never);
 }

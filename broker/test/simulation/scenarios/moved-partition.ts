@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import type { ControllerSettings } from '../../../core/controller/controller-view.ts';
-import { carryOut, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
+import { applyRecoveryPlan, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
 import { ModelCoordinatorClient } from '../../replication/model-coordinator-client.ts';
 import type { Profile } from '../profile.ts';
 import { homePath, type SimulatedNode } from '../simulated-node.ts';
@@ -149,7 +149,7 @@ export class MovedPartition {
     });
     const plan = (await this.wait(planning))!;
 
-    await this.wait(carryOut(plan, session.recovery));
+    await this.wait(applyRecoveryPlan(plan, session.recovery));
     session.close();
     return plan.partitions.find(({ partition }) => partition === 1)!;
   }

@@ -51,7 +51,7 @@ import { readPeerTls, readSettingFiles } from './start/setting-files.ts';
 import { isInUse } from './start/stand-by.ts';
 import { StartupStatusServer } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
-import { Webhooks } from './webhooks/webhooks.ts';
+import { WebhookManager } from './webhooks/webhooks.ts';
 
 /** The settings of a node. proto/node-settings.ts describes those that an operator can set. */
 export interface NodeSettings
@@ -542,7 +542,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   addresses.push(...open.map(({ address }) => address));
   await maintainNodeFile(node);
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
-  const webhooks = new Webhooks({
+  const webhooks = new WebhookManager({
     runtime,
     router,
     guard: webhookGuard,

@@ -16,7 +16,7 @@ export interface AccessKey {
   readonly secretAccessKey: string;
 }
 
-export interface FoundKey extends AccessKey {
+export interface FoundAccessKey extends AccessKey {
   /** The key's user. It proves nothing about a caller until the signature is checked. */
   readonly user: string;
   /**
@@ -40,7 +40,7 @@ export class AccessKeys {
    * The keys by the catalog's record of their token. A replacement of the signing key removes these
    * records.
    */
-  readonly #known = new WeakMap<object, FoundKey>();
+  readonly #known = new WeakMap<object, FoundAccessKey>();
 
   constructor(env: AuthEnvironment, identify: (claims: AccessClaims) => Identity) {
     this.#env = env;
@@ -51,7 +51,7 @@ export class AccessKeys {
    * Returns undefined if the id does not have the form of a key. Rejects if its token is unknown or
    * has expired.
    */
-  async find(accessKeyId: string): Promise<FoundKey | undefined> {
+  async find(accessKeyId: string): Promise<FoundAccessKey | undefined> {
     const sessionId = tokenIdIn(accessKeyId);
     if (sessionId === undefined) {
       return undefined;

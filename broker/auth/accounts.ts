@@ -7,15 +7,15 @@ import type { CatalogState } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
-import type { JobsInOrder } from './jobs-in-order.ts';
+import type { KeyedMutex } from './jobs-in-order.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
-import { type Allowance, networkOf, Throttle } from './throttle.ts';
+import { networkOf, type RateAllowance, Throttle } from './throttle.ts';
 
 /**
  * The limit on wrong passwords, for each pair of user and network. A limit per user would let
  * anyone lock a user out. Successful log-ins do not count.
  */
-export const passwordAttempts: Allowance = {
+export const passwordAttempts: RateAllowance = {
   atOnce: 10,
   recoveryMs: 6_000,
   detail: 'Too many wrong passwords for this user from your address; try again later.',
@@ -24,7 +24,7 @@ export const passwordAttempts: Allowance = {
  * The limit on log lines about failed log-ins from one network. Without it a stranger could fill
  * the disk.
  */
-const failureLines: Allowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
+const failureLines: RateAllowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
 const localAdmin = 'admin';
 const ignoredPassword =
   'CHASQUI_NODE_ADMIN_PASSWORD or --admin-password-file is ignored: an admin exists, and this is not the password of the user admin. To set it, start with --local-admin, then run chasqui login --data DIR and chasqui user passwd';
@@ -42,7 +42,7 @@ interface AccountDependencies {
    * A lock for each user name, so that no other change comes between checking a user and writing
    * it.
    */
-  readonly perUser: JobsInOrder;
+  readonly perUser: KeyedMutex;
 }
 
 /** Changes to a user. Fields that are left out stay as they are. A quota of 0 removes the quota. */
@@ -82,7 +82,7 @@ export class Accounts {
   async register(name: string, password: string): Promise<UserRecord> {
     const { state } = this.#deps.env.catalog;
     assertName(name);
-    assertStrong(password);
+    assertPasswordLimits(password);
     assertFree(state, name);
     const passwordHash = await this.#deps.hasher.hash(password);
     return this.#create({ name, passwordHash, admin: false });
@@ -196,7 +196,7 @@ export class Accounts {
   ): Promise<UserRecord> {
     const { env, hasher, perUser } = this.#deps;
     if (password !== undefined) {
-      assertStrong(password);
+      assertPasswordLimits(password);
     }
     const passwordHash = password === undefined ? undefined : await hasher.hash(password);
     return perUser.run(name, async () => {
@@ -204,7 +204,7 @@ export class Accounts {
       // another node.
       const known = env.catalog.state.user(name);
       if (known === undefined || known.deleted) {
-        throw deletedError(name);
+        throw deletedUserError(name);
       }
       if (Object.keys(quotaSettings).some((setting) => setting in settings)) {
         const quotas = withDefaultRefusal(settings, known, env.catalog.state.featureLevel);
@@ -231,7 +231,7 @@ export class Accounts {
   async ensureAdmin(password?: string): Promise<string> {
     const { env, hasher } = this.#deps;
     if (password !== undefined) {
-      assertStrong(password);
+      assertPasswordLimits(password);
     }
     const { users } = env.catalog.state;
     const admin = findAdmin(env.catalog.state);
@@ -320,7 +320,7 @@ const reservedText = (name: string) =>
   `The user ${name} is deleted, and the name stays reserved. An admin frees it with: chasqui user free ${name}`;
 
 /** The refusal of a change to a deleted user. */
-export const deletedError = (name: string) =>
+export const deletedUserError = (name: string) =>
   new BrokerError('user_not_found', { detail: reservedText(name) });
 
 function assertName(name: string): void {
@@ -333,7 +333,7 @@ function assertName(name: string): void {
   }
 }
 
-export function assertStrong(password: string): void {
+export function assertPasswordLimits(password: string): void {
   if (!fitsPasswordLimits(password)) {
     throw new BrokerError('weak_password');
   }

@@ -5,7 +5,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { AccessKeys } from './access-keys.ts';
 import type { UserChange } from './accounts.ts';
-import type { Claimants } from './claimants.ts';
+import type { TokenOwnerLookup } from './claimants.ts';
 import type { FeedTickets } from './feed-tickets.ts';
 import type { Grants } from './grants.ts';
 import type { Identity } from './known-user.ts';
@@ -40,7 +40,7 @@ export interface Auth {
   readonly grants: Pick<Grants, 'list' | 'put' | 'remove' | 'explain'>;
   readonly serviceTokens: Pick<ServiceTokens, 'create' | 'list' | 'remove'>;
   readonly accessKeys: Pick<AccessKeys, 'find'>;
-  readonly claimants: Pick<Claimants, 'ofToken' | 'ofAccessKey'>;
+  readonly claimants: Pick<TokenOwnerLookup, 'ofToken' | 'ofAccessKey'>;
   readonly feedTickets: Pick<FeedTickets, 'issue' | 'verify'>;
   /** Creates a user. When registration is closed, `by` must be an admin. */
   register(username: string, password: string, by?: Actor): Promise<UserView>;

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BoundedWork } from './bounded-work.ts';
+import { ConcurrencyLimiter } from './bounded-work.ts';
 import { refusal } from './test/with-auth.ts';
 
 /** Jobs that the test starts and finishes. */
@@ -25,7 +25,7 @@ const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 test('jobs above the limit wait in order, and a full queue refuses more', async () => {
   const { begun, piece, end } = handWork();
-  const work = new BoundedWork({ atOnce: 2, waitingMax: 2, waitingPerCallerMax: 2 });
+  const work = new ConcurrencyLimiter({ atOnce: 2, waitingMax: 2, waitingPerCallerMax: 2 });
   const results = [1, 2, 3, 4].map((id) => work.run('one', piece(id)));
   const refused = await refusal(() => work.run('one', piece(5)));
   assert.is(refused.code, 'too_many_requests');
@@ -44,7 +44,7 @@ test('jobs above the limit wait in order, and a full queue refuses more', async 
 
 test('a failed job frees its slot', async () => {
   const { begun, piece, end, fail } = handWork();
-  const work = new BoundedWork({ atOnce: 1, waitingMax: 1, waitingPerCallerMax: 1 });
+  const work = new ConcurrencyLimiter({ atOnce: 1, waitingMax: 1, waitingPerCallerMax: 1 });
   const first = work.run('one', piece(1));
   const second = work.run('one', piece(2));
   fail(1);
@@ -64,7 +64,7 @@ test('a failed job frees its slot', async () => {
 
 test('a newcomer does not overtake one that waits', async () => {
   const { begun, piece, end } = handWork();
-  const work = new BoundedWork({ atOnce: 1, waitingMax: 5, waitingPerCallerMax: 5 });
+  const work = new ConcurrencyLimiter({ atOnce: 1, waitingMax: 5, waitingPerCallerMax: 5 });
   const running = [work.run('one', piece(1)), work.run('one', piece(2))];
   end(1);
   await running[0];
@@ -80,7 +80,7 @@ test('a newcomer does not overtake one that waits', async () => {
 
 test('one caller cannot fill the queue', async () => {
   const { begun, piece, end } = handWork();
-  const work = new BoundedWork({ atOnce: 1, waitingMax: 3, waitingPerCallerMax: 2 });
+  const work = new ConcurrencyLimiter({ atOnce: 1, waitingMax: 3, waitingPerCallerMax: 2 });
   const running = [1, 2, 3].map((id) => work.run('greedy', piece(id)));
   assert.is((await refusal(() => work.run('greedy', piece(4)))).code, 'too_many_requests');
   running.push(work.run('other', piece(5)));

@@ -16,7 +16,7 @@ interface Waiting {
  * Runs `atOnce` jobs at a time and queues `waitingMax` more. Refuses the rest with
  * `too_many_requests`.
  */
-export class BoundedWork {
+export class ConcurrencyLimiter {
   readonly #bounds: Bounds;
   readonly #waiting: Waiting[] = [];
   #running = 0;

@@ -7,7 +7,7 @@ import type { AuthEnvironment } from './auth-environment.ts';
  * Finds the user of a refused token by its id or its signature. Neither can be guessed. The results
  * are for diagnosis, and must give no access.
  */
-export class Claimants {
+export class TokenOwnerLookup {
   readonly #env: AuthEnvironment;
   readonly #tokens: AccessTokens;
 

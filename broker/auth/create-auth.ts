@@ -9,7 +9,7 @@ import { may, patternMatchesName, requireAllowed } from '../core/catalog/may.ts'
 import { userView as viewOf } from '../core/catalog/quotas.ts';
 import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
-import { pageOfNames } from '../router/lists/page-of-names.ts';
+import { pageByName } from '../router/lists/page-of-names.ts';
 import { type After, systemAfter } from '../runtime/time/clock.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 import { AccessKeys } from './access-keys.ts';
@@ -24,7 +24,7 @@ import {
 } from './access-tokens.ts';
 import {
   Accounts,
-  assertStrong,
+  assertPasswordLimits,
   assertUnchanged,
   type PasswordAttempt as PasswordCredentials,
 } from './accounts.ts';
@@ -43,14 +43,14 @@ import {
   type CatalogWriter,
   randomText,
 } from './auth-environment.ts';
-import { Claimants } from './claimants.ts';
-import { affectedOf, dependingOn } from './dependent-definitions.ts';
+import { TokenOwnerLookup } from './claimants.ts';
+import { definitionsDependingOn, describeAffected } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
-import { HeartbeatAllowance } from './heartbeat-allowance.ts';
-import { JobsInOrder } from './jobs-in-order.ts';
-import { KnownUser } from './known-user.ts';
+import { HeartbeatRateLimit } from './heartbeat-allowance.ts';
+import { KeyedMutex } from './jobs-in-order.ts';
+import { AuthenticatedUser } from './known-user.ts';
 import {
   isUnrecorded,
   LiveSessions,
@@ -58,13 +58,13 @@ import {
   unrecordedSessionId,
 } from './live-sessions.ts';
 import { type ConnectionHost, LoggedInConnection } from './logged-in-connection.ts';
-import { NeededTokens } from './needed-tokens.ts';
+import { TokensInUse } from './needed-tokens.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
-import { type EndClient, freeName, ownedBy, removeUser } from './remove-user.ts';
+import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './remove-user.ts';
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
-import { type Allowance, Throttle } from './throttle.ts';
+import { type RateAllowance, Throttle } from './throttle.ts';
 import { expiryRefusal } from './token-expiry.ts';
 
 /**
@@ -113,10 +113,10 @@ export class NodeAuth implements Auth {
   readonly grants: Grants;
   readonly serviceTokens: ServiceTokens;
   readonly accessKeys: AccessKeys;
-  readonly claimants: Claimants;
+  readonly claimants: TokenOwnerLookup;
   readonly feedTickets: FeedTickets;
   readonly devices: DeviceLogIns;
-  readonly #neededTokens: NeededTokens;
+  readonly #tokensInUse: TokensInUse;
   readonly #env: AuthEnvironment;
   readonly #registration: AuthOptions['registration'];
   readonly #tokens: AccessTokens;
@@ -124,7 +124,7 @@ export class NodeAuth implements Auth {
   readonly #sessions: Sessions;
   readonly #accounts: Accounts;
   readonly #calls: Throttle | undefined;
-  readonly #heartbeats: HeartbeatAllowance | undefined;
+  readonly #heartbeats: HeartbeatRateLimit | undefined;
   readonly #connections: ConnectionHost;
   readonly #keyWatchers: (() => void)[] = [];
 
@@ -134,8 +134,8 @@ export class NodeAuth implements Auth {
     const steadyClock = { now: () => clock.steady() };
     this.#calls =
       rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
-    this.#heartbeats = this.#calls && new HeartbeatAllowance(steadyClock, this.#calls);
-    const perUser = new JobsInOrder();
+    this.#heartbeats = this.#calls && new HeartbeatRateLimit(steadyClock, this.#calls);
+    const perUser = new KeyedMutex();
     this.#env = env;
     this.#registration = registration;
     this.#tokens = new AccessTokens(env);
@@ -143,10 +143,10 @@ export class NodeAuth implements Auth {
     const deps = { env, tokens: this.#tokens, live: this.#live, perUser };
     this.#sessions = new Sessions(deps);
     this.serviceTokens = new ServiceTokens(deps);
-    this.#neededTokens = new NeededTokens(catalog);
+    this.#tokensInUse = new TokensInUse(catalog);
     this.grants = new Grants(env);
     this.accessKeys = new AccessKeys(env, (claims) => this.#identifyIfLive(claims));
-    this.claimants = new Claimants(env, this.#tokens);
+    this.claimants = new TokenOwnerLookup(env, this.#tokens);
     this.feedTickets = new FeedTickets(env, (claims) => this.#identifyIfLive(claims));
     const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });
@@ -273,7 +273,7 @@ export class NodeAuth implements Auth {
     newPassword: string,
   ): Promise<void> {
     requireAllowed(identity, 'changePassword');
-    assertStrong(newPassword);
+    assertPasswordLimits(newPassword);
     // An admin can reset any password anyway, and nobody knows the password of a node's first
     // admin.
     const skipsCheck = !currentPassword && may(identity, 'manageUsers');
@@ -329,11 +329,11 @@ export class NodeAuth implements Auth {
     const { catalog } = this.#env;
     const session = catalog.state.sessions.get(claims.sessionId);
     if (session?.token !== undefined) {
-      this.#neededTokens.used(session);
+      this.#tokensInUse.used(session);
     } else if (session !== undefined) {
       this.#sessions.used(session);
     }
-    return new KnownUser(catalog, session, claims);
+    return new AuthenticatedUser(catalog, session, claims);
   }
 
   async verifyAnew(accessToken: string): Promise<Identity> {
@@ -351,7 +351,7 @@ export class NodeAuth implements Auth {
   listUsers(by: Actor, query: ListNames, deleted = false): ListPage<UserView> {
     requireAllowed(by, 'manageUsers');
     const isWanted = (user: UserRecord) => (user.deleted ?? false) === deleted;
-    const { items, ...page } = pageOfNames<UserRecord>(
+    const { items, ...page } = pageByName<UserRecord>(
       this.#env.catalog.state.users,
       query,
       isWanted,
@@ -378,7 +378,7 @@ export class NodeAuth implements Auth {
     }
     const { catalog, clock } = this.#env;
     const tokens = this.serviceTokens.of(name);
-    const depending = dependingOn(catalog.state, name);
+    const depending = definitionsDependingOn(catalog.state, name);
     const altered = await this.#accounts.alter(user, change, () => {
       if (change.disabled) {
         return this.#sessions.endAll(name, 'disabled');
@@ -389,7 +389,7 @@ export class NodeAuth implements Auth {
       return this.#sessions.endAll(name, by.user === name ? 'newPassword' : 'reset', by.sessionId);
     });
     this.catalogChanged();
-    const affected = affectedOf(catalog.state, depending, clock.now()).filter(
+    const affected = describeAffected(catalog.state, depending, clock.now()).filter(
       ({ stopped }) => stopped,
     );
     const ended = tokens.filter(({ id }) => catalog.state.sessions.get(id) === undefined);
@@ -412,7 +412,7 @@ export class NodeAuth implements Auth {
 
   async freeName(by: Actor, username: string): Promise<void> {
     requireAllowed(by, 'manageUsers');
-    await freeName(this.#env, await this.#accounts.find(username));
+    await freeUserName(this.#env, await this.#accounts.find(username));
   }
 
   async handOver(
@@ -429,7 +429,7 @@ export class NodeAuth implements Auth {
         detail: `${successor.name} is disabled: choose an enabled user as the new owner.`,
       });
     }
-    const owned = ownedBy(catalog.state, from.name).filter(
+    const owned = definitionsOwnedBy(catalog.state, from.name).filter(
       ({ name, kind }) => patternMatchesName(pattern, name) && kind === (only ?? kind),
     );
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
@@ -445,7 +445,7 @@ export class NodeAuth implements Auth {
     }
     await catalog.propagate?.();
     const handed = owned.flatMap(({ id }) => catalog.state.definitionById(id) ?? []);
-    const affected = affectedOf(catalog.state, handed, clock.now());
+    const affected = describeAffected(catalog.state, handed, clock.now());
     return { ...counts, ...(affected.length > 0 && { affected }) };
   }
 
@@ -517,10 +517,10 @@ export class NodeAuth implements Auth {
     for (const { sessionId } of this.#connections.open) {
       const session = catalog.state.sessions.get(sessionId);
       if (session?.token !== undefined) {
-        this.#neededTokens.used(session);
+        this.#tokensInUse.used(session);
       }
     }
-    return this.#neededTokens.list(clock.now());
+    return this.#tokensInUse.list(clock.now());
   }
 
   /** Removes one batch of expired sessions and returns their number. */
@@ -561,7 +561,7 @@ function mustBeAnother(by: Actor, { name }: UserRecord): void {
 }
 
 /** A rate limit that allows a burst of one second's calls. */
-const callsPerSecond = (calls: number): Allowance => ({
+const callsPerSecond = (calls: number): RateAllowance => ({
   atOnce: calls,
   recoveryMs: 1_000 / calls,
   detail: `A user may make at most ${calls} calls per second here (--rate-limit).`,

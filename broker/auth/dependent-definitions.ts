@@ -9,7 +9,7 @@ import { destinationOf } from '../core/schedules/schedule-rights.ts';
  * Describes the webhooks and schedules among these definitions, for the response to a change of a
  * user.
  */
-export function affectedOf(
+export function describeAffected(
   catalog: CatalogState,
   records: readonly DefinitionRecord[],
   now: number,
@@ -35,7 +35,7 @@ export function affectedOf(
 }
 
 /** The definitions with a standing order that runs on this user's permissions. */
-export const setUpBy = (catalog: CatalogState, user: string): DefinitionRecord[] =>
+export const definitionsSetUpBy = (catalog: CatalogState, user: string): DefinitionRecord[] =>
   [...catalog.definitions()].filter((record) =>
     delegationsOf(catalog, record).some(({ setBy }) => setBy === user),
   );
@@ -44,7 +44,7 @@ export const setUpBy = (catalog: CatalogState, user: string): DefinitionRecord[]
  * The definitions that depend on a user: as their owner, or through a webhook or schedule that the
  * user set up.
  */
-export function dependingOn(catalog: CatalogState, user: string): DefinitionRecord[] {
+export function definitionsDependingOn(catalog: CatalogState, user: string): DefinitionRecord[] {
   const isOwn = ({ use, setBy }: Delegation) => use !== 'dead_to' && setBy === user;
   return [...catalog.definitions()].filter(
     (record) => record.owner === user || delegationsOf(catalog, record).some(isOwn),

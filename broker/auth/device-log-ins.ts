@@ -4,7 +4,7 @@ import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { claimedTokenId, isToken } from './access-tokens.ts';
 import type { Accounts, PasswordAttempt } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import { JobsInOrder } from './jobs-in-order.ts';
+import { KeyedMutex } from './jobs-in-order.ts';
 import { networkOf } from './throttle.ts';
 
 /**
@@ -28,7 +28,7 @@ export class DeviceLogIns {
    * of others at its address.
    */
   readonly #verdicts = new Map<string, boolean>();
-  readonly #mutex = new JobsInOrder();
+  readonly #mutex = new KeyedMutex();
   #checks = 0;
 
   constructor(env: AuthEnvironment, accounts: Accounts) {

@@ -24,8 +24,8 @@ import {
 } from '../core/catalog/may.ts';
 import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
-import { pageOfNames } from '../router/lists/page-of-names.ts';
-import { deletedError } from './accounts.ts';
+import { pageByName } from '../router/lists/page-of-names.ts';
+import { deletedUserError } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
 export interface GrantView extends AccessGrant {
@@ -69,11 +69,7 @@ export class Grants {
       (seesAll || (owner ? owner === by.user : isFirst)) &&
       (name === undefined || appliesTo(pattern, name));
     const prefix = user === undefined ? '' : grantName(user, '');
-    const { items, cursor } = pageOfNames<GrantRecord>(
-      state.grants,
-      { ...query, prefix },
-      isWanted,
-    );
+    const { items, cursor } = pageByName<GrantRecord>(state.grants, { ...query, prefix }, isWanted);
     return { items: items.map(viewOf), cursor };
   }
 
@@ -90,7 +86,7 @@ export class Grants {
     owner?: string,
   ): Promise<GrantView> {
     const { catalog, clock } = this.#env;
-    checkPattern(pattern, rights);
+    checkGrantPattern(pattern, rights);
     await catalog.catchUp();
     const { state } = catalog;
     const isAdmin = may(by, 'manageGrants');
@@ -119,7 +115,7 @@ export class Grants {
   /** Revokes a user's permissions for a pattern. Succeeds even if nothing was granted. */
   async remove(by: Actor, username: string, pattern: string): Promise<void> {
     const { catalog } = this.#env;
-    checkPattern(pattern, []);
+    checkGrantPattern(pattern, []);
     await catalog.catchUp();
     const { state } = catalog;
     const user = state.users.find(username)?.name ?? username;
@@ -144,7 +140,7 @@ export class Grants {
 /**
  * Throws `invalid_request` unless a grant or a token may have this pattern with these permissions.
  */
-export function checkPattern(pattern: string, permissions: readonly Permission[]): void {
+export function checkGrantPattern(pattern: string, permissions: readonly Permission[]): void {
   const needsName = isAddressPattern(pattern) && permissions.includes('admin');
   const detail =
     grantPatternProblem(pattern) ??
@@ -160,7 +156,7 @@ function nameOfUser(state: CatalogState, wanted: string): string {
     throw new BrokerError('user_not_found');
   }
   if (user.deleted) {
-    throw deletedError(user.name);
+    throw deletedUserError(user.name);
   }
   return user.name;
 }

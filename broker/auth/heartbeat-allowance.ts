@@ -19,7 +19,7 @@ export interface UncountedCall {
 }
 
 /** The users' allowances for heartbeats, beside their rate limit. */
-export class HeartbeatAllowance {
+export class HeartbeatRateLimit {
   readonly #calls: Throttle;
   readonly #heartbeats: Throttle;
 

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { JobsInOrder } from './jobs-in-order.ts';
+import { KeyedMutex } from './jobs-in-order.ts';
 
 const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 
 test('work of one key runs one after the other, in call order; another key does not wait', async () => {
-  const inOrder = new JobsInOrder();
+  const inOrder = new KeyedMutex();
   const trace: string[] = [];
   const gate = Promise.withResolvers<void>();
   const step = (name: string, until?: Promise<void>) => async () => {
@@ -27,7 +27,7 @@ test('work of one key runs one after the other, in call order; another key does 
 });
 
 test('work that fails does not stop what comes after it', async () => {
-  const inOrder = new JobsInOrder();
+  const inOrder = new KeyedMutex();
   const failing = inOrder.run('ada', () => Promise.reject(new Error('no')));
   const next = inOrder.run('ada', async () => 'yes');
   assert.is(await failing.catch((error) => error.message), 'no');

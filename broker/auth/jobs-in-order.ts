@@ -2,7 +2,7 @@
  * Runs jobs with the same key one at a time, in call order. Jobs with different keys run
  * concurrently.
  */
-export class JobsInOrder {
+export class KeyedMutex {
   readonly #last = new Map<string, Promise<unknown>>();
 
   async run<T>(key: string, work: () => Promise<T>): Promise<T> {

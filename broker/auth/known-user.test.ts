@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { KnownUser } from './known-user.ts';
+import { AuthenticatedUser } from './known-user.ts';
 import { MemoryCatalog } from './test/memory-catalog.ts';
 
 test('grants and admin permissions are looked up in the catalog that the node has now, even after a snapshot replaced it', () => {
@@ -15,7 +15,11 @@ test('grants and admin permissions are looked up in the catalog that the node ha
   before.commitNow(grant('old'));
   after.commitNow(grant('new'));
   const catalog = { state: before.state };
-  const ana = new KnownUser(catalog, undefined, { user: 'ana', sessionId: '', expiresAt: 0 });
+  const ana = new AuthenticatedUser(catalog, undefined, {
+    user: 'ana',
+    sessionId: '',
+    expiresAt: 0,
+  });
   const patterns = () => ana.grants.map(({ pattern }) => pattern);
   assert.equal([ana.admin, patterns()], [true, ['old']]);
   catalog.state = after.state;

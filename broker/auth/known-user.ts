@@ -22,7 +22,7 @@ export interface Identity extends Actor {
  * revoked permission also affects open long-polls and streams. No definition is cached, because a
  * snapshot can replace it.
  */
-export class KnownUser implements Identity {
+export class AuthenticatedUser implements Identity {
   readonly user: string;
   readonly sessionId: string;
   readonly expiresAt: number;

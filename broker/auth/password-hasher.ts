@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { limits } from '../../proto/limits.ts';
 import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
 import { assert } from '../core/assert.ts';
-import { BoundedWork } from './bounded-work.ts';
+import { ConcurrencyLimiter } from './bounded-work.ts';
 
 export interface HashCost {
   readonly memoryKib: number;
@@ -37,7 +37,7 @@ const bounds = { atOnce: 2, waitingMax: 32, waitingPerCallerMax: 16 };
 const newPasswords = 'new passwords';
 
 /** One log-in attempt. */
-export interface Attempt {
+export interface LogInAttempt {
   /** The client's network. */
   readonly from: string;
   /**
@@ -72,7 +72,7 @@ export class PasswordHasher {
   readonly #derive: DeriveKey;
   readonly #cost: HashCost;
   readonly #random: (size: number) => Uint8Array;
-  readonly #work = new BoundedWork(bounds);
+  readonly #work = new ConcurrencyLimiter(bounds);
   /** A random hash for unknown users. Checking it takes the usual time, and no password matches. */
   readonly #nobody: string;
 
@@ -111,7 +111,7 @@ export class PasswordHasher {
   async matches(
     password: string,
     phc: string | undefined,
-    { from, check }: Attempt,
+    { from, check }: LogInAttempt,
   ): Promise<boolean> {
     const [, recipe, own = phc || this.#nobody] = wrappedPattern.exec(phc ?? '') ?? [];
     const stored = parsePhc(own);

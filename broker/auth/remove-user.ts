@@ -7,7 +7,11 @@ import { clientsOf } from '../core/catalog/removed-user.ts';
 import { sleep } from '../runtime/time/clock.ts';
 import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import { affectedOf, dependingOn, setUpBy } from './dependent-definitions.ts';
+import {
+  definitionsDependingOn,
+  definitionsSetUpBy,
+  describeAffected,
+} from './dependent-definitions.ts';
 
 /** Ends an MQTT session and publishes its will. */
 export type EndClient = (user: string, client: string) => Promise<void>;
@@ -44,7 +48,7 @@ export async function removeUser(
   if (state.featureLevel < userRemovalFeatureLevel) {
     throw new BrokerError('upgrade_needed');
   }
-  const depending = dependingOn(state, name);
+  const depending = definitionsDependingOn(state, name);
   const clients = clientsOf(state, name);
   const ended = {
     endedTokens: state.sessions.of(name).filter(({ token }) => token !== undefined).length,
@@ -66,7 +70,7 @@ export async function removeUser(
     });
   }
   // A will may have created a topic.
-  for (const owned of ownedBy(state, name)) {
+  for (const owned of definitionsOwnedBy(state, name)) {
     await catalog.append({ ownerChanged: { id: owned.id, owner: by } });
   }
   await catalog.propagate?.();
@@ -74,7 +78,7 @@ export async function removeUser(
   if (reserved) {
     deletedAt.set(reserved, clock.steady());
   }
-  const affected = affectedOf(state, depending, clock.now());
+  const affected = describeAffected(state, depending, clock.now());
   return { username: name, ...ended, ...(affected.length > 0 && { affected }) };
 }
 
@@ -82,7 +86,7 @@ export async function removeUser(
  * Makes the name of a deleted user free. Nothing may still name the user, because a new user would
  * inherit it.
  */
-export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<void> {
+export async function freeUserName(env: AuthEnvironment, user: UserRecord): Promise<void> {
   const { id, name, deleted } = user;
   if (!deleted) {
     throw new BrokerError('user_exists', {
@@ -95,7 +99,7 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
     await sleep(env.after, waitMs);
   }
   mustOwnNothing(env, name);
-  const setUp = setUpBy(env.catalog.state, name);
+  const setUp = definitionsSetUpBy(env.catalog.state, name);
   if (setUp.length > 0) {
     const detail = `${name} set the webhook or the dead-letter target of ${listOf(setUp)}. Set it again, or remove it.`;
     throw new BrokerError('user_in_use', { detail });
@@ -104,14 +108,14 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
 }
 
 /** The definitions that a user owns. An automatic topic counts for its first user. */
-export function ownedBy(catalog: CatalogState, user: string): DefinitionRecord[] {
+export function definitionsOwnedBy(catalog: CatalogState, user: string): DefinitionRecord[] {
   return [...catalog.definitions()].filter(
     (one) => ('firstUser' in one ? one.firstUser : one.owner) === user,
   );
 }
 
 function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {
-  const owned = ownedBy(catalog.state, name);
+  const owned = definitionsOwnedBy(catalog.state, name);
   if (owned.length === 0) {
     return;
   }

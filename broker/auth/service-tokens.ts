@@ -11,7 +11,7 @@ import { type AccessGrant, requireAllowed } from '../core/catalog/may.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
-import { checkPattern } from './grants.ts';
+import { checkGrantPattern } from './grants.ts';
 import type { Identity } from './known-user.ts';
 import type { SessionDependencies } from './sessions.ts';
 
@@ -51,7 +51,7 @@ export class ServiceTokens {
     requireAllowed(by, 'manageTokens');
     const { env, perUser, tokens, live } = this.#deps;
     const { name, pattern, rights, lifetimeMs } = request;
-    checkPattern(pattern, rights);
+    checkGrantPattern(pattern, rights);
     if (request.short && request.sqs) {
       const detail =
         'A short token outlives the signing key, and an SQS key does not. Create two tokens.';

@@ -8,7 +8,7 @@ import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
 import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
-import type { JobsInOrder } from './jobs-in-order.ts';
+import type { KeyedMutex } from './jobs-in-order.ts';
 import type { Identity } from './known-user.ts';
 import {
   isUnrecorded,
@@ -48,7 +48,7 @@ export interface SessionDependencies {
    * A lock for each user name, so that no other change comes between checking a user's sessions and
    * writing them.
    */
-  readonly perUser: JobsInOrder;
+  readonly perUser: KeyedMutex;
 }
 
 /**

@@ -3,7 +3,7 @@ import { BrokerError } from '../core/broker-error.ts';
 
 const keysMax = 10_000;
 
-export interface Allowance {
+export interface RateAllowance {
   /** The burst size of a rate limit: the number of uses allowed without a delay. */
   readonly atOnce: number;
   /** The refill interval of a rate limit: a caller regains one use each time it passes. */
@@ -18,13 +18,13 @@ export interface Allowance {
  */
 export class Throttle {
   readonly #clock: { now(): number };
-  readonly #allowance: Allowance;
+  readonly #allowance: RateAllowance;
   /**
    * Rate limit key → the time when its full burst is available again, least recently used first.
    */
   readonly #forgottenAt = new Map<string, number>();
 
-  constructor(clock: { now(): number }, allowance: Allowance) {
+  constructor(clock: { now(): number }, allowance: RateAllowance) {
     this.#clock = clock;
     this.#allowance = allowance;
   }

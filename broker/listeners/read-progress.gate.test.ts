@@ -4,7 +4,7 @@ import { connect as connectSecurely, createServer as createSecureServer } from '
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { bytesTaken, ReadProgress, readPatienceMs } from './read-progress.ts';
+import { bytesTakenByOs, readStallTimeoutMs, SlowReaderDetector } from './read-progress.ts';
 
 /** TLS with a shared key needs no certificate. */
 const sharedKey = { psk: Buffer.alloc(32, 1), identity: 'test' };
@@ -39,17 +39,17 @@ for (const [name, { event, serve, open }] of Object.entries(ways)) {
     const [socket] = (await once(server, event)) as [Socket];
     try {
       socket.on('error', () => {}).write(Buffer.alloc(100_000_000));
-      const progress = new ReadProgress(socket);
+      const progress = new SlowReaderDetector(socket);
       let now = 0;
       const isStalledLater = () => {
-        now += readPatienceMs;
+        now += readStallTimeoutMs;
         return progress.isStalled(now, true);
       };
       await waitUntil('the buffers are full', isStalledLater);
-      const before = bytesTaken(socket);
+      const before = bytesTakenByOs(socket);
       await waitUntil('the client has read a part', () => {
         client.read(1_000_000);
-        return bytesTaken(socket) > before;
+        return bytesTakenByOs(socket) > before;
       });
       assert.ok(socket.writableLength > 0, 'the write has not ended');
       assert.not(isStalledLater());

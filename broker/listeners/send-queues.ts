@@ -21,7 +21,7 @@ let readAt = 0;
  * The bytes that waited in the send buffer of this file descriptor at the latest reading, or 0 if
  * that is unknown. It starts the next reading in the background, so call it regularly.
  */
-export function sendQueueOf(fd: number | undefined): number {
+export function sendBufferBytesOf(fd: number | undefined): number {
   if (process.platform !== 'linux' || fd === undefined || fd < 0) {
     return 0;
   }

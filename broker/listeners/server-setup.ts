@@ -143,7 +143,7 @@ export function toListenError(
 }
 
 /** The URL of a listening server, with its actual port. */
-export function addressOf(server: Server, { protocol }: URL): string {
+export function serverUrlOf(server: Server, { protocol }: URL): string {
   const { address, family, port } = server.address() as AddressInfo;
   return `${protocol}//${family === 'IPv6' ? `[${address}]` : address}:${port}`;
 }

@@ -1,18 +1,18 @@
 /** From this size on, it pays to avoid copies of a payload. */
-export const largeBytes = 256 * 1024;
+export const largePayloadBytes = 256 * 1024;
 
 /**
  * Whether clients can share these bytes. A small part of a buffer is copied, or it would keep the
  * rest in memory.
  */
 const isShared = ({ length, buffer }: Uint8Array): boolean =>
-  length >= largeBytes && 2 * length > buffer.byteLength;
+  length >= largePayloadBytes && 2 * length > buffer.byteLength;
 
 /**
  * Joins the parts of a response, but leaves large payloads as they are. The first and last piece
  * may be empty.
  */
-export function joinUnshared(parts: readonly Uint8Array[]): Uint8Array[] {
+export function joinSmallParts(parts: readonly Uint8Array[]): Uint8Array[] {
   const pieces: Uint8Array[] = [];
   const copied: Uint8Array[] = [];
   for (const part of parts) {

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Logger } from 'pino';
 import { addStoreKind, isKnownStore } from '../../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { KnownUser } from '../auth/known-user.ts';
+import { AuthenticatedUser } from '../auth/known-user.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { OpenListener } from '../listeners/listener.ts';
 import { type Credentials, contractVersion, type Plugin } from '../plugin.ts';
@@ -182,7 +182,7 @@ function guardRouter<T extends object>(router: T, contract: number): T {
       }
       return async (actor?: { readonly user?: unknown }, ...args: unknown[]) => {
         const isAccepted =
-          actor instanceof KnownUser || (contract === 1 && typeof actor?.user === 'string');
+          actor instanceof AuthenticatedUser || (contract === 1 && typeof actor?.user === 'string');
         if (isAccepted) {
           return member.call(router, actor, ...args);
         }

@@ -23,7 +23,7 @@ import { memoryGrowthOf } from '../core/memory/catalog-bytes.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
-import { seenBy } from './groups/webhook-options.ts';
+import { definitionSeenBy } from './groups/webhook-options.ts';
 import { checkName } from './input-checks.ts';
 import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
@@ -35,8 +35,8 @@ interface Records {
   readonly topic: TopicRecord;
 }
 type Named = Readonly<Record<'kind' | 'name', string>>;
-export type Kind = keyof Records;
-export type RecordOf<K extends Kind> = Records[K];
+export type ResourceKind = keyof Records;
+export type RecordOf<K extends ResourceKind> = Records[K];
 
 /** Whether the broker itself is this user, as for the subscriptions behind MQTT's `$share`. */
 export const isInternalUser = (user: string): boolean => user.startsWith('$');
@@ -130,7 +130,7 @@ export class CatalogService {
     });
   }
 
-  records<K extends Kind>(kind: K): NamedRecords<RecordOf<K>> {
+  records<K extends ResourceKind>(kind: K): NamedRecords<RecordOf<K>> {
     return this.state[plurals[kind]] as NamedRecords<RecordOf<K>>;
   }
 
@@ -147,7 +147,7 @@ export class CatalogService {
    * Looks up a queue, topic or subscription locally. Throws if it is unknown or the actor may not
    * do `action`.
    */
-  find<K extends Kind>(actor: Actor, action: Action, kind: K, name: string): RecordOf<K> {
+  find<K extends ResourceKind>(actor: Actor, action: Action, kind: K, name: string): RecordOf<K> {
     this.mustServe();
     const record = this.records(kind).get(name);
     if (record === undefined) {
@@ -163,7 +163,7 @@ export class CatalogService {
    * The error for an unknown name. If a subscription was just deleted with its topic, the error
    * says so to the users who could see the subscription.
    */
-  #notFound(actor: Actor, kind: Kind, name: string): BrokerError {
+  #notFound(actor: Actor, kind: ResourceKind, name: string): BrokerError {
     const deletion = kind === 'subscription' ? this.state.deletionOf(name) : undefined;
     const { removed, removedBy, withTopic } = deletion ?? {};
     if (removed === undefined || withTopic === undefined) {
@@ -179,7 +179,7 @@ export class CatalogService {
   /**
    * Whether the actor sees a private `$share` group as its maker does, because it is a member too.
    */
-  #isShownAsMember(actor: Actor, record: RecordOf<Kind>): boolean {
+  #isShownAsMember(actor: Actor, record: RecordOf<ResourceKind>): boolean {
     if (record.kind !== 'subscription' || !record.maker) {
       return false;
     }
@@ -196,14 +196,14 @@ export class CatalogService {
    * callback on its partitions. The callback runs a second time only if the name was deleted and
    * created again.
    */
-  async use<K extends Kind, T>(
+  async use<K extends ResourceKind, T>(
     actor: Actor,
     action: Action,
     kind: K,
     name: string,
-    work: (target: Target<RecordOf<K>>) => Promise<T>,
+    work: (target: RoutingTarget<RecordOf<K>>) => Promise<T>,
   ): Promise<T> {
-    let tried: Target<RecordOf<K>> | undefined;
+    let tried: RoutingTarget<RecordOf<K>> | undefined;
     let failure: unknown;
     try {
       tried = this.#target(actor, action, kind, name);
@@ -230,22 +230,22 @@ export class CatalogService {
     }
   }
 
-  #target<K extends Kind>(
+  #target<K extends ResourceKind>(
     actor: Actor,
     action: Action,
     kind: K,
     name: string,
-  ): Target<RecordOf<K>> {
+  ): RoutingTarget<RecordOf<K>> {
     const record = this.find(actor, action, kind, name);
     const ports = this.ports.ofRecord(record);
     if (ports.length === 0) {
       throw beingCreated(kind);
     }
-    return new Target(record, ports, () => this.records(kind).get(name)?.id === record.id);
+    return new RoutingTarget(record, ports, () => this.records(kind).get(name)?.id === record.id);
   }
 
   /** Finds a queue, topic or subscription by name, and returns its settings and statistics. */
-  view<K extends Kind, V extends { readonly pending: boolean }>(
+  view<K extends ResourceKind, V extends { readonly pending: boolean }>(
     actor: Actor,
     kind: K,
     name: string,
@@ -253,7 +253,7 @@ export class CatalogService {
   ): Promise<V> {
     return this.retryIfOutdated(async (isCaughtUp) => {
       const [view] = await viewsOf([
-        seenBy(this.runtime, actor, this.find(actor, 'see', kind, name)),
+        definitionSeenBy(this.runtime, actor, this.find(actor, 'see', kind, name)),
       ]);
       // A definition that was deleted through another node also looks pending.
       if (view!.pending && !isCaughtUp) {
@@ -264,7 +264,7 @@ export class CatalogService {
   }
 
   /** Rejects unless the actor may create a queue, topic or subscription of this name now. */
-  async mustBeCreatable(actor: Actor, kind: Kind, name: string): Promise<void> {
+  async mustBeCreatable(actor: Actor, kind: ResourceKind, name: string): Promise<void> {
     this.mustServe();
     if (kind !== 'topic' || name !== reservedTopic) {
       checkName(name);
@@ -328,7 +328,7 @@ export class CatalogService {
    * definition. If this rejects, they still apply the change later.
    */
   async propagate(
-    record: RecordOf<Kind>,
+    record: RecordOf<ResourceKind>,
     offset = record.catalogOffset,
     ports = this.ports.ofRecord(record),
   ): Promise<void> {
@@ -339,7 +339,7 @@ export class CatalogService {
    * Creates a queue, topic or subscription by appending `entry` to the catalog, and returns its
    * definition.
    */
-  async create<K extends Kind>(kind: K, name: string, entry: IEntry): Promise<RecordOf<K>> {
+  async create<K extends ResourceKind>(kind: K, name: string, entry: IEntry): Promise<RecordOf<K>> {
     const id = await this.append(entry);
     const record = this.records(kind).get(name);
     // Another creation of the same name came first in the log.
@@ -354,7 +354,7 @@ export class CatalogService {
    * statistics. Returns undefined if they are unavailable: after an error the client would retry
    * the creation and learn that it exists.
    */
-  async viewCreated<R extends RecordOf<Kind>, V>(
+  async viewCreated<R extends RecordOf<ResourceKind>, V>(
     record: R,
     viewsOf: (ports: PartitionPorts, records: R[]) => Promise<V[]>,
   ): Promise<V | undefined> {
@@ -373,7 +373,7 @@ export class CatalogService {
    * Changes the settings of a queue, topic or subscription, and waits until its partitions have the
    * change. `onCommitted` is called before that wait, which may fail.
    */
-  async alter<K extends Kind>(
+  async alter<K extends ResourceKind>(
     actor: Actor,
     action: Action,
     kind: K,
@@ -399,7 +399,7 @@ export class CatalogService {
     }
     onCommitted?.();
     await this.propagate(record);
-    return seenBy(this.runtime, actor, record);
+    return definitionSeenBy(this.runtime, actor, record);
   }
 
   /**
@@ -407,7 +407,7 @@ export class CatalogService {
    * Rejects with `outcome_unknown` if a partition is unavailable: consumers that already wait there
    * may still get messages.
    */
-  async remove<K extends Kind>(
+  async remove<K extends ResourceKind>(
     actor: Actor,
     kind: K,
     name: string,
@@ -438,7 +438,7 @@ type UserDeed =
   | 'postponed'
   | 'postponed_retried';
 
-function beingCreated(kind: Kind): BrokerError {
+function beingCreated(kind: ResourceKind): BrokerError {
   return new BrokerError('partition_unavailable', {
     detail: `The ${kind} is being created.`,
     retryAfterMs: 100,
@@ -449,7 +449,7 @@ function beingCreated(kind: Kind): BrokerError {
  * The queue, subscription or topic that a call is for: its definition and the handles for calling
  * its partitions.
  */
-export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
+export class RoutingTarget<R extends RecordOf<ResourceKind> = RecordOf<ResourceKind>> {
   readonly record: R;
   readonly ports: readonly PartitionPort[];
   readonly isDefined: () => boolean;

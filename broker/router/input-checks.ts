@@ -13,7 +13,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type * as api from './messages/message-types.ts';
 
 /** One invalid field, for example `messages/0/key` and "has more than 256 bytes". */
-export interface Issue {
+export interface ValidationIssue {
   readonly path: string;
   readonly message: string;
 }
@@ -23,9 +23,9 @@ export const issuesMax = 20;
 
 /** An `invalid_request` error that lists the invalid fields. Its detail names the first one. */
 export class InvalidFields extends BrokerError {
-  readonly issues: readonly Issue[];
+  readonly issues: readonly ValidationIssue[];
 
-  constructor(issues: readonly Issue[]) {
+  constructor(issues: readonly ValidationIssue[]) {
     super('invalid_request', { detail: `${issues[0]?.path} ${issues[0]?.message}.` });
     this.issues = issues;
   }
@@ -138,7 +138,7 @@ export function checkSettle(
     return { ack, nack, reject, extend, release };
   }
   checkFields(SettleRequest, { nack, reject, extend, late });
-  const issues: Issue[] = [];
+  const issues: ValidationIssue[] = [];
   const checkReason = (path: string, text = '') => {
     const message = textProblem(text, limits.reasonBytesMax);
     if (message !== undefined) {
@@ -186,7 +186,7 @@ export function checkSendIdentity(
   { producerId, idempotencyKey, decidedBelow }: api.SendIdentity,
   messages: readonly { readonly sequence?: number | undefined }[],
 ): void {
-  const issues: Issue[] = [];
+  const issues: ValidationIssue[] = [];
   const isNumbered = producerId !== undefined;
   const problem = idProblem(producerId, limits.producerIdLengthMax);
   if (problem !== undefined) {
@@ -240,7 +240,7 @@ const isChecked = Symbol();
  * twice.
  */
 export class MessageBatch {
-  readonly issues: Issue[] = [];
+  readonly issues: ValidationIssue[] = [];
   readonly #messages: Message[] & { [isChecked]?: true } = [];
   readonly #now: number;
   readonly #fieldNames: Readonly<Record<string, string>>;
@@ -440,7 +440,7 @@ function integerProblem(value: number | undefined, min: number, max: number): Pr
 function extensionIssues(
   { progress }: api.SettleRequest['extend'][number],
   index: number,
-): Issue[] {
+): ValidationIssue[] {
   const message = progress !== undefined && progressProblem(progress);
   return message ? [{ path: `extend/${index}/progress`, message }] : [];
 }

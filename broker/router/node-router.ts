@@ -15,11 +15,11 @@ import { outageText } from '../runtime/store/space-watch.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';
 import { changeSettings, readSettings } from './cluster/cluster-settings.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
-import { clusterView } from './cluster/cluster-view.ts';
-import { Examiner } from './diagnosis/examiner.ts';
+import { buildClusterView } from './cluster/cluster-view.ts';
+import { IncidentExaminer } from './diagnosis/examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
-import { ProgramWatch } from './diagnosis/program-watch.ts';
-import { CatalogService, type Kind } from './directory.ts';
+import { RefusedProgramTracker } from './diagnosis/program-watch.ts';
+import { CatalogService, type ResourceKind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
 import { explainRoute } from './explain/explain-route.ts';
@@ -30,8 +30,8 @@ import { moveDeadLetters } from './groups/dead-letter-mover.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './groups/group-options.ts';
 import type { GroupCalls } from './groups/group-types.ts';
 import { QueueDefinitions } from './groups/queue-definitions.ts';
-import { optionsUpdate, RoutedGroups } from './groups/routed-groups.ts';
-import { RoutedSubscriptions } from './groups/routed-subscriptions.ts';
+import { GroupService, optionsUpdate } from './groups/routed-groups.ts';
+import { SubscriptionService } from './groups/routed-subscriptions.ts';
 import { SqsDeliveries } from './groups/sqs-deliveries.ts';
 import { checkSend } from './input-checks.ts';
 import type {
@@ -42,9 +42,9 @@ import type {
   StatsView,
 } from './lists/list-types.ts';
 import { listPage } from './lists/listing.ts';
-import { Overview } from './lists/overview.ts';
+import { OverviewService } from './lists/overview.ts';
 import { readDefinition } from './lists/read-definition.ts';
-import { statistics } from './lists/statistics.ts';
+import { readStatistics } from './lists/statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
 import { copyMessages } from './messages/copy-messages.ts';
@@ -53,22 +53,22 @@ import { cancelJob, findJob } from './messages/jobs-by-id.ts';
 import { JobsByPrefix } from './messages/jobs-by-prefix.ts';
 import type { MessageStatus, MessageToSend, SendIdentity } from './messages/message-types.ts';
 import { readLatest } from './messages/read-latest.ts';
-import { messageStatus } from './messages/read-messages.ts';
+import { readMessageStatus } from './messages/read-messages.ts';
 import { readEnds } from './messages/read-results.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import { sendMessages } from './messages/send-messages.ts';
 import { ClientSessions } from './mqtt/client-sessions.ts';
 import { MqttTopics } from './mqtt/mqtt-topics.ts';
-import { RoutedClients } from './mqtt/routed-clients.ts';
+import { MqttClientService } from './mqtt/routed-clients.ts';
 import { ShareGroups } from './mqtt/share-groups.ts';
 import { SharedSubscriptions } from './mqtt/shared-subscriptions.ts';
 import { changeOptions, type OptionChange, previewChange } from './option-changes.ts';
 import { expectReply } from './partition-ports.ts';
 import { UserQuotas } from './quotas/user-quotas.ts';
 import type { Router } from './router.ts';
-import { pauseSchedulesOf, RoutedSchedules } from './schedules/routed-schedules.ts';
+import { pauseSchedulesOf, ScheduleService } from './schedules/routed-schedules.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
-import { RoutedTopics } from './topics/routed-topics.ts';
+import { TopicService } from './topics/routed-topics.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
 /**
@@ -82,8 +82,8 @@ export class NodeRouter implements Router {
   readonly #storageKind: string;
   readonly #automatic: AutomaticTopics;
   readonly mqttTopics: MqttTopics;
-  readonly clients: RoutedClients;
-  readonly programs: ProgramWatch;
+  readonly clients: MqttClientService;
+  readonly programs: RefusedProgramTracker;
   readonly sessions: ClientSessions;
   readonly shareGroups: ShareGroups;
   readonly sharedSubscriptions: SharedSubscriptions;
@@ -91,7 +91,7 @@ export class NodeRouter implements Router {
   readonly queueDefinitions: QueueDefinitions;
   readonly sqsDeliveries: SqsDeliveries;
   readonly jobsByPrefix: JobsByPrefix;
-  readonly subscriptions: RoutedSubscriptions;
+  readonly subscriptions: SubscriptionService;
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
   readonly overview: OverviewCalls;
@@ -99,7 +99,7 @@ export class NodeRouter implements Router {
   readonly lines: Router['lines'];
   readonly contact: Router['contact'];
   readonly quotas: UserQuotas;
-  readonly examiner: Examiner;
+  readonly examiner: IncidentExaminer;
 
   /**
    * Creates the node's request router. `storageKind` is the store's URL scheme, shown in the
@@ -119,13 +119,13 @@ export class NodeRouter implements Router {
     this.#automatic = new AutomaticTopics(this.#catalog);
     this.mqttTopics = new MqttTopics(this.#catalog, this.#automatic);
     this.sessions = new ClientSessions(this.#catalog, this.mqttTopics);
-    this.programs = new ProgramWatch(this.#catalog);
-    this.clients = new RoutedClients(this.#catalog, this.sessions, this.programs);
-    this.queues = new RoutedGroups(this.#catalog, 'queue');
+    this.programs = new RefusedProgramTracker(this.#catalog);
+    this.clients = new MqttClientService(this.#catalog, this.sessions, this.programs);
+    this.queues = new GroupService(this.#catalog, 'queue');
     this.queueDefinitions = new QueueDefinitions(this.#catalog);
     this.sqsDeliveries = new SqsDeliveries(this.#catalog);
     this.jobsByPrefix = new JobsByPrefix(this.#catalog);
-    this.subscriptions = new RoutedSubscriptions(this.#catalog, this.#automatic);
+    this.subscriptions = new SubscriptionService(this.#catalog, this.#automatic);
     this.shareGroups = new ShareGroups(this.#catalog, this.subscriptions);
     this.#catalog.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);
     this.sharedSubscriptions = new SharedSubscriptions(
@@ -133,13 +133,13 @@ export class NodeRouter implements Router {
       this.shareGroups,
       this.mqttTopics,
     );
-    this.topics = new RoutedTopics(this.#catalog);
-    this.schedules = new RoutedSchedules(this.#catalog);
-    this.overview = new Overview(this.#catalog, this.clients, (actor, cursor) =>
+    this.topics = new TopicService(this.#catalog);
+    this.schedules = new ScheduleService(this.#catalog);
+    this.overview = new OverviewService(this.#catalog, this.clients, (actor, cursor) =>
       this.events(actor, cursor),
     );
     this.quotas = new UserQuotas(this.#catalog, this.clients, this.shareGroups);
-    this.examiner = new Examiner(this.#catalog);
+    this.examiner = new IncidentExaminer(this.#catalog);
     runtime.addHooks({
       handleFeed: ({ actor, query }, signal) => pollFeed(this.#catalog, actor, query, signal),
       handleClients: (question) => this.clients.respond(question),
@@ -192,7 +192,7 @@ export class NodeRouter implements Router {
     return (await groupViews(this.#catalog.ports, [record]))[0]!;
   }
 
-  definition(actor: Actor, kind: Kind, name: string) {
+  definition(actor: Actor, kind: ResourceKind, name: string) {
     return readDefinition(this.#catalog, actor, kind, name);
   }
 
@@ -245,7 +245,7 @@ export class NodeRouter implements Router {
     signal?: AbortSignal,
   ): Promise<MessageStatus> {
     this.#catalog.mustServe();
-    return messageStatus(this.#catalog, actor, id, history, signal);
+    return readMessageStatus(this.#catalog, actor, id, history, signal);
   }
 
   findJob(actor: Actor, queue: string, dedupId: string, signal?: AbortSignal) {
@@ -283,7 +283,7 @@ export class NodeRouter implements Router {
 
   async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {
     this.#catalog.mustServe();
-    return statistics(this.#catalog, actor, query, signal).then((stats) =>
+    return readStatistics(this.#catalog, actor, query, signal).then((stats) =>
       this.clients.withDeliveries(actor, stats),
     );
   }
@@ -303,7 +303,13 @@ export class NodeRouter implements Router {
     const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
     const owner = actor.scope === undefined ? actor.user : undefined;
-    const view = clusterView(described, cluster.partitions, now, may(actor, 'manageNodes'), owner);
+    const view = buildClusterView(
+      described,
+      cluster.partitions,
+      now,
+      may(actor, 'manageNodes'),
+      owner,
+    );
     const nodes = view.nodes.map((node) => ({ ...node, ...health.about(node) }));
     const { bridged } = described;
     return {

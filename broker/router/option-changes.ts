@@ -11,14 +11,14 @@ import type { Actor } from '../core/catalog/may.ts';
 import { tighteningOf } from '../core/groups/deleting-options.ts';
 import { exactRange, mergeRanges } from '../runtime/messages/count-loss.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
-import type { CatalogService, Kind, RecordOf } from './directory.ts';
+import type { CatalogService, RecordOf, ResourceKind } from './directory.ts';
 import { toGroupOptions } from './groups/group-options.ts';
 import { checkFields } from './input-checks.ts';
 import type { PartitionPort } from './partition-ports.ts';
 import { ignoreRefusal } from './topics/retry.ts';
 
 /** A change of the options of one queue, subscription or topic. */
-export interface OptionChange<K extends Kind = Kind> {
+export interface OptionChange<K extends ResourceKind = ResourceKind> {
   readonly kind: K;
   readonly name: string;
   readonly patch: object;
@@ -28,7 +28,7 @@ export interface OptionChange<K extends Kind = Kind> {
 type LossCounter = (port: PartitionPort) => Promise<DeletionCounts>;
 
 /** Makes a change with the entry of `entryFor`, and reports an event if it deletes messages. */
-export async function changeOptions<K extends Kind>(
+export async function changeOptions<K extends ResourceKind>(
   catalog: CatalogService,
   actor: Actor,
   change: OptionChange<K>,

@@ -11,7 +11,7 @@ import type { ClusterContact } from '../runtime/membership/reach.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import type { RefusalRecorder } from './diagnosis/program-watch.ts';
-import type { Kind } from './directory.ts';
+import type { ResourceKind } from './directory.ts';
 import type { EventsView } from './events/gather-events.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
@@ -26,7 +26,7 @@ import type {
 } from './lists/list-types.ts';
 import type { DefinitionView, QueueView } from './lists/view-types.ts';
 import type { CopyResult } from './messages/copy-messages.ts';
-import type { Corrected, Correction } from './messages/correct-message.ts';
+import type { Correction, CorrectionResult } from './messages/correct-message.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
 import type { JobsByPrefix } from './messages/jobs-by-prefix.ts';
 import type {
@@ -114,13 +114,13 @@ export interface Router {
     signal?: AbortSignal,
   ): Promise<FoundJob | undefined>;
   /** Replaces a waiting message or a dead letter of the queue `correction.message.queue`. */
-  correct(actor: Actor, correction: Correction): Promise<Corrected>;
+  correct(actor: Actor, correction: Correction): Promise<CorrectionResult>;
   /** Stores copies of unfinished messages in another queue. Returns one result for each id. */
   copy(actor: Actor, queue: string, request: CopyRequest): Promise<CopyResult[]>;
   cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
   /** Returns the definition of a queue, subscription or topic, also while its partitions are down. */
-  definition(actor: Actor, kind: Kind, name: string): Promise<DefinitionView>;
+  definition(actor: Actor, kind: ResourceKind, name: string): Promise<DefinitionView>;
   /** Counts the messages that new options of a queue, subscription or topic would delete. */
   previewChange(actor: Actor, change: OptionChange): Promise<UpdatePreview>;
   /** Lists the causes of all problems that the caller may see, the worst first. */

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { openWaitingPage } from '../listeners/http/waiting-page.ts';
+import { openStartupPage } from '../listeners/http/waiting-page.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
 
 type PageSettings = Pick<ListenerContext, 'insecure' | 'tls' | 'now'> & {
@@ -28,7 +28,7 @@ export class StartupStatusServer {
     this.#pages ??= urls
       .filter(({ protocol, port }) => ['http:', 'https:'].includes(protocol) && port !== '0')
       .map((url) =>
-        openWaitingPage(url, this.#settings, () => this.#reason() ?? 'The node is starting.').catch(
+        openStartupPage(url, this.#settings, () => this.#reason() ?? 'The node is starting.').catch(
           (err: Error) => void this.#log.warn(err.message),
         ),
       );

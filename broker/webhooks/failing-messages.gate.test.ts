@@ -6,8 +6,8 @@ import { webhookTimeoutText } from '../../proto/diagnosis/words.ts';
 import { NodeRouter } from '../router/node-router.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
-import { Pusher } from './pusher.ts';
-import { SlotPool } from './slot-pool.ts';
+import { WebhookPusher } from './pusher.ts';
+import { RequestSlotPool } from './slot-pool.ts';
 import { secret } from './test/with-target.ts';
 import type { TargetResponse, WebhookClient } from './webhook-client.ts';
 
@@ -22,7 +22,7 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
       webhookSecret: secret,
       ...options,
     });
-    const pool = new SlotPool(100, () => runtime.steadyNow);
+    const pool = new RequestSlotPool(100, () => runtime.steadyNow);
     const post: WebhookClient['post'] = ({ body, timeoutMs }) => {
       const response = scene.respond(String(Buffer.from(body)));
       const ms = response === hang ? timeoutMs : 30;
@@ -38,8 +38,8 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
       requests: { succeeded: 0, failed: 0 },
       onOutOfFiles() {},
     };
-    const start = () => new Pusher(runtime.catalog.log.state.queues.get('q')!, tools);
-    let pusher: Pusher | undefined;
+    const start = () => new WebhookPusher(runtime.catalog.log.state.queues.get('q')!, tools);
+    let pusher: WebhookPusher | undefined;
     const message = {
       queue: 'q',
       contentType: 'text/plain',

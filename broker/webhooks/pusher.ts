@@ -14,9 +14,9 @@ import type { GroupCalls } from '../router/groups/group-types.ts';
 import type { Delivery, ReceiveRequest } from '../router/messages/message-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { withinTime } from '../runtime/time/clock.ts';
-import { redirectText, refusalText } from './refusal-text.ts';
+import { errorBodyText, redirectText } from './refusal-text.ts';
 import { requestHeaders } from './request-headers.ts';
-import type { Slot, SlotHolder, SlotPool } from './slot-pool.ts';
+import type { RequestSlot, RequestSlotPool, SlotHolder } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
 import type { TargetResponse, WebhookClient } from './webhook-client.ts';
 
@@ -24,7 +24,7 @@ interface PusherTools {
   readonly runtime: NodeRuntime;
   readonly calls: GroupCalls;
   readonly client: WebhookClient;
-  readonly pool: SlotPool;
+  readonly pool: RequestSlotPool;
   readonly log: Logger;
   /**
    * A signal that ends the retries of settlements when the node stops. A change of leader does not
@@ -55,7 +55,7 @@ const retryMs = 500;
  * Pushes one queue or subscription to its webhook. It is an ordinary consumer with the permissions
  * of the owner.
  */
-export class Pusher {
+export class WebhookPusher {
   readonly #tools: PusherTools;
   readonly #consumer: string;
   readonly #openRequests = new Set<Promise<void>>();
@@ -193,7 +193,7 @@ export class Pusher {
   async #receive(
     source: GroupConsumer,
     record: GroupRecord,
-    slots: Slot[],
+    slots: RequestSlot[],
     asked: Pick<ReceiveRequest, 'max' | 'waitMs'>,
   ): Promise<void> {
     const { runtime, pool } = this.#tools;
@@ -300,7 +300,7 @@ export class Pusher {
   async #start(
     source: GroupConsumer,
     delivery: Delivery,
-    slot: Slot,
+    slot: RequestSlot,
     timeoutMs: number,
   ): Promise<void> {
     const mayHang = this.#health.mayHang(delivery);
@@ -326,7 +326,7 @@ export class Pusher {
   async #push(
     source: GroupConsumer,
     delivery: Delivery,
-    slot: Slot,
+    slot: RequestSlot,
     timeoutMs: number,
   ): Promise<void> {
     const { runtime, log, requests, onOutOfFiles } = this.#tools;
@@ -366,7 +366,7 @@ export class Pusher {
    */
   async #post(
     delivery: Delivery,
-    slot: Slot,
+    slot: RequestSlot,
     timeoutMs: number,
   ): Promise<TargetResponse | undefined> {
     const { runtime, client, pool } = this.#tools;
@@ -391,7 +391,7 @@ export class Pusher {
       this.#location =
         'location' in response ? redirectText(response.location!, webhook) : undefined;
       if ('body' in response) {
-        return { ...response, body: refusalText(response.body!, webhook) };
+        return { ...response, body: errorBodyText(response.body!, webhook) };
       }
       return cancelled.signal.aborted && 'error' in response ? undefined : response;
     } finally {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { redirectText, refusalText } from './refusal-text.ts';
+import { errorBodyText, redirectText } from './refusal-text.ts';
 import { secret } from './test/with-target.ts';
 
 const headers = [
@@ -10,7 +10,7 @@ const headers = [
   { name: 'X-Version', value: '2' },
 ];
 const textOf = (body: string) =>
-  refusalText(body, { url: 'http://127.0.0.1/in/pathtoken123?a=1', secret, headers });
+  errorBodyText(body, { url: 'http://127.0.0.1/in/pathtoken123?a=1', secret, headers });
 
 test('a refusal becomes one escaped line that fits into an error', () => {
   assert.is(textOf(' no\r\n\torder \u001b[2J\u202e 2 '), 'no order \\u001b[2J\\u202e 2');

@@ -5,7 +5,7 @@ import type { Webhook } from '../core/groups/group-options.ts';
  * Returns the start of a refusal's body as one escaped line. It hides the secrets, which targets
  * often repeat.
  */
-export function refusalText(
+export function errorBodyText(
   body: string,
   { url, secret, headers = [] }: Webhook,
   lengthMax = 200,
@@ -33,6 +33,6 @@ export function redirectText(location: string, webhook: Webhook): string | undef
   }
 
   // The query of a login page repeats the webhook's URL, in an encoding that would not be hidden.
-  const path = refusalText(url.pathname, webhook, 100);
+  const path = errorBodyText(url.pathname, webhook, 100);
   return `${url.protocol}//${url.host.slice(0, 255)}/${path.replace(/^\//, '')}`;
 }

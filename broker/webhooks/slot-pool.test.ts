@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { defaultSlots, type Slot, SlotPool } from './slot-pool.ts';
+import { defaultSlots, type RequestSlot, RequestSlotPool } from './slot-pool.ts';
 
 const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 const { signal } = new AbortController();
@@ -11,11 +11,11 @@ const { signal } = new AbortController();
  */
 function poolOf(max: number) {
   let now = 0;
-  const pool = new SlotPool(max, () => now);
+  const pool = new RequestSlotPool(max, () => now);
   const webhook = (owner: string, concurrency: number) => {
-    const own = { owner, open: new Set<Slot>(), started: 0, cancelled: 0, end };
+    const own = { owner, open: new Set<RequestSlot>(), started: 0, cancelled: 0, end };
     let isAsking = false;
-    function end(slot: Slot): void {
+    function end(slot: RequestSlot): void {
       own.open.delete(slot);
       pool.giveBack(slot);
       queueMicrotask(ask);

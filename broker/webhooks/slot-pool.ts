@@ -42,7 +42,7 @@ export interface SlotHolder {
 }
 
 /** Allows its holder to have one request open. */
-export interface Slot {
+export interface RequestSlot {
   readonly share: Share;
   /**
    * The open request and its monotonic start time. Undefined while the holder still fetches a
@@ -67,14 +67,14 @@ interface Share {
 
 interface Wish {
   readonly count: number;
-  grant(slots: Slot[]): void;
+  grant(slots: RequestSlot[]): void;
 }
 
 /** Orders webhooks by the slots of their user, and then by their own. */
 const byHeld = (a: Share, b: Share): number => a.user.held - b.user.held || a.held - b.held;
 
 /** Hands out slots: first to the user with the fewest, and there to the webhook with the fewest. */
-export class SlotPool {
+export class RequestSlotPool {
   readonly max: number;
   /**
    * The slots that every webhook may use. The rest is a reserve for webhooks that have less than an
@@ -83,7 +83,7 @@ export class SlotPool {
   readonly #common: number;
   readonly #now: () => number;
   /** The slots in use, oldest first. */
-  readonly #slots = new Set<Slot>();
+  readonly #slots = new Set<RequestSlot>();
   readonly #users = new Map<string, User>();
   readonly #shares = new Map<SlotHolder, Share>();
   /** The waiting webhooks, in order of arrival. */
@@ -119,14 +119,14 @@ export class SlotPool {
   /**
    * Waits for at least one slot, and takes up to `count`. Returns none if `signal` aborts first.
    */
-  take(holder: SlotHolder, count: number, signal: AbortSignal): Promise<Slot[]> {
+  take(holder: SlotHolder, count: number, signal: AbortSignal): Promise<RequestSlot[]> {
     if (signal.aborted) {
       return Promise.resolve([]);
     }
     const share = this.#shareOf(holder);
     return new Promise((resolve) => {
       const giveUp = () => grant([]);
-      const grant = (slots: Slot[]) => {
+      const grant = (slots: RequestSlot[]) => {
         signal.removeEventListener('abort', giveUp);
         this.#wishes.delete(share);
         this.#forgetIfIdle(share);
@@ -142,9 +142,9 @@ export class SlotPool {
    * Takes up to `count` slots without waiting. Webhooks that wait have already been offered the
    * free ones.
    */
-  takeFree(holder: SlotHolder, count: number): Slot[] {
+  takeFree(holder: SlotHolder, count: number): RequestSlot[] {
     const share = this.#shareOf(holder);
-    const slots: Slot[] = [];
+    const slots: RequestSlot[] = [];
     while (slots.length < count && this.used < this.#ceiling && this.#mayTake(share)) {
       slots.push(this.#add(share));
     }
@@ -153,7 +153,7 @@ export class SlotPool {
   }
 
   /** Returns a slot. Does nothing if its request was cancelled for another webhook. */
-  giveBack(slot: Slot): void {
+  giveBack(slot: RequestSlot): void {
     if (!this.#slots.delete(slot)) {
       return;
     }
@@ -195,7 +195,7 @@ export class SlotPool {
 
   /** Hands out the free slots one by one, each to the waiting webhook with the best claim. */
   #serve(): void {
-    const granted = new Map<Share, Slot[]>();
+    const granted = new Map<Share, RequestSlot[]>();
     while (this.used < Math.min(this.#ceiling, this.max)) {
       let next: Share | undefined;
       for (const [share, { count }] of this.#wishes) {
@@ -239,9 +239,9 @@ export class SlotPool {
    * Finds the oldest request of the user and webhook with the most slots, among those that must
    * yield to `waiter`.
    */
-  #slotToCancelFor(waiter: Share): Slot | undefined {
+  #slotToCancelFor(waiter: Share): RequestSlot | undefined {
     const now = this.#now();
-    let found: Slot | undefined;
+    let found: RequestSlot | undefined;
     for (const slot of this.#slots) {
       const { share, request } = slot;
       if (request === undefined || (found !== undefined && byHeld(share, found.share) <= 0)) {
@@ -259,7 +259,7 @@ export class SlotPool {
     return found;
   }
 
-  #add(share: Share): Slot {
+  #add(share: Share): RequestSlot {
     const slot = { share };
     this.#slots.add(slot);
     share.held += 1;

@@ -96,7 +96,7 @@ interface Streak {
   /** The number of failed messages that are signs of an outage. */
   signs: number;
   /** Whether one of the messages has succeeded since. */
-  wasTargetsFault: boolean;
+  wasTargetAtFault: boolean;
 }
 
 /** The memory of a message that has failed. */
@@ -107,7 +107,7 @@ interface FailedMessage {
    */
   readonly suspectFrom: number;
   /** The streak of its first failure. */
-  readonly streak: Pick<Streak, 'wasTargetsFault'>;
+  readonly streak: Pick<Streak, 'wasTargetAtFault'>;
   /**
    * Whether it got a status of an outage. Such refusals and other failures are not held against
    * each other.
@@ -121,7 +121,7 @@ interface FailedMessage {
   hasHung: boolean;
 }
 
-const newStreak = (): Streak => ({ failed: new Set(), signs: 0, wasTargetsFault: false });
+const newStreak = (): Streak => ({ failed: new Set(), signs: 0, wasTargetAtFault: false });
 
 /**
  * Adds a failure. Returns whether its message is new to the streak, and the number of signs from
@@ -187,7 +187,7 @@ export class TargetHealth {
   /** Whether the request for this message is likely to hang. After a restart, any retry may. */
   mayHang({ id, attempt }: Pushed): boolean {
     const known = this.#messages.get(id);
-    return known ? known.hasHung && !known.streak.wasTargetsFault : attempt > 1;
+    return known ? known.hasHung && !known.streak.wasTargetAtFault : attempt > 1;
   }
 
   /**
@@ -256,7 +256,7 @@ export class TargetHealth {
 
     const known = this.#messages.get(id);
     if (known) {
-      known.streak.wasTargetsFault = true;
+      known.streak.wasTargetAtFault = true;
     }
     this.#messages.delete(id);
   }
@@ -279,7 +279,7 @@ export class TargetHealth {
       !message ||
       attempt < message.attempt ||
       message.wasRefused !== wasRefused ||
-      message.streak.wasTargetsFault
+      message.streak.wasTargetAtFault
     ) {
       // A target that sheds load accepts some requests while it refuses others. So only later
       // requests count.

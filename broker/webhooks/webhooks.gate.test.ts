@@ -14,7 +14,7 @@ import {
   fillQueue,
   hookTo,
   hour,
-  withScene,
+  withWebhookNode,
 } from './test/with-scene.ts';
 import { otherSecret, secret } from './test/with-target.ts';
 
@@ -34,7 +34,7 @@ async function asAdmin(
 }
 
 test('a message is pushed byte for byte, with a signature for each secret, and 2xx acks it', () =>
-  withScene(async ({ client, target }) => {
+  withWebhookNode(async ({ client, target }) => {
     await client.queues.create({
       name: 'q',
       webhook: `${target.url}?a=1`,
@@ -63,7 +63,7 @@ test('a message is pushed byte for byte, with a signature for each secret, and 2
   }));
 
 test('a failing message is retried with the retry delays of its queue and the same id, and then is a dead letter', () =>
-  withScene(async (scene) => {
+  withWebhookNode(async (scene) => {
     const { client, target } = scene;
     target.respond = ({ body }) => (String(body) === '0' ? 500 : 200);
     await fillQueue(scene, 3, { maxAttempts: 3, retryDelayMs: 100 });
@@ -78,7 +78,7 @@ test('a failing message is retried with the retry delays of its queue and the sa
   }));
 
 test('an outage makes no dead letter, the verdict and the metrics show it, and Retry-After is obeyed', () =>
-  withScene(async (scene) => {
+  withWebhookNode(async (scene) => {
     const { node, client, target } = scene;
     target.respond = ({ response }) => void response.writeHead(503, { 'retry-after': '2' }).end();
     await fillQueue(scene, 30, { maxAttempts: 1, webhookConcurrency: 1 });
@@ -98,7 +98,7 @@ test('an outage makes no dead letter, the verdict and the metrics show it, and R
   }));
 
 test('a redirect is named with its new address, and the advice is to set that', () =>
-  withScene(async (scene) => {
+  withWebhookNode(async (scene) => {
     const { client, target } = scene;
     target.respond = ({ response }) => void response.writeHead(307, { location: '/v2/in' }).end();
     await fillQueue(scene, 30, {});
@@ -113,7 +113,7 @@ test('a redirect is named with its new address, and the advice is to set that', 
   }));
 
 test('a target that responds with 500 to everything gets one request at a time, and the backlog survives', () =>
-  withScene(async (scene) => {
+  withWebhookNode(async (scene) => {
     const { client, target } = scene;
     target.respond = () => 500;
     await fillQueue(scene, 30, { maxAttempts: 1, retryDelayMs: hour });
@@ -131,7 +131,7 @@ test('a target that responds with 500 to everything gets one request at a time, 
   }));
 
 test('a subscription over several partitions keeps to its concurrency', () =>
-  withScene(async ({ client, target }) => {
+  withWebhookNode(async ({ client, target }) => {
     await client.topics.create({ name: 't', partitions: 4 });
     await client
       .subscription('s')
@@ -152,7 +152,7 @@ test('a subscription over several partitions keeps to its concurrency', () =>
   }));
 
 test('the push follows a changed URL, and ends when the webhook is removed', () =>
-  withScene(async (scene) => {
+  withWebhookNode(async (scene) => {
     const { client, target } = scene;
     target.respond = ({ path, response }) =>
       path === '/new' ? 200 : void response.writeHead(429, { 'retry-after': '3600' }).end();
@@ -167,7 +167,7 @@ test('the push follows a changed URL, and ends when the webhook is removed', () 
   }));
 
 test('the push stops while the owner is disabled', () =>
-  withScene(async (scene) => {
+  withWebhookNode(async (scene) => {
     const { node, target } = scene;
     await using admin = await clientOf(node.address, node.adminToken);
     await fillQueue(scene, 1);
@@ -185,7 +185,7 @@ test('the push stops while the owner is disabled', () =>
   }));
 
 test('the push of a private topic stops when the owner loses the permission to read it', () =>
-  withScene(async ({ node, client, target }) => {
+  withWebhookNode(async ({ node, client, target }) => {
     await using admin = await clientOf(node.address, node.adminToken);
     await admin.topics.create({ name: 't', private: true });
     await admin.grants.put('ana', 't', ['consume']);
@@ -205,7 +205,7 @@ test('the push of a private topic stops when the owner loses the permission to r
   }));
 
 test('a token that may change options but not consume cannot set a URL', () =>
-  withScene(async ({ node, client, target }) => {
+  withWebhookNode(async ({ node, client, target }) => {
     await client.queues.create({ name: 'q', ...hookTo(target) });
     const { token } = await client.tokens.create({ name: 'ops', pattern: '*', rights: ['admin'] });
     await using ops = await clientOf(node.address, token);
@@ -215,7 +215,7 @@ test('a token that may change options but not consume cannot set a URL', () =>
   }));
 
 test('wrong webhook options are refused, each with its code', () =>
-  withScene(async ({ client, target }) => {
+  withWebhookNode(async ({ client, target }) => {
     const local = (host: string) => ({
       ...hookTo(target),
       webhook: `http://${host}:${target.port}/`,
@@ -251,7 +251,7 @@ test('wrong webhook options are refused, each with its code', () =>
   }, {}));
 
 test('the webhooks of a cluster share a limit on their concurrency', () =>
-  withScene(async ({ client, target }) => {
+  withWebhookNode(async ({ client, target }) => {
     const create = (n: number) =>
       client.queues.create({ name: `q${n}`, ...hookTo(target), webhookConcurrency: 100 });
     await Promise.all([...Array(100).keys()].map(create));
@@ -259,7 +259,7 @@ test('the webhooks of a cluster share a limit on their concurrency', () =>
   }));
 
 test('a webhook needs feature level 4', () =>
-  withScene(async (scene) => assert.is(await codeOf(fillQueue(scene, 0)), 'upgrade_needed'), {
+  withWebhookNode(async (scene) => assert.is(await codeOf(fillQueue(scene, 0)), 'upgrade_needed'), {
     ...allowing,
     maxFeatureLevel: 3,
   }));

@@ -5,8 +5,8 @@ import type { Router } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';
-import { finishMs, Pusher } from './pusher.ts';
-import { defaultSlots, SlotPool } from './slot-pool.ts';
+import { finishMs, WebhookPusher } from './pusher.ts';
+import { defaultSlots, RequestSlotPool } from './slot-pool.ts';
 import { WebhookClient } from './webhook-client.ts';
 
 interface NodeParts {
@@ -33,20 +33,20 @@ const reportEveryMs = 600_000;
  * of one of its partitions. So its concurrency needs no agreement between nodes, and it moves with
  * the leader.
  */
-export class Webhooks {
+export class WebhookManager {
   /** The number of finished requests since the node started. */
   readonly requests = { succeeded: 0, failed: 0 };
   readonly #node: NodeParts;
   readonly #ports: PartitionPorts;
   readonly #client: WebhookClient;
-  readonly #pool: SlotPool;
+  readonly #pool: RequestSlotPool;
   /** The monotonic time before which each event is not reported again. */
   readonly #quietUntil = { webhooks_limited: 0, webhooks_out_of_files: 0 };
   #stopTicking = () => {};
   readonly #closed = new AbortController();
   /** All queues and subscriptions of the cluster that have a webhook, by id. */
   readonly #records = new Map<number, GroupRecord>();
-  readonly #pushers = new Map<number, Pusher>();
+  readonly #pushers = new Map<number, WebhookPusher>();
   /**
    * The pushers that are finishing their requests, by id. A new pusher for the same id starts
    * afterwards.
@@ -63,7 +63,9 @@ export class Webhooks {
   constructor(node: NodeParts) {
     this.#node = node;
     this.#ports = new PartitionPorts(node.runtime);
-    this.#pool = new SlotPool(node.connectionsMax ?? defaultSlots(), () => node.clock.steady());
+    this.#pool = new RequestSlotPool(node.connectionsMax ?? defaultSlots(), () =>
+      node.clock.steady(),
+    );
     this.#client = new WebhookClient(node.guard, node.runtime.after, this.#pool.max);
     this.#startTicking();
     node.runtime.addHooks({ webhookSymptoms: (group) => this.#pushers.get(group)?.symptoms });
@@ -210,7 +212,7 @@ export class Webhooks {
       pool: this.#pool,
       requests: this.requests,
     };
-    const pusher = this.#pushers.get(id) ?? new Pusher(record, tools);
+    const pusher = this.#pushers.get(id) ?? new WebhookPusher(record, tools);
     this.#pushers.set(id, pusher);
     pusher.update(record);
   }

@@ -27,7 +27,7 @@ import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
 import { exampleOf } from './describe-route.ts';
 import { toProblem } from './error-responses.ts';
-import { inGeneratorForms } from './generator-forms.ts';
+import { toCodegenSchema } from './generator-forms.ts';
 
 const mebibyte = 1024 * 1024;
 const description = `A durable message broker with work queues and pub/sub topics. Send a message with \`POST /v1/queues/{name}/messages\`, receive it with \`POST /v1/queues/{name}/receive\`, and ack it with \`POST /v1/queues/{name}/settle\`.
@@ -169,7 +169,7 @@ function generateDocument(
     given.onRoute!(route);
   }
   given.onReady!(() => {});
-  return inGeneratorForms(given.swagger!());
+  return toCodegenSchema(given.swagger!());
 }
 
 function documentOptions(version: string): SwaggerOptions {

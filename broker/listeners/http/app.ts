@@ -14,12 +14,12 @@ import { datedResponses } from '../server-setup.ts';
 import { allowOrigins } from './allow-origins.ts';
 import { describeApi } from './api-document.ts';
 import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
-import { EventStreams } from './events/event-streams.ts';
+import { EventStreamRegistry } from './events/event-streams.ts';
 import { FeedViewers } from './events/feed-viewers.ts';
-import { spreadFirstUses } from './first-uses.ts';
+import { staggerFirstRequests } from './first-uses.ts';
 import { acceptPackedBatches } from './packed-body.ts';
 import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
-import { referencePages } from './reference-pages.ts';
+import { addReferencePages } from './reference-pages.ts';
 import { failedCallOf, recordFailure } from './refused-calls.ts';
 import {
   buildExactValidator,
@@ -29,26 +29,26 @@ import {
   parseJsonBodies,
 } from './request-body.ts';
 import {
-  addLifecycle,
+  addAuditLog,
+  addLifecycleHooks,
   addRoute,
-  type HttpEdge,
+  ClientProgramCounter,
   measureRequests,
-  RecentPrograms,
-  recordChanges,
+  type RouteContext,
   requestIdOf,
 } from './request-handling.ts';
-import { accessRoutes } from './routes/access.ts';
-import { brokerCauseRoutes } from './routes/broker-causes.ts';
-import { clientRoutes } from './routes/clients.ts';
+import { grantAndTokenRoutes } from './routes/access.ts';
+import { diagnosisRoutes } from './routes/broker-causes.ts';
+import { mqttClientRoutes } from './routes/clients.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { definitionRoutes } from './routes/definitions.ts';
 import { groupRoutes } from './routes/group.ts';
-import { historyRoutes } from './routes/history.ts';
+import { chartRoutes } from './routes/history.ts';
 import { jobRoutes } from './routes/jobs.ts';
 import { feedRoutes } from './routes/live-feeds.ts';
-import { matchRoutes } from './routes/matches.ts';
+import { searchMatchRoutes } from './routes/matches.ts';
 import { messageRoutes } from './routes/messages.ts';
-import { operationRoutes } from './routes/operations.ts';
+import { monitoringRoutes } from './routes/operations.ts';
 import { queueRoutes } from './routes/queues.ts';
 import { scheduleRoutes } from './routes/schedules.ts';
 import { sendRoutes } from './routes/send.ts';
@@ -56,9 +56,9 @@ import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
-import { CallSockets } from './socket-upgrade.ts';
+import { SocketRegistry } from './socket-upgrade.ts';
 import { limitResponses } from './unsent-answers.ts';
-import { WaitingCalls } from './waiting-calls.ts';
+import { LongPolls } from './waiting-calls.ts';
 
 type AppContext =
   | 'router'
@@ -151,7 +151,7 @@ export function createFastify(
 
 const routes = [
   userRoutes,
-  accessRoutes,
+  grantAndTokenRoutes,
   queueRoutes,
   jobRoutes,
   topicRoutes,
@@ -159,14 +159,14 @@ const routes = [
   updatePreviewRoutes,
   subscriptionRoutes,
   groupRoutes,
-  matchRoutes,
-  historyRoutes,
+  searchMatchRoutes,
+  chartRoutes,
   messageRoutes,
   feedRoutes,
-  clientRoutes,
+  mqttClientRoutes,
   clusterRoutes,
-  brokerCauseRoutes,
-  operationRoutes,
+  diagnosisRoutes,
+  monitoringRoutes,
 ].flat();
 
 /**
@@ -185,7 +185,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     steady = now,
   } = options;
   const app = createFastify(tls, options, ({ identity }) => identity?.user ?? '');
-  const waiting = new WaitingCalls({
+  const waiting = new LongPolls({
     auth,
     now,
     earliest,
@@ -193,8 +193,8 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     contact: router.contact,
   });
   const clock = { now, earliest, steady };
-  const streams = new EventStreams(clock);
-  const edge: HttpEdge = {
+  const streams = new EventStreamRegistry(clock);
+  const edge: RouteContext = {
     router,
     auth,
     log,
@@ -203,7 +203,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     waiting,
     streams,
     viewers: new FeedViewers(waiting),
-    programs: new RecentPrograms(),
+    programs: new ClientProgramCounter(),
   };
   allowOrigins(app, options.allowedOrigins);
   showIdentity(app, options);
@@ -211,12 +211,12 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
     recordFailure(edge, failedCallOf(request), code),
   );
   measureRequests(app, metrics);
-  recordChanges(app, log);
+  addAuditLog(app, log);
   app.setSerializerCompiler(() => JSON.stringify);
   parseJsonBodies(app);
-  spreadFirstUses(app);
-  const sockets = new CallSockets(app, edge, options.idleMs ?? limits.connectionIdleMs);
-  addLifecycle(app, waiting, () => sockets.each('close'));
+  staggerFirstRequests(app);
+  const sockets = new SocketRegistry(app, edge, options.idleMs ?? limits.connectionIdleMs);
+  addLifecycleHooks(app, waiting, () => sockets.each('close'));
   app.decorateRequest('identity', null);
   describeApi(app, version);
   const refuseOthers = refuseOtherMethods(app);
@@ -240,7 +240,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
       addRoute(scope, edge, sockets.offerAt(route));
     }
     sockets.addRoute(scope);
-    referencePages(scope);
+    addReferencePages(scope);
 
     // In one tick, all this work would hold up a small node's heartbeats for seconds.
     await nextTurn();

@@ -5,7 +5,7 @@ import { clientGone } from './waiting-calls.ts';
  * A signal that aborts when the client of a request has left. A read that walks messages stops
  * then.
  */
-export function whenClientLeaves({ raw }: FastifyReply): AbortSignal {
+export function disconnectSignalOf({ raw }: FastifyReply): AbortSignal {
   const controller = new AbortController();
   const abort = () => controller.abort(clientGone);
   if (raw.destroyed) {

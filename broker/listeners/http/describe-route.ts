@@ -10,7 +10,7 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { exact, QueueName, TopicName } from '../../../proto/http/shared.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './api-examples.ts';
-import type { HttpEdge, RestRoute } from './request-handling.ts';
+import type { RestRoute, RouteContext } from './request-handling.ts';
 
 /**
  * Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it
@@ -85,7 +85,7 @@ type Request<P, Q, H, B, T> = FastifyRequest<{
   (T extends 'required' ? { readonly identity: Identity } : unknown);
 
 /** Returns a function that declares a REST route and documents it in the OpenAPI section `tag`. */
-export function routesOf(tag: string) {
+export function routeDefiner(tag: string) {
   return <
     P = typeof GroupParams,
     Q = unknown,
@@ -97,7 +97,7 @@ export function routesOf(tag: string) {
     operationId: string,
     facts: RouteFacts &
       Inputs<P, Q, H, B, T> & {
-        handle(edge: HttpEdge, request: Request<P, Q, H, B, T>, reply: FastifyReply): unknown;
+        handle(edge: RouteContext, request: Request<P, Q, H, B, T>, reply: FastifyReply): unknown;
       },
   ): RestRoute => {
     const [method, url] = call.split(' ') as [HTTPMethods, string];

@@ -7,7 +7,7 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { limits } from '../../../proto/limits.ts';
 import { nameProblem, withoutPattern } from '../../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.ts';
+import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
 import { countFailed } from './heartbeats.ts';
 import { thoroughValidator, type Validate } from './request-body.ts';
@@ -23,7 +23,7 @@ export interface CallFailure {
   readonly code: ErrorCode;
   readonly detail?: string | undefined;
   readonly retryAfterMs?: number | undefined;
-  readonly issues?: readonly Issue[] | undefined;
+  readonly issues?: readonly ValidationIssue[] | undefined;
   readonly results?: readonly unknown[] | undefined;
 }
 
@@ -90,7 +90,7 @@ export function sendFailure(reply: FastifyReply, failure: CallFailure): FastifyR
  * Throws the failure that REST returns if a part of a request, such as a small `body`, does not fit
  * its schema.
  */
-export function checkPart(part: string, validate: Validate, value: unknown): void {
+export function checkRequestPart(part: string, validate: Validate, value: unknown): void {
   if (validate(value) !== false) {
     return;
   }
@@ -116,7 +116,7 @@ function validationFailure(
 /**
  * Rewrites the path of an invalid field to its location in the HTTP request, such as `/body/name`.
  */
-function locateInRequest({ path, message }: Issue): Issue {
+function locateInRequest({ path, message }: ValidationIssue): ValidationIssue {
   if (path === 'idempotencyKey') {
     return { path: '/headers/idempotency-key', message };
   }
@@ -202,7 +202,7 @@ const partPaths: Readonly<Record<string, string>> = {
 const escapeStep = (name: string): string => name.replaceAll('~', '~0').replaceAll('/', '~1');
 
 /** Converts one validator error to a path and a message. */
-function toIssue(partPath: string, error: FastifySchemaValidationError): Issue {
+function toIssue(partPath: string, error: FastifySchemaValidationError): ValidationIssue {
   const at = `${partPath}${error.instancePath}`;
   const { params, keyword } = error;
   switch (keyword) {

@@ -6,7 +6,7 @@ import type { FastifyInstance } from 'fastify';
  * compiles the route's schemas, which takes milliseconds. A screen that opens calls a dozen routes
  * at once, and sends would wait for all.
  */
-export function spreadFirstUses(app: FastifyInstance): void {
+export function staggerFirstRequests(app: FastifyInstance): void {
   const used = new Set<string | undefined>();
   let lastTick = Promise.resolve();
   app.addHook('preValidation', (request, _reply, done) => {

@@ -14,16 +14,16 @@ const int32Max = 2 ** 31 - 1;
  * Copies a part of the document. Choices become `enum`, and integers that may exceed 32 bits become
  * `int64`.
  */
-export function inGeneratorForms(part: unknown): unknown {
+export function toCodegenSchema(part: unknown): unknown {
   if (Array.isArray(part)) {
-    return part.map(inGeneratorForms);
+    return part.map(toCodegenSchema);
   }
   if (typeof part !== 'object' || part === null) {
     return part;
   }
   const fields = Object.entries(part).map(([key, value]) => [
     key,
-    key === 'examples' ? value : inGeneratorForms(value),
+    key === 'examples' ? value : toCodegenSchema(value),
   ]);
   const schema: Schema = Object.fromEntries(fields);
   const isLarge =

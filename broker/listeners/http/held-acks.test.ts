@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { HeldAcks } from './held-acks.ts';
+import { AckBatcher } from './held-acks.ts';
 
 /**
  * Lets acks arrive in one tick, and returns how many have started at its end. No timer can fire
@@ -12,7 +12,7 @@ function startedInTick(
   isFollowedByDelivery: boolean,
   seen = { started: 0 },
 ): Promise<number> {
-  const held = new HeldAcks();
+  const held = new AckBatcher();
   for (let added = 0; added < count; added++) {
     held.add(() => seen.started++);
   }

@@ -8,7 +8,7 @@ const timers = { setTimeout, clearTimeout, setImmediate };
  * receives get a message at once, nobody waits for the acks, so several of them share one commit
  * and one write of their responses.
  */
-export class HeldAcks {
+export class AckBatcher {
   readonly #starts: (() => void)[] = [];
   #timer: NodeJS.Timeout | undefined;
   #isChecking = false;

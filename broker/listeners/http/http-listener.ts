@@ -2,16 +2,21 @@ import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Listener, ListenerContext, TlsFiles } from '../listener.ts';
 import {
-  addressOf,
   readServerTls,
   requireTls,
+  serverUrlOf,
   toListenAddress,
   toListenError,
 } from '../server-setup.ts';
 import { buildApp } from './app.ts';
 
 /** Serves the application that `build` returns, with TLS if `files` are given. */
-export async function open(url: URL, context: ListenerContext, files?: TlsFiles, build = buildApp) {
+export async function openHttpListener(
+  url: URL,
+  context: ListenerContext,
+  files?: TlsFiles,
+  build = buildApp,
+) {
   const at = toListenAddress(url, context);
   const app = build(context, files && readServerTls(files));
   const handshakes = files && new PendingHandshakes(app.server as Server);
@@ -23,7 +28,7 @@ export async function open(url: URL, context: ListenerContext, files?: TlsFiles,
   }
   const renewTls = files && (() => (app.server as Server).setSecureContext(readServerTls(files)));
   return {
-    address: addressOf(app.server, url),
+    address: serverUrlOf(app.server, url),
     close: (deadlineMs: number) => {
       handshakes?.close();
       // Fastify waits for every response, so connections still open at the deadline are cut.
@@ -37,13 +42,13 @@ export async function open(url: URL, context: ListenerContext, files?: TlsFiles,
 /** The REST API without encryption. */
 export const httpListener: Listener = {
   scheme: 'http',
-  open: (url, context) => open(url, context),
+  open: (url, context) => openHttpListener(url, context),
 };
 
 /** The REST API over TLS. */
 export const httpsListener: Listener = {
   scheme: 'https',
-  open: async (url, context) => open(url, context, requireTls(url, context)),
+  open: async (url, context) => openHttpListener(url, context, requireTls(url, context)),
 };
 
 /**

@@ -8,7 +8,7 @@ import { MemoryBudget } from '../../core/memory/budget.ts';
 import type { Router } from '../../router/router.ts';
 import { accessToken, alice, scriptedRouter, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 import { limitUploads } from './request-body.ts';
-import { WaitingCalls } from './waiting-calls.ts';
+import { LongPolls } from './waiting-calls.ts';
 
 /** Runs `body` with an app that allows one megabyte of concurrent uploads. */
 async function withUploadBudget(body: (url: string) => Promise<void>): Promise<void> {
@@ -52,7 +52,7 @@ test('a large body is refused while other uploads fill the limit, and accepted a
   }));
 
 const waitingCallsAt = (now: number, earliest = now) =>
-  new WaitingCalls({
+  new LongPolls({
     budget: new MemoryBudget('connections', 1e9),
     contact: scriptedRouter().contact,
     auth: { onSessionEnd: () => () => {} } as never,

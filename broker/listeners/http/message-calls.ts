@@ -21,10 +21,10 @@ import {
   type BatchContext,
   type BatchTarget,
   type BodyMessage,
-  toOutgoing,
+  toMessagesToSend,
 } from './outgoing-messages.ts';
-import { toRuns } from './packed-body.ts';
-import type { HttpEdge } from './request-handling.ts';
+import { toReceiptRuns } from './packed-body.ts';
+import type { RouteContext } from './request-handling.ts';
 import { sendWhenAdmitted } from './send-in-turn.ts';
 import { tickToBuild } from './unsent-answers.ts';
 
@@ -75,7 +75,7 @@ export const isPacked = ({ messages }: schemas.SendMessages): boolean =>
   Array.isArray(messages[0]!.payload);
 
 export async function send(
-  { router, clock, metrics }: HttpEdge,
+  { router, clock, metrics }: RouteContext,
   call: SendCall,
 ): Promise<CallResult> {
   const { identity, body, target, idempotencyKey, trace } = call;
@@ -83,12 +83,12 @@ export async function send(
   checkSendIdentity(sender, body.messages);
 
   const context = { target, now: clock.now(), earliest: clock.earliest(), trace };
-  const messages = toOutgoing(body.messages as readonly BodyMessage[], context);
+  const messages = toMessagesToSend(body.messages as readonly BodyMessage[], context);
   const sent = call.isAdmitted
     ? await router.lines.sends.proceed(() => router.send(identity, messages, sender))
     : await sendWhenAdmitted(router, identity, messages, sender);
 
-  const results = isPacked(body) ? toRuns(sent) : sent.map(toResultJson);
+  const results = isPacked(body) ? toReceiptRuns(sent) : sent.map(toResultJson);
   const refusals = sent.filter((result) => 'error' in result);
   for (const { error } of refusals) {
     metrics.refusedItems(error.code, 1);
@@ -119,7 +119,7 @@ function toResultJson(result: SendResult) {
 }
 
 export function consumerOf(
-  edge: HttpEdge,
+  edge: RouteContext,
   groups: ReceiveCall['groups'],
   actor: Identity,
   name: string,
@@ -133,7 +133,7 @@ export function consumerOf(
   });
 }
 
-export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallResult> {
+export async function receive(edge: RouteContext, call: ReceiveCall): Promise<CallResult> {
   const { identity } = call;
   const {
     max = 1,
@@ -176,7 +176,7 @@ function releaser(
 }
 
 export async function settle(
-  edge: HttpEdge,
+  edge: RouteContext,
   call: GroupCall<schemas.SettleRequest>,
 ): Promise<CallResult> {
   const request = checkSettle(call.body);

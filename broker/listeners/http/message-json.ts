@@ -11,7 +11,7 @@ import type {
 } from '../../router/messages/message-types.ts';
 import type { FinishedMessage, FinishedPage } from '../../router/messages/read-finished.ts';
 import type { TopicMessage } from '../../router/topics/topic-types.ts';
-import { joinUnshared, largeBytes } from '../shared-payloads.ts';
+import { joinSmallParts, largePayloadBytes } from '../shared-payloads.ts';
 import { instantFormatter, withInstants } from './instant.ts';
 
 // Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes
@@ -31,7 +31,7 @@ const quote = (text: string): string => (plainText.test(text) ? `"${text}"` : JS
 
 /** The size of a payload in a response, if it is not asked for as text. */
 const payloadJsonBytes = ({ payload, contentType }: StoredMessage): number =>
-  payload.length < largeBytes || isJsonContent(contentType)
+  payload.length < largePayloadBytes || isJsonContent(contentType)
     ? payload.length
     : Math.ceil(payload.length / 3) * 4;
 
@@ -59,7 +59,7 @@ class JsonChunks {
 
   writeBase64(bytes: Uint8Array): void {
     const text = asBase64(bytes);
-    if (bytes.length < largeBytes) {
+    if (bytes.length < largePayloadBytes) {
       this.write(text);
       return;
     }
@@ -229,7 +229,7 @@ export function packDeliveries(deliveries: readonly Delivery[]): Uint8Array[] {
     (one) => `${storedFields(one)},"payload":${one.payload.length}${deliveryFields(one)}}`,
   );
   const line = Buffer.from(`{"messages":[${messages.join()}]}\n`);
-  return joinUnshared([line, ...deliveries.map(({ payload }) => payload)]);
+  return joinSmallParts([line, ...deliveries.map(({ payload }) => payload)]);
 }
 
 export function deliveryEvent(delivery: Delivery, asText?: AsText): Buffer {

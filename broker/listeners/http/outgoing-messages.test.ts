@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { InvalidFields } from '../../router/input-checks.ts';
-import { type BodyMessage, toOutgoing } from './outgoing-messages.ts';
+import { type BodyMessage, toMessagesToSend } from './outgoing-messages.ts';
 
 const now = Date.UTC(2030, 0, 1);
 /** A message as a client writes it, with the payload as a value. */
@@ -10,7 +10,7 @@ type Sent = Omit<BodyMessage, 'payload'> & { readonly payload?: unknown };
 const incoming = ({ payload, ...rest }: Sent): BodyMessage =>
   payload === undefined ? rest : { ...rest, payload: Buffer.from(JSON.stringify(payload)) };
 const read = (...messages: Sent[]) =>
-  toOutgoing(messages.map(incoming), { target: { queue: 'orders' }, now });
+  toMessagesToSend(messages.map(incoming), { target: { queue: 'orders' }, now });
 const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
 
 /** The problems of these messages, each as `path message`. */
@@ -43,7 +43,7 @@ test('messages inherit a valid trace of their request unless they have their own
     traceparent: string | undefined,
     others = {},
   ) =>
-    toOutgoing([incoming({ payload: 1, ...(headers && { headers }) })], {
+    toMessagesToSend([incoming({ payload: 1, ...(headers && { headers }) })], {
       target: { queue: 'orders' },
       now,
       trace: { traceparent, ...others },
@@ -240,7 +240,7 @@ test('up to twenty problems of a batch are reported together', () => {
 test('every message goes to the queue of the path, or to its own', () => {
   assert.is(read({ payload: 1 })[0]?.queue, 'orders');
   const sent = ['a', 'b'].map((queue) => incoming({ queue, payload: 1 }));
-  const messages = toOutgoing(sent, { target: undefined, now });
+  const messages = toMessagesToSend(sent, { target: undefined, now });
   assert.equal(
     messages.map(({ queue }) => queue),
     ['a', 'b'],
@@ -252,7 +252,7 @@ test('a path and a partition go with a topic', () => {
     '/body/messages/0/path goes with a topic',
     '/body/messages/1/partition goes with a topic',
   ]);
-  const [message] = toOutgoing([incoming({ path: 'x', partition: 3, payload: 1 })], {
+  const [message] = toMessagesToSend([incoming({ path: 'x', partition: 3, payload: 1 })], {
     target: { topic: 'orders' },
     now,
   });

@@ -32,7 +32,7 @@ export interface BatchContext {
 const restFieldNames = { payload: 'payloadBase64', dueAt: 'deliverAt' };
 
 /** Converts and checks the messages of a request. Throws `InvalidFields` or `batch_too_large`. */
-export function toOutgoing(
+export function toMessagesToSend(
   incoming: readonly BodyMessage[],
   context: BatchContext,
 ): readonly MessageToSend[] {

@@ -7,14 +7,15 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { invalidField, payloadProblem } from '../../router/input-checks.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
-import { partBytesMax, readAny, readBody, toParser } from './request-body.ts';
+import { parseAnyJson, partBytesMax, readBody, toParser } from './request-body.ts';
 import { startWhenAdmitted } from './send-in-turn.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;
 
 /**
- * Installs the parser of packed batches for the routes of this scope. It waits in the line of sends.
+ * Installs the parser of packed batches for the routes of this scope. It waits in the admission
+ * queue of sends.
  */
 export function acceptPackedBatches(app: FastifyInstance, router: Router): void {
   const parser = toParser(readPackedBatch);
@@ -53,7 +54,7 @@ export function readPackedBatch(body: Buffer): unknown {
     throw new BrokerError('invalid_json', { detail: 'A packed batch begins with a line of JSON.' });
   }
 
-  const head = readBody(body.subarray(0, headEnd), readAny) as {
+  const head = readBody(body.subarray(0, headEnd), parseAnyJson) as {
     readonly messages?: unknown;
   } | null;
   if (!Array.isArray(head?.messages)) {
@@ -135,7 +136,7 @@ const wrongPayload = (index: number, message: string) =>
 /**
  * Merges the receipts of neighbouring messages into runs. Refusals and duplicates stay as they are.
  */
-export function toRuns(results: readonly SendResult[]): (SendResult | ReceiptRun)[] {
+export function toReceiptRuns(results: readonly SendResult[]): (SendResult | ReceiptRun)[] {
   const runs: (SendResult | ReceiptRun)[] = [];
   let run: ReceiptRun | undefined;
   for (const result of results) {

@@ -2,8 +2,8 @@ import type { FastifyReply } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { whenClientLeaves } from './client-left.ts';
-import type { HttpEdge } from './request-handling.ts';
+import { disconnectSignalOf } from './client-left.ts';
+import type { RouteContext } from './request-handling.ts';
 import { countResponse } from './unsent-answers.ts';
 
 /**
@@ -19,7 +19,7 @@ export const responseBytesMax = {
  * Counts a response for which memory was reserved. Call it before the reservation is given back.
  */
 export function countReserved(
-  edge: Pick<HttpEdge, 'router'>,
+  edge: Pick<RouteContext, 'router'>,
   user: string,
   reply: FastifyReply,
   response: Buffer,
@@ -29,8 +29,8 @@ export function countReserved(
 }
 
 /** A request whose response needs a memory reservation. */
-export interface ReadingCall {
-  readonly edge: HttpEdge;
+export interface BudgetedRead {
+  readonly edge: RouteContext;
   readonly identity: Identity;
   readonly reply: FastifyReply;
 }
@@ -40,7 +40,7 @@ export interface ReadingCall {
  * the default time.
  */
 export async function readWithinBudget(
-  call: ReadingCall,
+  call: BudgetedRead,
   bytes: number,
   read: (signal: AbortSignal) => Promise<Buffer>,
   waitMs?: number,
@@ -53,7 +53,7 @@ export async function readWithinBudget(
       throw endOfWait(waiting.signal);
     }
   }
-  return countReserved(edge, identity.user, reply, await read(whenClientLeaves(reply)));
+  return countReserved(edge, identity.user, reply, await read(disconnectSignalOf(reply)));
 }
 
 /**
@@ -84,7 +84,7 @@ type Polled = { readonly response: Buffer } | { readonly neededBytes: number };
  * of that size, and reads the result again.
  */
 export async function pollWithinBudget<Found>(
-  call: ReadingCall,
+  call: BudgetedRead,
   repeatable: RepeatablePoll<Found>,
 ): Promise<Buffer> {
   const { waitMs, poll, toJson } = repeatable;
@@ -104,7 +104,7 @@ export async function pollWithinBudget<Found>(
  * dropped result leaves memory.
  */
 async function pollOnce<Found>(
-  call: ReadingCall,
+  call: BudgetedRead,
   repeatable: RepeatablePoll<Found>,
 ): Promise<Polled> {
   const { edge, identity, reply } = call;

@@ -41,7 +41,7 @@ const scriptFile = new URL('../../../scalar.js', import.meta.url);
  * Serves the API reference at `/docs/`. Its script has 4 MB and is read on first use: most nodes
  * never need it.
  */
-export function referencePages(app: FastifyInstance): void {
+export function addReferencePages(app: FastifyInstance): void {
   /** All requests share one reading of the file. */
   let script: Promise<Buffer> | undefined;
   // Browsers are redirected to the reference. Programs get a 404.

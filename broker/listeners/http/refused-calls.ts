@@ -1,4 +1,4 @@
-// Notifies the node's `ProgramWatch` about the refused calls of REST and of the socket.
+// Notifies the node's `RefusedProgramTracker` about the refused calls of REST and of the socket.
 import type { FastifyRequest } from 'fastify';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { userPaths } from '../../../proto/http/paths.ts';

@@ -129,7 +129,7 @@ function parse(json: Buffer): unknown {
  */
 const tooDeep = () => new BrokerError('invalid_json', { detail: 'The body is nested too deeply.' });
 
-export const readAny: ReadJson = (json) => {
+export const parseAnyJson: ReadJson = (json) => {
   if (isNestedDeeper(json, limits.jsonDepthMax)) {
     throw tooDeep();
   }
@@ -142,7 +142,7 @@ const payloadPath = ['messages', '*', 'payload'];
  * Parses a publish request, but keeps each message's `payload` as raw bytes. Parsing a payload
  * would lose number precision, white space and duplicate keys.
  */
-export const readMessages: ReadJson = (json) => {
+export const parseSendBody: ReadJson = (json) => {
   const payloads = findValues(json, payloadPath, limits.jsonDepthMax);
   if (payloads === undefined) {
     throw tooDeep();
@@ -203,7 +203,7 @@ function parseOnlyJson(app: FastifyInstance, read: ReadJson): void {
  * here: no body is merged into another object.
  */
 export function parseJsonBodies(app: FastifyInstance): void {
-  parseOnlyJson(app, readAny);
+  parseOnlyJson(app, parseAnyJson);
   app.addHook('preValidation', (request, _reply, done) => {
     const takesBody = request.routeOptions.schema?.body !== undefined;
     if (takesBody) {
@@ -220,7 +220,7 @@ export function parseJsonBodies(app: FastifyInstance): void {
  * this scope.
  */
 export function keepPayloadText(app: FastifyInstance): void {
-  parseOnlyJson(app, readMessages);
+  parseOnlyJson(app, parseSendBody);
 }
 
 /**
@@ -229,7 +229,7 @@ export function keepPayloadText(app: FastifyInstance): void {
  */
 export function keepOnePayloadText(app: FastifyInstance): void {
   parseOnlyJson(app, (json) => {
-    const body = readAny(json) as { readonly message: { payload: unknown } };
+    const body = parseAnyJson(json) as { readonly message: { payload: unknown } };
     const [span] = findValues(json, ['message', 'payload']) ?? [];
     if (span !== undefined) {
       body.message.payload = json.subarray(span.start, span.end);

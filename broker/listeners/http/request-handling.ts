@@ -7,11 +7,11 @@ import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
-import type { EdgeClock } from './events/event-stream.ts';
-import type { EventStreams } from './events/event-streams.ts';
+import type { ListenerClock } from './events/event-stream.ts';
+import type { EventStreamRegistry } from './events/event-streams.ts';
 import type { FeedViewers } from './events/feed-viewers.ts';
 import { isSmallBody } from './heartbeats.ts';
-import type { WaitingCalls } from './waiting-calls.ts';
+import type { LongPolls } from './waiting-calls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 
@@ -42,9 +42,9 @@ const statusRoutes = new Set([
 ]);
 
 /** Adds the common response headers, and ends calls and connections when the listener closes. */
-export function addLifecycle(
+export function addLifecycleHooks(
   app: FastifyInstance,
-  waiting: WaitingCalls,
+  waiting: LongPolls,
   afterLinger = () => {},
 ): void {
   app.addHook('onRequest', (request, reply, done) => {
@@ -111,7 +111,7 @@ export const bearerToken = (authorization: string): string | undefined =>
 /**
  * Returns the caller that a token names. It waits only if the token may be newer than the catalog.
  */
-export function identify(
+export function identifyByToken(
   auth: Auth,
   token: string | undefined,
   mayBeHeartbeat = false,
@@ -132,12 +132,12 @@ export function identify(
 }
 
 /** The services that route handlers use. */
-export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log' | 'metrics'> {
-  readonly waiting: WaitingCalls;
-  readonly streams: EventStreams;
+export interface RouteContext extends Pick<ListenerContext, 'router' | 'auth' | 'log' | 'metrics'> {
+  readonly waiting: LongPolls;
+  readonly streams: EventStreamRegistry;
   readonly viewers: FeedViewers;
-  readonly clock: EdgeClock & { earliest(): number };
-  readonly programs: RecentPrograms;
+  readonly clock: ListenerClock & { earliest(): number };
+  readonly programs: ClientProgramCounter;
 }
 
 /** One REST endpoint: its method, path, schemas, authentication rule and handler. */
@@ -155,13 +155,13 @@ export interface RestRoute {
   readonly takesHeartbeats?: boolean | undefined;
   /** Identifies a caller that sent no Authorization header, or throws. */
   readonly identifyByUrl?:
-    | ((edge: HttpEdge, request: FastifyRequest) => Promise<Identity>)
+    | ((edge: RouteContext, request: FastifyRequest) => Promise<Identity>)
     | undefined;
   /** Returns the response body. A `Buffer` is JSON that is already serialised. */
-  handle(edge: HttpEdge, request: FastifyRequest, reply: FastifyReply): unknown;
+  handle(edge: RouteContext, request: FastifyRequest, reply: FastifyReply): unknown;
 }
 
-export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute): void {
+export function addRoute(app: FastifyInstance, edge: RouteContext, route: RestRoute): void {
   const { options, status, token, takesHeartbeats, identifyByUrl, handle } = route;
   // This hook runs before the body is read, so an anonymous caller cannot make the node parse
   // anything.
@@ -172,7 +172,11 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute)
     }
     if (authorization !== undefined) {
       const mayBeHeartbeat = takesHeartbeats && isSmallBody(request.headers);
-      request.identity = await identify(edge.auth, bearerToken(authorization), mayBeHeartbeat);
+      request.identity = await identifyByToken(
+        edge.auth,
+        bearerToken(authorization),
+        mayBeHeartbeat,
+      );
     } else if (identifyByUrl !== undefined) {
       request.identity = await identifyByUrl(edge, request);
     } else if (token === 'required') {
@@ -215,7 +219,7 @@ interface Calls {
  * Counts the programs that use this node, by address and user agent. Each SDK process has a unique
  * user agent.
  */
-export class RecentPrograms {
+export class ClientProgramCounter {
   readonly #calls = new Map<string, Calls>();
 
   record(request: FastifyRequest, reply: FastifyReply): void {
@@ -281,7 +285,7 @@ export const isAudited = (method: string, operationId: string): boolean =>
  * left out. Failures without a token are skipped, because a stranger could flood the log; `auth`
  * logs failed log-ins.
  */
-export function recordChanges(app: FastifyInstance, log: ListenerContext['log']): void {
+export function addAuditLog(app: FastifyInstance, log: ListenerContext['log']): void {
   app.addHook('onResponse', (request, { statusCode: status }, done) => {
     const { method, identity, routeOptions, id: requestId } = request;
     const audit = (routeOptions.schema as { readonly operationId?: string } | undefined)

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import type {
   MessageToSend,
-  Refusal,
   SendIdentity,
+  SendRefusal,
   SendResult,
 } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
@@ -21,9 +21,9 @@ const receipt = (offset: number, duplicate = false): SendResult => ({
   duplicate,
 });
 const refusal = (
-  code: Refusal['error']['code'],
-  more: Partial<Refusal['error']> = {},
-): Refusal => ({
+  code: SendRefusal['error']['code'],
+  more: Partial<SendRefusal['error']> = {},
+): SendRefusal => ({
   error: { code, detail: undefined, retryAfterMs: undefined, ...more },
 });
 

@@ -16,19 +16,24 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { CallOrigin } from '../../router/diagnosis/program-watch.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { GroupParams } from './describe-route.ts';
-import { checkPart, reportFailure, toProblem } from './error-responses.ts';
+import { checkRequestPart, reportFailure, toProblem } from './error-responses.ts';
 import { countFailed } from './heartbeats.ts';
-import { HeldAcks } from './held-acks.ts';
+import { AckBatcher } from './held-acks.ts';
 import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
 import { recordFailure } from './refused-calls.ts';
-import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
-import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
+import { parseAnyJson, parseSendBody, readBody, type Validate } from './request-body.ts';
+import {
+  bearerToken,
+  identifyByToken,
+  type RouteContext,
+  requestIdOf,
+} from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
 import { startWhenAdmitted } from './send-in-turn.ts';
 import { SocketMemory } from './socket-memory.ts';
 import { UnsentResponses } from './unsent-answers.ts';
-import { WebSocketEnd } from './web-socket.ts';
+import { ServerWebSocket } from './web-socket.ts';
 
 /** The number of responses with leased messages that a client can still cancel. */
 const cancellableMax = 16;
@@ -67,7 +72,7 @@ interface OpenCall {
 }
 
 interface SocketOptions {
-  readonly edge: HttpEdge;
+  readonly edge: RouteContext;
   readonly schemas: CallSchemas;
   /** How long the socket may be unused or stalled. */
   readonly idleMs: number;
@@ -75,8 +80,8 @@ interface SocketOptions {
 
 /** Handles the calls of one WebSocket. The token is checked for each call. */
 export class SocketCalls {
-  readonly #webSocket: WebSocketEnd;
-  readonly #edge: HttpEdge;
+  readonly #webSocket: ServerWebSocket;
+  readonly #edge: RouteContext;
   readonly #schemas: CallSchemas;
   readonly #open = new BusyMap<number, OpenCall>();
   /**
@@ -87,7 +92,7 @@ export class SocketCalls {
   /** The user who opened the socket. The response to a call without a caller counts for them. */
   readonly #user: string;
   readonly #origin: CallOrigin;
-  readonly #acks = new HeldAcks();
+  readonly #acks = new AckBatcher();
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
   #token: string | undefined;
@@ -106,7 +111,7 @@ export class SocketCalls {
     const onMessage = (message: Buffer) => this.#take(decodeFrame(message));
     const memory = new SocketMemory(socket, edge.router.memory, this.#user);
     const onRead = (heldBytes: number) => memory.afterRead(heldBytes);
-    this.#webSocket = new WebSocketEnd(socket, {
+    this.#webSocket = new ServerWebSocket(socket, {
       idleMs,
       onMessage,
       onRead,
@@ -187,7 +192,11 @@ export class SocketCalls {
       }
       this.#edge.waiting.mustTakeWork();
 
-      const identity = identify(this.#edge.auth, this.#token, frame.kind === frameKinds.settle);
+      const identity = identifyByToken(
+        this.#edge.auth,
+        this.#token,
+        frame.kind === frameKinds.settle,
+      );
       if (identity instanceof Promise) {
         identity
           .then((known) => this.#run(call, frame, known))
@@ -219,8 +228,8 @@ export class SocketCalls {
     const body = parseBody(kind, bytes) as never;
     const groups = head.queue === undefined ? 'subscriptions' : 'queues';
     const name = head.queue ?? head.subscription!;
-    checkPart('params', schemas.group, { name });
-    checkPart('body', isReceive(kind) ? schemas.receive : schemas.settle, body);
+    checkRequestPart('params', schemas.group, { name });
+    checkRequestPart('body', isReceive(kind) ? schemas.receive : schemas.settle, body);
 
     if (isReceive(kind)) {
       const isPacked = kind === frameKinds.receive;
@@ -252,9 +261,9 @@ export class SocketCalls {
   #send({ kind, head, body: bytes }: Frame, identity: Identity): Promise<CallResult> {
     const { idempotencyKey } = head;
     const body = parseBody(kind, bytes) as never;
-    checkPart('body', this.#schemas.send, body);
+    checkRequestPart('body', this.#schemas.send, body);
     if (idempotencyKey !== undefined) {
-      checkPart('headers', this.#schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
+      checkRequestPart('headers', this.#schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
     }
 
     return send(this.#edge, {
@@ -409,7 +418,7 @@ function parseBody(kind: number, bytes: Buffer): unknown {
   if (bytes.length === 0) {
     return {};
   }
-  return readBody(bytes, kind === frameKinds.sendJson ? readMessages : readAny);
+  return readBody(bytes, kind === frameKinds.sendJson ? parseSendBody : parseAnyJson);
 }
 
 /** Whether a settle request is a short list of acks, and nothing else. */

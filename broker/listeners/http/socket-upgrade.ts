@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { addRoute, type HttpEdge, type RestRoute } from './request-handling.ts';
+import { addRoute, type RestRoute, type RouteContext } from './request-handling.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
 import { acceptWebSocket } from './web-socket.ts';
 
@@ -20,9 +20,9 @@ function asksForSocket({ url, headers }: IncomingMessage): boolean {
 }
 
 /** Offers the SDK a WebSocket for its frequent calls, and keeps the open sockets of a listener. */
-export class CallSockets {
+export class SocketRegistry {
   readonly #open = new Set<SocketCalls>();
-  readonly #edge: HttpEdge;
+  readonly #edge: RouteContext;
   readonly #idleMs: number;
   #schemas: CallSchemas | undefined;
   /**
@@ -31,7 +31,7 @@ export class CallSockets {
    */
   readonly #isOffered: boolean;
 
-  constructor(app: FastifyInstance, edge: HttpEdge, idleMs: number) {
+  constructor(app: FastifyInstance, edge: RouteContext, idleMs: number) {
     this.#edge = edge;
     this.#idleMs = idleMs;
     this.#isOffered = 'shouldUpgradeCallback' in app.server;

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
 import type { BlockingBudget, Reservation, ResponseReader } from '../../runtime/waiting-budget.ts';
-import { ReadProgress } from '../read-progress.ts';
+import { SlowReaderDetector } from '../read-progress.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 
 /** A response up to this size is never refused. */
@@ -21,13 +21,13 @@ const ownTickBytes = 1024 * 1024;
 export class UnsentResponses implements ResponseReader {
   static readonly #bySocket = new WeakMap<Socket, UnsentResponses>();
   readonly #socket: Socket;
-  readonly #progress: ReadProgress;
+  readonly #progress: SlowReaderDetector;
   /** The responses that are built and not written yet. */
   readonly #reservations = new BusyMap<Reservation, true>();
 
   private constructor(budget: BlockingBudget, socket: Socket) {
     this.#socket = socket;
-    this.#progress = new ReadProgress(socket);
+    this.#progress = new SlowReaderDetector(socket);
     if (socket.destroyed) {
       return;
     }

@@ -18,7 +18,7 @@ const earlyTimerMs = 1_000;
 const callBytes = 16_000;
 
 /** One long-poll request, from its start until its response is ready. */
-export interface WaitingCall extends Disposable {
+export interface LongPoll extends Disposable {
   /**
    * Aborts with an `PollEndReason` when the call must stop waiting. The call then returns an empty
    * response.
@@ -28,7 +28,7 @@ export interface WaitingCall extends Disposable {
   readonly leave: () => void;
 }
 
-interface WaitingCallsOptions {
+interface LongPollOptions {
   readonly auth: Auth;
   readonly budget: MemoryBudget;
   readonly contact: Router['contact'];
@@ -44,8 +44,8 @@ const keyOf = ({ user, sessionId }: Identity, id: string): string => `${user} ${
  * The long-polls of a listener. Each ends early when its client disconnects, its session ends, its
  * access token expires, the node is cut off or the listener closes.
  */
-export class WaitingCalls {
-  readonly #options: WaitingCallsOptions;
+export class LongPolls {
+  readonly #options: LongPollOptions;
   readonly #open = new BusyMap<AbortController, true>();
   /** The long-polls that their callers can end, by `keyOf`. */
   readonly #named = new BusyMap<string, AbortController>();
@@ -55,7 +55,7 @@ export class WaitingCalls {
   /** Aborts when the listener begins to close. */
   readonly closing: AbortSignal = this.#closing.signal;
 
-  constructor(options: WaitingCallsOptions) {
+  constructor(options: LongPollOptions) {
     this.#options = options;
     const unsubscribe = options.contact.onCutOff(() => this.#endOpen());
     this.closing.addEventListener('abort', unsubscribe);
@@ -75,7 +75,7 @@ export class WaitingCalls {
   }
 
   /** Registers the long-poll of a REST request. It ends when the connection closes. */
-  begin({ raw }: FastifyReply, identity: Identity, waitMs: number): WaitingCall {
+  begin({ raw }: FastifyReply, identity: Identity, waitMs: number): LongPoll {
     const call = this.open(identity, waitMs);
     raw.once('close', call.leave);
     const dispose = () => {
@@ -89,7 +89,7 @@ export class WaitingCalls {
    * Registers a long-poll so that it can be ended early, with an `id` also by its caller. Throws
    * `too_many_requests` if too many are open.
    */
-  open(identity: Identity, waitMs: number, id?: string): WaitingCall {
+  open(identity: Identity, waitMs: number, id?: string): LongPoll {
     const { auth, now, earliest } = this.#options;
     const uncount = this.#count(identity.user);
     const controller = new AbortController();

@@ -20,7 +20,7 @@ const lastResponsesMs = 1_000;
  * alive, so that no supervisor restarts it, and every other response says why it is not ready.
  * Resolves with a function that frees the address.
  */
-export async function openWaitingPage(
+export async function openStartupPage(
   url: URL,
   context: Pick<ListenerContext, 'insecure' | 'tls' | 'now'>,
   reason: () => string,

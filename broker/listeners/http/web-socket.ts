@@ -82,7 +82,7 @@ interface WebSocketOptions {
  * The node's end of a WebSocket. It responds to control frames, sends heartbeats and closes a
  * silent socket.
  */
-export class WebSocketEnd {
+export class ServerWebSocket {
   readonly #socket: Socket;
   readonly #options: WebSocketOptions;
   readonly #respondToPing = createPingResponder((data, done) =>

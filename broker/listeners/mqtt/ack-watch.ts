@@ -6,7 +6,7 @@ import type { Outbox } from './outbox.ts';
 const fallingAsleepMs = 5_000;
 
 /** Finds a subscriber that is alive but acks nothing. It samples, so a message costs no clock read. */
-export class AckWatch {
+export class AckStallDetector {
   /** The time for which the subscriber has acked nothing, if that is too long. Otherwise 0. */
   overdueMs = 0;
   #acks = 0;

@@ -1,6 +1,6 @@
 import { matchesMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { type Message, MqttError } from './packets/packet.ts';
+import { type ApplicationMessage, MqttError } from './packets/packet.ts';
 import { Publication } from './publication.ts';
 
 /** The most bridge states that a node shows, in all and for one user. */
@@ -31,7 +31,11 @@ export class BridgeStates {
    * Shows the state in a client's message or will, or returns a refusal. An id belongs to the user
    * who reported it first.
    */
-  report({ user }: Actor, client: string, { topic, payload }: Message): MqttError | undefined {
+  report(
+    { user }: Actor,
+    client: string,
+    { topic, payload }: ApplicationMessage,
+  ): MqttError | undefined {
     const state = payload.toString('latin1', 0, 2);
     if (state !== '0' && state !== '1') {
       return new MqttError('payloadFormatInvalid', "A bridge's state is 0 or 1.");

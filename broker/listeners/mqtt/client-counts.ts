@@ -5,7 +5,7 @@ const problemsMax = 5;
 const problemLengthMax = 400;
 
 /** The message counts and latest problems of one client, which `chasqui client info` shows. */
-export class ClientCounts {
+export class ClientStats {
   received = 0;
   sent = 0;
   dropped = 0;

@@ -2,7 +2,7 @@ import type { Identity } from '../../auth/auth.ts';
 import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
 import type { BudgetReservation } from '../../core/memory/budget.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
-import type { ClientCounts } from './client-counts.ts';
+import type { ClientStats } from './client-counts.ts';
 import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import type { Outbox } from './outbox.ts';
@@ -25,7 +25,7 @@ export interface ClientState {
   readonly memory: BudgetReservation;
   readonly queued: BudgetReservation;
   readonly outgoing: OutgoingMemory;
-  readonly counts: ClientCounts;
+  readonly counts: ClientStats;
   /** Aborts when the node begins to shut down. */
   readonly stopping: AbortSignal;
   /** Whether the client accepts reason strings in acks (§3.1.2.11.7). */

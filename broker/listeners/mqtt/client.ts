@@ -6,12 +6,12 @@ import { isAddress } from '../../core/routing/filter.ts';
 import type { SessionEndReason } from '../../router/mqtt/client-session.ts';
 import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import { AckWatch } from './ack-watch.ts';
+import { AckStallDetector } from './ack-watch.ts';
 import { bridgeStateName } from './bridge-states.ts';
-import { ClientCounts } from './client-counts.ts';
+import { ClientStats } from './client-counts.ts';
 import type { ClientState } from './client-state.ts';
 import type { ConnectionHandler, MqttConnection } from './connection.ts';
-import { Incoming } from './incoming.ts';
+import { IncomingPublishes } from './incoming.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { type MqttContext, revivedError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits, packetBytesOf } from './mqtt-limits.ts';
@@ -20,19 +20,19 @@ import { OutgoingMemory } from './outgoing-memory.ts';
 import { decodePacket } from './packets/decode.ts';
 import { pingResponse } from './packets/encode.ts';
 import {
-  type Connect,
-  type Disconnect,
-  type Message,
+  type ApplicationMessage,
+  type ClientPacket,
+  type ConnectPacket,
+  type DisconnectPacket,
   MqttError,
-  type Packet,
   protocolError,
-  reasons,
-  type Subscribe,
-  type Unsubscribe,
+  reasonCodes,
+  type SubscribePacket,
+  type UnsubscribePacket,
 } from './packets/packet.ts';
 import type { PacketReader } from './packets/packet-reader.ts';
 import { toStored } from './publication.ts';
-import { Subscriptions } from './subscriptions.ts';
+import { ClientSubscriptions } from './subscriptions.ts';
 
 /** The node-wide services that a client uses. */
 export interface ClientHost {
@@ -44,8 +44,8 @@ export interface ClientHost {
    * Closes a client whose id was taken by a connection from the address `by`. Its packets get
    * `waitMs` to be handled.
    */
-  takeOver(client: Client, by: string, waitMs: number): void;
-  onClientClosed(client: Client, error: MqttError | undefined): void;
+  takeOver(client: ConnectedClient, by: string, waitMs: number): void;
+  onClientClosed(client: ConnectedClient, error: MqttError | undefined): void;
 }
 
 const protocolNames = { 3: '3.1', 4: '3.1.1', 5: '5.0' } as const;
@@ -66,18 +66,18 @@ const disconnectCodes = [
 ];
 
 /** A logged-in MQTT client, from its CONNECT until its session is detached. */
-export class Client implements ClientState, ConnectionHandler {
+export class ConnectedClient implements ClientState, ConnectionHandler {
   readonly id: string;
   readonly context: MqttContext;
   readonly connection: MqttConnection;
   readonly login: ClientState['login'];
   readonly actor: ClientState['actor'];
   readonly outbox: Outbox;
-  readonly ackWatch = new AckWatch();
+  readonly ackStallDetector = new AckStallDetector();
   readonly memory: ClientState['memory'];
   readonly queued: ClientState['queued'];
   readonly outgoing: OutgoingMemory;
-  readonly counts: ClientCounts;
+  readonly counts: ClientStats;
   readonly stopping: AbortSignal;
   readonly wantsReasons: boolean;
   readonly connectedAt: number;
@@ -87,7 +87,7 @@ export class Client implements ClientState, ConnectionHandler {
    * The handler of the client's publishes. It is created at the first publish, because many clients
    * only subscribe.
    */
-  incoming: Incoming | undefined;
+  incoming: IncomingPublishes | undefined;
   readonly #ending = Promise.withResolvers<void>();
   /** Resolves when the connection has closed and the session is detached. */
   readonly ended = this.#ending.promise;
@@ -97,20 +97,20 @@ export class Client implements ClientState, ConnectionHandler {
   /**
    * A bridge's will about its own state. This node shows it under `$SYS`, and does not store it.
    */
-  readonly #stateWill: Message | undefined;
+  readonly #stateWill: ApplicationMessage | undefined;
   /** The client's part of the budget `uploads`, for a large packet that is still arriving. */
   readonly #input: ClientState['memory'];
   #inputBytes = 0;
   #willTopic: string | undefined;
   #expirySeconds: number;
   #attaching: Promise<ClientState['session']> | undefined;
-  #subscriptions: Subscriptions | undefined;
+  #subscriptions: ClientSubscriptions | undefined;
 
   constructor(
     host: ClientHost,
     connection: MqttConnection,
     login: ClientState['login'],
-    connect: Connect,
+    connect: ConnectPacket,
   ) {
     const { version, cleanStart, properties } = connect;
     this.id = connect.clientId || `auto-${randomBytes(9).toString('hex')}`;
@@ -127,7 +127,7 @@ export class Client implements ClientState, ConnectionHandler {
         `This token may only ${permissionsText(this.actor.scope.rights)}. MQTT needs the publish or consume permission.`,
       );
     }
-    this.counts = new ClientCounts(this.context, this.actor.user, (problem) =>
+    this.counts = new ClientStats(this.context, this.actor.user, (problem) =>
       host.logProblem(connection, problem),
     );
     this.memory = this.context.router.memory.connections.hold(this.actor.user, 0);
@@ -172,7 +172,7 @@ export class Client implements ClientState, ConnectionHandler {
   }
 
   /** Attaches the session and sends CONNACK. */
-  async open({ clientId, cleanStart, will, properties }: Connect): Promise<void> {
+  async open({ clientId, cleanStart, will, properties }: ConnectPacket): Promise<void> {
     const { id, connection } = this;
     const stored = will &&
       !this.#stateWill && {
@@ -269,8 +269,8 @@ export class Client implements ClientState, ConnectionHandler {
     this.#host.onClientClosed(this, error);
   }
 
-  get #filters(): Subscriptions {
-    this.#subscriptions ??= new Subscriptions(this, this.#host.live);
+  get #filters(): ClientSubscriptions {
+    this.#subscriptions ??= new ClientSubscriptions(this, this.#host.live);
     return this.#subscriptions;
   }
 
@@ -284,7 +284,7 @@ export class Client implements ClientState, ConnectionHandler {
     await this.#filters.restore().finally(() => clearTimeout(timer));
   }
 
-  #checkWill(will: Message): void {
+  #checkWill(will: ApplicationMessage): void {
     toStored(will, this.id);
     const detail = `The will cannot be published to ${will.topic.slice(0, 300)}.`;
     if (!isAddress(addressOfName(will.topic))) {
@@ -298,12 +298,12 @@ export class Client implements ClientState, ConnectionHandler {
     });
   }
 
-  #handle(packet: Packet): void {
+  #handle(packet: ClientPacket): void {
     const { connection } = this;
     switch (packet.type) {
       case 'publish':
       case 'pubrel':
-        this.incoming ??= new Incoming(this, this.#host.live.bridges);
+        this.incoming ??= new IncomingPublishes(this, this.#host.live.bridges);
         if (packet.type === 'publish') {
           this.incoming.onPublish(packet);
         } else {
@@ -348,7 +348,7 @@ export class Client implements ClientState, ConnectionHandler {
    * Ends filters after the client has got the messages that it has published to them, as with
    * Mosquitto.
    */
-  async #unsubscribe(packet: Unsubscribe): Promise<void> {
+  async #unsubscribe(packet: UnsubscribePacket): Promise<void> {
     const live = this.incoming
       ? packet.filters.filter((filter) => this.#filters.active.has(filter))
       : [];
@@ -360,7 +360,7 @@ export class Client implements ClientState, ConnectionHandler {
     }
   }
 
-  #onDisconnect({ reasonCode, properties: { sessionExpiry } }: Disconnect): void {
+  #onDisconnect({ reasonCode, properties: { sessionExpiry } }: DisconnectPacket): void {
     if (!disconnectCodes.includes(reasonCode)) {
       // The packet counts as a broken connection. It gets no response, because its sender has
       // stopped reading (§3.14.4).
@@ -372,7 +372,7 @@ export class Client implements ClientState, ConnectionHandler {
       throw protocolError('DISCONNECT cannot keep a session that CONNECT did not ask to keep.');
     }
     this.#expirySeconds = sessionExpiry ?? this.#expirySeconds;
-    if (reasonCode === reasons.success) {
+    if (reasonCode === reasonCodes.success) {
       this.#willTopic = undefined;
     }
     this.connection.close();
@@ -441,7 +441,7 @@ export class Client implements ClientState, ConnectionHandler {
  * Gives the filters of an MQTT 3 bridge the options that an MQTT 5 bridge would ask for. They
  * prevent loops.
  */
-function withBridgeOptions(packet: Subscribe): Subscribe {
+function withBridgeOptions(packet: SubscribePacket): SubscribePacket {
   return {
     ...packet,
     filters: packet.filters.map((request) => ({

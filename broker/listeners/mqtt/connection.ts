@@ -1,19 +1,19 @@
 import type { Duplex } from 'node:stream';
-import { ReadProgress } from '../read-progress.ts';
-import { joinUnshared, largeBytes } from '../shared-payloads.ts';
+import { SlowReaderDetector } from '../read-progress.ts';
+import { joinSmallParts, largePayloadBytes } from '../shared-payloads.ts';
 import { forEachTimeSliced } from './in-turns.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
-import { type OutgoingMemory, shortText, smallBytes } from './outgoing-memory.ts';
+import { budgetFullText, type OutgoingMemory, smallBytes } from './outgoing-memory.ts';
 import { encodeConnack, encodeDisconnect } from './packets/encode.ts';
 import {
   MqttError,
+  type MqttVersion,
   type PacketType,
   type Properties,
   packetTypes,
   type ReasonName,
   toMqttText,
-  type Version,
 } from './packets/packet.ts';
 import { type PacketReader, PacketSplitter } from './packets/packet-reader.ts';
 
@@ -84,7 +84,7 @@ export class MqttConnection {
   readonly peer: RemoteEnd;
   handler: ConnectionHandler;
   /** The client's protocol level. Undefined until a valid CONNECT has arrived. */
-  version: Version | undefined;
+  version: MqttVersion | undefined;
   /** The client id and the user for log lines, as far as they are known. */
   label: { readonly client?: string; readonly user?: string } = {};
   /** The size of the largest packet that the client takes. */
@@ -119,7 +119,7 @@ export class MqttConnection {
   #unsentReplyBytes = 0;
   /** The unsent bytes that `outgoing` counts, and whether its memory was short at that time. */
   #countedBytes = 0;
-  #progress: ReadProgress | undefined;
+  #progress: SlowReaderDetector | undefined;
   #isShort = false;
   /** The bytes of a WebSocket message that is still arriving. */
   #framedBytes = 0;
@@ -267,7 +267,7 @@ export class MqttConnection {
    */
   checkTimeouts(now: number): void {
     if (this.#isStalled(now)) {
-      this.close(new MqttError('quotaExceeded', `The client does not read. ${shortText}`));
+      this.close(new MqttError('quotaExceeded', `The client does not read. ${budgetFullText}`));
     }
     if (this.#holds > 0) {
       if (
@@ -526,7 +526,7 @@ export class MqttConnection {
     if (!outgoing.holdsNeededMemory) {
       return false;
     }
-    this.#progress ??= new ReadProgress(this.carrier ?? this.#socket);
+    this.#progress ??= new SlowReaderDetector(this.carrier ?? this.#socket);
     const keepsOthersWaiting = this.#countedBytes > 0 && outgoing.isAwaited;
     if (this.#progress.isStalled(now, keepsOthersWaiting)) {
       return true;
@@ -561,12 +561,12 @@ export class MqttConnection {
       return;
     }
     this.#context.counts.bytes.out += bytes;
-    const joined = bytes >= largeBytes ? this.#writeShared(batch) : join(batch, bytes);
+    const joined = bytes >= largePayloadBytes ? this.#writeShared(batch) : join(batch, bytes);
     // A small buffer that has to wait is copied. Otherwise it would keep a whole block of Node's
     // buffer pool in memory.
     const mustCopy =
       this.#socket.writableLength > 0 &&
-      joined.length < Math.min(largeBytes, joined.buffer.byteLength);
+      joined.length < Math.min(largePayloadBytes, joined.buffer.byteLength);
     const overhead = this.#socket.writableLength > 0 ? overheadBytes.write : 0;
     if (!this.takesMessages) {
       this.#unsentReplyBytes += overhead;
@@ -588,7 +588,7 @@ export class MqttConnection {
    * written.
    */
   #writeShared(batch: readonly Uint8Array[]): Uint8Array {
-    const pieces = joinUnshared(batch).filter(({ length }) => length > 0);
+    const pieces = joinSmallParts(batch).filter(({ length }) => length > 0);
     for (const piece of pieces.slice(0, -1)) {
       this.#socket.write(piece);
     }

@@ -1,4 +1,4 @@
-// Notifies the node's `DeviceWatch` about the publishes that it drops.
+// Notifies the node's `DeviceProblemTracker` about the publishes that it drops.
 import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
 import { asClause, oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { limits } from '../../../proto/limits.ts';

@@ -7,11 +7,11 @@ import { recordDrop } from './drop-symptoms.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck, encodeRefusal } from './packets/encode.ts';
-import { MqttError, type Publish, protocolError } from './packets/packet.ts';
+import { MqttError, type PublishPacket, protocolError } from './packets/packet.ts';
 import { toStored } from './publication.ts';
 
 interface Received {
-  readonly packet: Publish;
+  readonly packet: PublishPacket;
   /**
    * The message to store. Undefined for a repeated QoS 2 packet, a bridge's state, and a packet
    * that is refused at once.
@@ -36,7 +36,7 @@ const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
  * Stores the messages that one client publishes, and acknowledges them in order after their commit.
  * A message that waits for capacity in a quota leaves that order, so that nothing waits behind it.
  */
-export class Incoming {
+export class IncomingPublishes {
   readonly #client: ClientState;
   readonly #bridges: BridgeStates;
   readonly #aliases: string[] = [];
@@ -64,7 +64,7 @@ export class Incoming {
     this.#bridges = bridges;
   }
 
-  onPublish(packet: Publish): void {
+  onPublish(packet: PublishPacket): void {
     const { counts, context, connection } = this.#client;
     const received = this.#receive(
       packet.properties.topicAlias === undefined ? packet : this.#resolveAlias(packet),
@@ -113,7 +113,7 @@ export class Incoming {
     }
   }
 
-  #resolveAlias(packet: Publish): Publish {
+  #resolveAlias(packet: PublishPacket): PublishPacket {
     const alias = packet.properties.topicAlias!;
     if (alias === 0 || alias > mqttLimits.topicAliasMax) {
       throw new MqttError(
@@ -130,7 +130,7 @@ export class Incoming {
     return { ...packet, topic };
   }
 
-  #receive(packet: Publish): Received {
+  #receive(packet: PublishPacket): Received {
     const { id, actor, session, context } = this.#client;
     const { qos, packetId } = packet;
     if (qos === 2 && this.#unreleased.has(packetId)) {
@@ -247,12 +247,12 @@ export class Incoming {
    * Whether the packet repeats a QoS 2 message that waits for a quota. A PUBREC would confirm that
    * message.
    */
-  #repeatsWaiting({ qos, packetId }: Publish): boolean {
+  #repeatsWaiting({ qos, packetId }: PublishPacket): boolean {
     return qos === 2 && this.#unreleased.get(packetId) instanceof Promise;
   }
 
   /** Responds to a message that waits for capacity in a quota, when it has its final result. */
-  #respondLater(packet: Publish, first: SendResult, later: Promise<SendResult>): void {
+  #respondLater(packet: PublishPacket, first: SendResult, later: Promise<SendResult>): void {
     const { connection, counts } = this.#client;
     const bytes = packet.size + messageOverheadBytes;
     if ('error' in first) {
@@ -274,7 +274,7 @@ export class Incoming {
   /**
    * Records where a QoS 2 message was stored. Returns the refusal if the message was not stored.
    */
-  #takeResult({ qos, packetId }: Publish, result: SendResult): MqttError | undefined {
+  #takeResult({ qos, packetId }: PublishPacket, result: SendResult): MqttError | undefined {
     if (!('error' in result)) {
       if (qos === 2) {
         this.#unreleased.set(packetId, result.partition);
@@ -285,7 +285,7 @@ export class Incoming {
     return toMqttError(new BrokerError(code, { detail }), this.#client.context.log);
   }
 
-  #respond({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
+  #respond({ topic, qos, packetId }: PublishPacket, refusal: MqttError | undefined): void {
     const { connection, wantsReasons } = this.#client;
     if (refusal !== undefined) {
       if (!finalReasons.has(refusal.reason)) {

@@ -6,7 +6,7 @@ import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import { BridgeStates } from './bridge-states.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { Publication } from './publication.ts';
-import { combine, type Subscriber, type Subscription } from './subscriber.ts';
+import { type FilterSubscription, mergeFilterOptions, type Subscriber } from './subscriber.ts';
 
 /**
  * Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT
@@ -38,8 +38,8 @@ export class LiveDelivery {
   readonly reader: LiveReader;
   readonly bridges = new BridgeStates((state) => this.publishSystemMessages([state]));
   readonly #context: MqttContext;
-  readonly #trie = new FilterTrie<Subscription>();
-  readonly #all = new Set<Subscription>();
+  readonly #trie = new FilterTrie<FilterSubscription>();
+  readonly #all = new Set<FilterSubscription>();
   readonly #startedAt: number;
   /**
    * Numbers the runs of messages that arrive together and share their first level. Permissions are
@@ -65,17 +65,17 @@ export class LiveDelivery {
     });
   }
 
-  add(subscription: Subscription): void {
+  add(subscription: FilterSubscription): void {
     this.#trie.add(levelsOf(subscription.filter), subscription);
     this.#all.add(subscription);
   }
 
-  remove(subscription: Subscription): void {
+  remove(subscription: FilterSubscription): void {
     this.#trie.remove(levelsOf(subscription.filter), subscription);
     this.#all.delete(subscription);
   }
 
-  matching(topic: string): readonly Subscription[] {
+  matching(topic: string): readonly FilterSubscription[] {
     return this.#trie.matches(levelsOf(topic));
   }
 
@@ -146,7 +146,7 @@ export class LiveDelivery {
         subscription.acceptsRun = subscriber.acceptsAll(subscription, publication);
       }
       subscription.checkedRun = this.#run;
-      subscriber.matched = combine(subscriber.matched, subscription);
+      subscriber.matched = mergeFilterOptions(subscriber.matched, subscription);
     }
     for (const { subscriber } of subscriptions) {
       const { matched } = subscriber;

@@ -4,7 +4,7 @@ import { nodeUri } from '../../../proto/text/node-uri.ts';
 import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
 import type { MqttConnection, RemoteEnd } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
-import { type Connect, MqttError } from './packets/packet.ts';
+import { type ConnectPacket, MqttError } from './packets/packet.ts';
 
 const refusal = (text: string) => new MqttError('notAuthorized', text);
 
@@ -54,7 +54,7 @@ export function certifiedUserOf(socket: Socket): RemoteEnd['certifiedUser'] {
 export async function logIn(
   context: MqttContext,
   connection: MqttConnection,
-  connect: Connect,
+  connect: ConnectPacket,
 ): Promise<Login> {
   const { auth, anonymousUser, anonymousOrigins, admitsUnknownUsers } = context;
   const { ip, origin, certifiedUser } = connection.peer;

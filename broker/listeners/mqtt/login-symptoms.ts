@@ -1,4 +1,4 @@
-// Notifies the node's `DeviceWatch` about the logins of MQTT clients.
+// Notifies the node's `DeviceProblemTracker` about the logins of MQTT clients.
 import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
 import { oneSentence } from '../../../proto/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -6,7 +6,7 @@ import type { Device } from '../../router/mqtt/known-devices.ts';
 import type { MqttConnection } from './connection.ts';
 import { CertificateRefusal } from './log-in.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
-import { type Connect, MqttError, type ReasonName } from './packets/packet.ts';
+import { type ConnectPacket, MqttError, type ReasonName } from './packets/packet.ts';
 
 /** The refusals that lie in a device or its user. An unavailable node has its own cause. */
 const refusalReasons: Partial<Record<ReasonName, RefusalReason>> = {
@@ -22,7 +22,7 @@ const refusalReasons: Partial<Record<ReasonName, RefusalReason>> = {
 export interface LoginAttempt {
   readonly context: MqttContext;
   readonly connection: MqttConnection;
-  readonly connect: Connect;
+  readonly connect: ConnectPacket;
 }
 
 export function recordLogin(attempt: LoginAttempt, user: string): void {

@@ -9,10 +9,10 @@ import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { createPingResponder } from '../answer-pings.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
 import {
-  addressOf,
   datedResponses,
   readServerTls,
   requireTls,
+  serverUrlOf,
   toListenAddress,
   toListenError,
 } from '../server-setup.ts';
@@ -83,7 +83,7 @@ export async function openMqttListener(
   const ending =
     files && clientCa !== undefined ? setInterval(endSessions, resumeMs).unref() : undefined;
   return {
-    address: addressOf(server, url),
+    address: serverUrlOf(server, url),
     async close(deadlineMs) {
       clearInterval(ending);
       const closed = new Promise((resolve) => server.close(resolve));

@@ -5,7 +5,7 @@ import { ageWords } from '../../../proto/diagnosis/words.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import { Client, type ClientHost } from './client.ts';
+import { type ClientHost, ConnectedClient } from './client.ts';
 import { MqttConnection, type RemoteEnd } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import { logIn } from './log-in.ts';
@@ -13,7 +13,7 @@ import { recordLogin, recordRefusal } from './login-symptoms.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { decodeConnect } from './packets/decode.ts';
-import { type Connect, MqttError } from './packets/packet.ts';
+import { type ConnectPacket, MqttError } from './packets/packet.ts';
 
 const timeoutCheckMs = 500;
 const systemMessagesMs = 10_000;
@@ -42,9 +42,9 @@ export class MqttService implements ClientHost, LocalConnections {
   readonly stopping: AbortSignal = this.#stopping.signal;
   readonly #connections = new Set<MqttConnection>();
   /** The clients by user and id, until their sessions are detached. */
-  readonly #clients = new Map<string, Client>();
+  readonly #clients = new Map<string, ConnectedClient>();
   /** The subscribers whose acks were overdue at the latest check. */
-  #notAcking: Client[] = [];
+  #notAcking: ConnectedClient[] = [];
   /** The date at which `#notAcking` was filled. */
   #checkedAt = 0;
   readonly #problemLines: Throttle;
@@ -96,14 +96,14 @@ export class MqttService implements ClientHost, LocalConnections {
   }
 
   notAcking(): ClientSymptom[] {
-    return this.#notAcking.map(({ actor, id, outbox, ackWatch }) => ({
+    return this.#notAcking.map(({ actor, id, outbox, ackStallDetector }) => ({
       cause: 'subscriber_not_acking',
       user: actor.user,
       client: id,
       count: outbox.inFlight,
-      ageMs: ackWatch.overdueMs,
-      since: this.#checkedAt - ackWatch.overdueMs,
-      problem: `It is connected, but has sent no ack for ${ageWords(ackWatch.overdueMs)}.`,
+      ageMs: ackStallDetector.overdueMs,
+      since: this.#checkedAt - ackStallDetector.overdueMs,
+      problem: `It is connected, but has sent no ack for ${ageWords(ackStallDetector.overdueMs)}.`,
     }));
   }
 
@@ -115,7 +115,7 @@ export class MqttService implements ClientHost, LocalConnections {
     return client !== undefined;
   }
 
-  takeOver({ connection, actor, id }: Client, by: string, waitMs: number): void {
+  takeOver({ connection, actor, id }: ConnectedClient, by: string, waitMs: number): void {
     connection.finishInput(waitMs, () => {
       this.context.counts.takeovers += 1;
       connection.onceClientCloses(() => {
@@ -128,7 +128,7 @@ export class MqttService implements ClientHost, LocalConnections {
     });
   }
 
-  onClientClosed(client: Client, error: MqttError | undefined): void {
+  onClientClosed(client: ConnectedClient, error: MqttError | undefined): void {
     this.context.counts.connections -= 1;
     this.context.router.quotas.removeConnection(client.actor.user);
     this.#forget(client.connection, error);
@@ -194,7 +194,7 @@ export class MqttService implements ClientHost, LocalConnections {
     }
   }
 
-  async #admit(connection: MqttConnection, connect: Connect): Promise<void> {
+  async #admit(connection: MqttConnection, connect: ConnectPacket): Promise<void> {
     connection.version = connect.version;
     connection.packetBytesMax = connect.properties.maximumPacketSize ?? connection.packetBytesMax;
     // The user name is not logged before the log-in, because people sometimes type their password
@@ -211,7 +211,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
     try {
       await login.waitForTurn('connect', () => connection.isAbandoned);
-      const client = new Client(this, connection, login, connect);
+      const client = new ConnectedClient(this, connection, login, connect);
       const key = keyOf(login.user, client.id);
       await this.#dampTakeovers(client);
       // A client that gave up waiting must not take over from its own next attempt.
@@ -259,7 +259,7 @@ export class MqttService implements ClientHost, LocalConnections {
     }
   }
 
-  #checkConnect({ version, clientId, cleanStart, properties }: Connect): void {
+  #checkConnect({ version, clientId, cleanStart, properties }: ConnectPacket): void {
     const { clientIdBytesMax, nodeConnectionsMax } = mqttLimits;
     if (properties.authenticationMethod !== undefined) {
       throw new MqttError(
@@ -290,7 +290,7 @@ export class MqttService implements ClientHost, LocalConnections {
     }
   }
 
-  async #dampTakeovers({ actor, id, counts }: Client): Promise<void> {
+  async #dampTakeovers({ actor, id, counts }: ConnectedClient): Promise<void> {
     const takeovers = this.context.router.sessions.devices.takeovers.get(actor.user, id);
     if (takeovers === undefined || takeovers.count < takeoversMin) {
       return;
@@ -301,7 +301,7 @@ export class MqttService implements ClientHost, LocalConnections {
     await sleep(Math.min(delayMs, damping.delayMsMax), undefined, { ref: false });
   }
 
-  #connected(user: string, id: string): Client | undefined {
+  #connected(user: string, id: string): ConnectedClient | undefined {
     const client = this.#clients.get(keyOf(user, id));
     return client?.connection.isClosed ? undefined : client;
   }
@@ -334,9 +334,9 @@ export class MqttService implements ClientHost, LocalConnections {
     this.#notAcking = [];
     this.#checkedAt = this.context.now();
     for (const client of this.#clients.values()) {
-      const { ackWatch, outbox, connection } = client;
-      ackWatch.check(now, outbox, connection);
-      if (ackWatch.overdueMs > 0) {
+      const { ackStallDetector, outbox, connection } = client;
+      ackStallDetector.check(now, outbox, connection);
+      if (ackStallDetector.overdueMs > 0) {
         this.#notAcking.push(client);
       }
     }

@@ -1,12 +1,12 @@
 import { randomInt } from 'node:crypto';
 import type { BudgetReservation } from '../../core/memory/budget.ts';
-import type { ClientCounts } from './client-counts.ts';
+import type { ClientStats } from './client-counts.ts';
 import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck } from './packets/encode.ts';
-import { type Ack, protocolError, reasons } from './packets/packet.ts';
-import type { Publication, Sending } from './publication.ts';
+import { type AckPacket, protocolError, reasonCodes } from './packets/packet.ts';
+import type { Publication, ReceiverFields } from './publication.ts';
 
 /**
  * A client's response to a message. `refused` is a PUBREC with a failure code, which ends the
@@ -28,7 +28,7 @@ export interface MessageSupplier {
 interface Exchange {
   readonly source: MessageSupplier;
   /** The packet that the client must send next. Undefined while the source must act. */
-  awaits: Ack['type'] | undefined;
+  awaits: AckPacket['type'] | undefined;
 }
 
 /**
@@ -47,7 +47,7 @@ export class Outbox {
   acks = 0;
   readonly #connection: MqttConnection;
   readonly #context: MqttContext;
-  readonly #counts: ClientCounts;
+  readonly #counts: ClientStats;
   readonly #memory: BudgetReservation;
   /** The most unacknowledged messages of one shared subscription. */
   readonly sharedMax: number;
@@ -62,7 +62,7 @@ export class Outbox {
   constructor(
     connection: MqttConnection,
     context: MqttContext,
-    counts: ClientCounts,
+    counts: ClientStats,
     queued: BudgetReservation,
     receiveMaximum = 0,
   ) {
@@ -107,7 +107,7 @@ export class Outbox {
     return this.#connection.takesMessages ? Math.max(0, this.inFlightMax - this.inFlight) : 0;
   }
 
-  hasCapacityFor({ qos }: Sending): boolean {
+  hasCapacityFor({ qos }: ReceiverFields): boolean {
     return qos === 0 ? this.#connection.takesMessages : this.freeSlots > 0;
   }
 
@@ -157,7 +157,7 @@ export class Outbox {
    * Sends a PUBLISH. Returns false, and counts a drop, if the message has expired or is too large
    * for the client.
    */
-  publish(publication: Publication, how: Sending, packetId = 0, isShared = false): boolean {
+  publish(publication: Publication, how: ReceiverFields, packetId = 0, isShared = false): boolean {
     const connection = this.#connection;
     const { expiresAt } = publication.message;
     const secondsLeft = expiresAt ? this.#secondsUntil(expiresAt) : undefined;
@@ -202,10 +202,12 @@ export class Outbox {
    * Handles a PUBACK, PUBREC or PUBCOMP. Repeated and unknown acks are harmless: clients send them
    * after a reconnect.
    */
-  onAck({ type, packetId, reasonCode }: Ack): void {
+  onAck({ type, packetId, reasonCode }: AckPacket): void {
     const exchange = this.#exchanges.get(packetId);
     const step =
-      type === 'pubrec' && reasonCode >= reasons.unspecifiedError ? 'refused' : (type as AckStep);
+      type === 'pubrec' && reasonCode >= reasonCodes.unspecifiedError
+        ? 'refused'
+        : (type as AckStep);
     if (exchange?.awaits === type) {
       this.acks += 1;
       exchange.awaits = undefined;
@@ -242,7 +244,7 @@ export class Outbox {
     });
   }
 
-  #await(packetId: number, type: Ack['type']): void {
+  #await(packetId: number, type: AckPacket['type']): void {
     const exchange = this.#exchanges.get(packetId);
     if (exchange !== undefined) {
       exchange.awaits = type;

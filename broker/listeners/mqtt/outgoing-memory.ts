@@ -1,6 +1,6 @@
 import type { BudgetReservation, MemoryBudget } from '../../core/memory/budget.ts';
 import type { BlockingBudget } from '../../runtime/waiting-budget.ts';
-import type { ClientCounts } from './client-counts.ts';
+import type { ClientStats } from './client-counts.ts';
 import { heapBytes } from './mqtt-limits.ts';
 
 /** A page or a packet up to this size is sent even while the user's share is used up. */
@@ -10,8 +10,8 @@ export const smallBytes = 16 * 1024;
  * to it.
  */
 const patience = { ms: 10_000, bytesPerMs: 32 };
-export const shortText = `The user's share of the node's memory budget "outgoing" is used up.`;
-export const waitText = `Large messages wait. ${shortText}`;
+export const budgetFullText = `The user's share of the node's memory budget "outgoing" is used up.`;
+export const budgetWaitText = `Large messages wait. ${budgetFullText}`;
 
 type Messages = readonly { readonly payload: Uint8Array; readonly headers: readonly Header[] }[];
 type Header = Readonly<Record<'name' | 'value', string>>;
@@ -64,13 +64,13 @@ export class OutgoingMemory implements Disposable {
   readonly #user: string;
   readonly #holding: BudgetReservation;
   readonly #line: Set<Waiter>;
-  readonly #counts: Pick<ClientCounts, 'recordProblem'>;
+  readonly #counts: Pick<ClientStats, 'recordProblem'>;
   #bytes = 0;
   /** Since when the client has taken none of its messages. */
   #stalledSince: number | undefined;
   #isDisposed = false;
 
-  constructor(budget: BlockingBudget, user: string, counts: Pick<ClientCounts, 'recordProblem'>) {
+  constructor(budget: BlockingBudget, user: string, counts: Pick<ClientStats, 'recordProblem'>) {
     this.#budget = budget;
     this.#user = user;
     this.#holding = budget.hold(user, 0);
@@ -118,7 +118,7 @@ export class OutgoingMemory implements Disposable {
     if (bytes <= smallBytes || this.#isDisposed) {
       return undefined;
     }
-    this.#counts.recordProblem(waitText);
+    this.#counts.recordProblem(budgetWaitText);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#line.add({
       bytes,

@@ -6,19 +6,19 @@ import { nameOfAddress } from '../../../proto/text/mqtt-names.ts';
 import { contentProblem } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt/mqtt-topics.ts';
-import { largeBytes } from '../shared-payloads.ts';
+import { largePayloadBytes } from '../shared-payloads.ts';
 import { smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { encodePublish } from './packets/encode.ts';
 import {
-  type Message,
+  type ApplicationMessage,
   MqttError,
+  type MqttVersion,
   noProperties,
   type Properties,
   type Qos,
   toMqttText,
   type UserProperty,
-  type Version,
 } from './packets/packet.ts';
 
 const headerNames = {
@@ -39,7 +39,7 @@ const noPayload = Buffer.alloc(0);
  * MqttError
  */
 export function toStored(
-  { topic: name, payload, qos, retain, properties }: Message,
+  { topic: name, payload, qos, retain, properties }: ApplicationMessage,
   client: string,
 ): MqttMessage {
   const message = { name, payload, qos, retain, client };
@@ -140,7 +140,7 @@ function parsePairs(json = '[]'): UserProperty[] {
 }
 
 /** The fields of a PUBLISH that differ between the receivers of one message. */
-export interface Sending {
+export interface ReceiverFields {
   readonly qos: Qos;
   readonly retain: boolean;
   readonly subscriptionIds: readonly number[];
@@ -206,9 +206,9 @@ export class Publication {
    * A large payload that `encode` leaves out, so that it is copied for a client only when it is
    * written, or not at all.
    */
-  separatePayload({ qos, subscriptionIds }: Sending): Uint8Array | undefined {
+  separatePayload({ qos, subscriptionIds }: ReceiverFields): Uint8Array | undefined {
     const { payload, expiresAt } = this.message;
-    if (payload.length >= largeBytes) {
+    if (payload.length >= largePayloadBytes) {
       return payload;
     }
     return payload.length > smallBytes && (qos > 0 || subscriptionIds.length > 0 || expiresAt)
@@ -218,8 +218,8 @@ export class Publication {
 
   /** Returns the PUBLISH packet. `secondsLeft` is the time until the message expires. */
   encode(
-    version: Version,
-    how: Sending,
+    version: MqttVersion,
+    how: ReceiverFields,
     packetId: number,
     secondsLeft: number | undefined,
   ): Buffer {
@@ -241,7 +241,7 @@ export class Publication {
     return version === 5 ? this.#sharedPacket5! : this.#sharedPacket3!;
   }
 
-  #encode(version: Version, how: Sending, packetId: number, own?: Properties): Buffer {
+  #encode(version: MqttVersion, how: ReceiverFields, packetId: number, own?: Properties): Buffer {
     const { qos, retain, dup = false } = how;
     const { topic, message } = this;
     if (version === 5) {

@@ -9,7 +9,7 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import { heapBytes } from './mqtt-limits.ts';
 import type { AckStep, MessageSupplier, Outbox } from './outbox.ts';
 import { memoryOf, type OutgoingMemory } from './outgoing-memory.ts';
-import { type LogPosition, Publication, type Sending } from './publication.ts';
+import { type LogPosition, Publication, type ReceiverFields } from './publication.ts';
 
 /** The parts of a connected client that the delivery of its persistent session uses. */
 export interface PumpedClient {
@@ -25,7 +25,7 @@ export interface PumpedClient {
     | 'release'
   >;
   readonly subscriptions: {
-    match(publication: Publication, position: LogPosition): Sending | undefined;
+    match(publication: Publication, position: LogPosition): ReceiverFields | undefined;
   };
   readonly memory: Pick<BudgetReservation, 'add' | 'hasRoom'>;
   readonly outgoing?: OutgoingMemory;
@@ -120,7 +120,7 @@ export class SessionPump {
    * client that holds an unknown id after a reconnect would take the next message with that id for
    * a repeat.
    */
-  async sendRetained(publication: Publication, how: Sending): Promise<void> {
+  async sendRetained(publication: Publication, how: ReceiverFields): Promise<void> {
     const [anySource] = this.#sources.values();
     await anySource?.sendRetained(publication, how);
   }
@@ -148,7 +148,7 @@ export class SessionPump {
 interface Prepared {
   readonly offset: number;
   readonly publication: Publication;
-  readonly how: Sending | undefined;
+  readonly how: ReceiverFields | undefined;
   /** The reserved packet id, or 0 for none. */
   readonly packetId: number;
   readonly isRepeat: boolean;
@@ -173,8 +173,11 @@ class InboxSource implements MessageSupplier {
   #delayed: { readonly offset: number; readonly dueAt: number }[] = [];
   /** The offsets of delayed messages that are now due. */
   readonly #due: number[] = [];
-  readonly #retained: { readonly publication: Publication; readonly how: Sending; done(): void }[] =
-    [];
+  readonly #retained: {
+    readonly publication: Publication;
+    readonly how: ReceiverFields;
+    done(): void;
+  }[] = [];
   #releasing: readonly number[] = [];
   #buffer: SessionMessage[] = [];
   /** The bytes that this source has in the client's memory. */
@@ -235,7 +238,7 @@ class InboxSource implements MessageSupplier {
     await this.#record({ sent: this.#takeUnrecorded(), leaves: true });
   }
 
-  async sendRetained(publication: Publication, how: Sending): Promise<void> {
+  async sendRetained(publication: Publication, how: ReceiverFields): Promise<void> {
     if (this.#state === 'stopped') {
       return;
     }
@@ -439,7 +442,7 @@ class InboxSource implements MessageSupplier {
         ? undefined
         : this.#shared.client.subscriptions.match(publication, position);
       const repeat = this.#repeats.get(offset);
-      const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
+      const qos = ((repeat ?? match)?.qos ?? 0) as ReceiverFields['qos'];
       if (this.#isPaused || !this.#hasCapacityFor(qos)) {
         break;
       }
@@ -462,9 +465,9 @@ class InboxSource implements MessageSupplier {
    */
   #repeating(
     { topic }: Publication,
-    match: Sending | undefined,
-    qos: Sending['qos'],
-  ): Sending | undefined {
+    match: ReceiverFields | undefined,
+    qos: ReceiverFields['qos'],
+  ): ReceiverFields | undefined {
     return this.#shared.client.mayRead(topic)
       ? { retain: false, subscriptionIds: [], ...match, qos, dup: true }
       : undefined;

@@ -7,10 +7,10 @@ import { sleep, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { MessageSupplier } from './outbox.ts';
-import { memoryOf, waitText } from './outgoing-memory.ts';
+import { budgetWaitText, memoryOf } from './outgoing-memory.ts';
 import type { Qos } from './packets/packet.ts';
 import { Publication } from './publication.ts';
-import { type Match, sendingOf } from './subscriber.ts';
+import { type FilterOptions, receiverFieldsOf } from './subscriber.ts';
 
 /** The time after which other members get the messages of a member whose node died. */
 const leaseMs = 15_000;
@@ -35,7 +35,7 @@ interface Held {
  * acks them at PUBACK.
  */
 export class SharedConsumer implements MessageSupplier {
-  options: Match;
+  options: FilterOptions;
   readonly #client: ClientState;
   readonly #filter: string;
   readonly #stopped = new AbortController();
@@ -69,7 +69,7 @@ export class SharedConsumer implements MessageSupplier {
   /** The routes that the last receive asked to leave out. */
   #hiddenRoutes: string | undefined;
 
-  constructor(client: ClientState, filter: string, options: Match) {
+  constructor(client: ClientState, filter: string, options: FilterOptions) {
     this.#client = client;
     this.#filter = filter;
     this.options = options;
@@ -158,7 +158,7 @@ export class SharedConsumer implements MessageSupplier {
         consumer: id.slice(0, limits.consumerLengthMax),
       };
       using capacity = context.router.memory.outgoing.open(this.#client.actor.user);
-      capacity.onWait = () => counts.recordProblem(waitText);
+      capacity.onWait = () => counts.recordProblem(budgetWaitText);
       await this.#source!.receive(request, signal, capacity).then((deliveries) =>
         this.#takeAll(deliveries, max),
       );
@@ -248,7 +248,7 @@ export class SharedConsumer implements MessageSupplier {
     if (verdict !== 'wanted') {
       return;
     }
-    const how = sendingOf(publication, this.options);
+    const how = receiverFieldsOf(publication, this.options);
     const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
     if (!outbox.publish(publication, how, packetId, true)) {
       outbox.free(packetId);

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { MqttCounts } from '../../metrics/mqtt-counts.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
-import { ClientCounts } from './client-counts.ts';
+import { ClientStats } from './client-counts.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 import type { MqttError, Qos } from './packets/packet.ts';
@@ -32,7 +32,7 @@ async function catchUp(qos: Qos, topicWithGap: string) {
       clients: { meterOf() {} },
     },
   };
-  const counts = new ClientCounts(context as never, 'ana', () => {});
+  const counts = new ClientStats(context as never, 'ana', () => {});
   const connection = {
     close: ({ reason, message }: MqttError) => events.push(`${reason}: ${message}`),
   };

@@ -11,13 +11,13 @@ import type { AckStep, MessageSupplier } from './outbox.ts';
 import { memoryOf, smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
-import { type LogPosition, Publication, type Sending } from './publication.ts';
+import { type LogPosition, Publication, type ReceiverFields } from './publication.ts';
 
 /**
  * The options of one filter, or the combined options of all of a client's filters that match a
  * message.
  */
-export interface Match {
+export interface FilterOptions {
   readonly qos: Qos;
   readonly retainAsPublished: boolean;
   readonly subscriptionIds: readonly number[];
@@ -26,7 +26,7 @@ export interface Match {
 }
 
 /** A client's filter that is not shared. */
-export interface Subscription extends Match {
+export interface FilterSubscription extends FilterOptions {
   readonly subscriber: Subscriber;
   readonly filter: string;
   readonly noLocal: boolean;
@@ -50,7 +50,7 @@ export interface Subscription extends Match {
  * Merges the options of overlapping filters. The client gets one copy, with the highest QoS and all
  * subscription ids (§3.3.4).
  */
-export function combine(a: Match | undefined, b: Match): Match {
+export function mergeFilterOptions(a: FilterOptions | undefined, b: FilterOptions): FilterOptions {
   if (a === undefined) {
     return b;
   }
@@ -62,10 +62,10 @@ export function combine(a: Match | undefined, b: Match): Match {
   };
 }
 
-export function sendingOf(
+export function receiverFieldsOf(
   publication: Publication,
-  { qos, retainAsPublished, subscriptionIds }: Match,
-): Sending {
+  { qos, retainAsPublished, subscriptionIds }: FilterOptions,
+): ReceiverFields {
   return {
     qos: Math.min(qos, publication.qos) as Qos,
     retain: retainAsPublished && publication.retain,
@@ -78,7 +78,7 @@ export function sendingOf(
  * delivery.
  */
 function isDurableAt(
-  { isDurable, liveUntil }: Subscription,
+  { isDurable, liveUntil }: FilterSubscription,
   { partition, offset, dueAt }: LogPosition,
 ): boolean {
   return isDurable && (dueAt > 0 || offset >= (liveUntil?.get(partition) ?? 0));
@@ -88,7 +88,7 @@ export const isSystemTopic = (nameOrFilter: string): boolean => nameOrFilter.sta
 
 interface Queued {
   readonly publication: Publication;
-  readonly how: Sending;
+  readonly how: ReceiverFields;
   next: Queued | undefined;
 }
 
@@ -112,12 +112,12 @@ export class Subscriber implements MessageSupplier {
    * The filters that match the message being routed. Only live delivery uses it, to avoid a map for
    * each message.
    */
-  matched: Match | undefined;
+  matched: FilterOptions | undefined;
   readonly #client: ClientState;
   readonly #reader: LiveReader;
-  readonly #matching: (topic: string) => readonly Subscription[];
-  readonly #byFilter = new Map<string, Subscription>();
-  #withWildcards: readonly Subscription[] | undefined;
+  readonly #matching: (topic: string) => readonly FilterSubscription[];
+  readonly #byFilter = new Map<string, FilterSubscription>();
+  #withWildcards: readonly FilterSubscription[] | undefined;
   #first: Queued | undefined;
   #last: Queued | undefined;
   #queuedBytes = 0;
@@ -129,7 +129,7 @@ export class Subscriber implements MessageSupplier {
   constructor(
     client: ClientState,
     reader: LiveReader,
-    matching: (topic: string) => readonly Subscription[],
+    matching: (topic: string) => readonly FilterSubscription[],
   ) {
     this.#client = client;
     this.#reader = reader;
@@ -139,10 +139,10 @@ export class Subscriber implements MessageSupplier {
 
   add(
     options: Omit<
-      Subscription,
+      FilterSubscription,
       'subscriber' | 'startsAt' | 'liveUntil' | 'checkedRun' | 'acceptsRun'
     >,
-  ): Subscription {
+  ): FilterSubscription {
     const { filter, qos, noLocal, retainAsPublished, subscriptionIds, isDurable } = options;
     const positionsOf = (partitions: number[]) =>
       new Map(partitions.map((one) => [one, this.#reader.position(one)]));
@@ -172,7 +172,7 @@ export class Subscriber implements MessageSupplier {
     return subscription;
   }
 
-  remove(subscription: Subscription): void {
+  remove(subscription: FilterSubscription): void {
     if (this.#byFilter.get(subscription.filter) === subscription) {
       this.#byFilter.delete(subscription.filter);
     }
@@ -183,20 +183,20 @@ export class Subscriber implements MessageSupplier {
    * Applies the client's filters and permissions to a message of its persistent session. Undefined
    * means: do not send it.
    */
-  match(publication: Publication, position: LogPosition): Sending | undefined {
+  match(publication: Publication, position: LogPosition): ReceiverFields | undefined {
     const subscriptions = this.#subscriptionsOf(publication);
-    const match = subscriptions.reduce<Match | undefined>(combine, undefined);
+    const match = subscriptions.reduce<FilterOptions | undefined>(mergeFilterOptions, undefined);
     if (match?.isDurable && !subscriptions.some((one) => isDurableAt(one, position))) {
       return undefined;
     }
-    return match && sendingOf(publication, match);
+    return match && receiverFieldsOf(publication, match);
   }
 
   /**
    * Whether a message whose topic fits the filter may be sent. Checks No Local, `$` topics and the
    * user's permissions.
    */
-  accepts({ filter, noLocal }: Subscription, { topic, message }: Publication): boolean {
+  accepts({ filter, noLocal }: FilterSubscription, { topic, message }: Publication): boolean {
     const { id, actor, context, counts } = this.#client;
     const byWildcard = filter[0] === '+' || filter[0] === '#';
     if (noLocal && message.client === id && message.publishedBy === actor.user) {
@@ -222,7 +222,7 @@ export class Subscriber implements MessageSupplier {
   /**
    * Whether a filter that accepts this message also accepts all others of its topic that fit it.
    */
-  acceptsAll({ noLocal }: Subscription, { topic }: Publication): boolean {
+  acceptsAll({ noLocal }: FilterSubscription, { topic }: Publication): boolean {
     const { actor, context } = this.#client;
     return !noLocal && context.router.mqttTopics.readsWholeTopic(actor, topic);
   }
@@ -231,7 +231,7 @@ export class Subscriber implements MessageSupplier {
    * Takes a new message from live delivery. `position` is undefined for a message that is not in
    * the log.
    */
-  offer(publication: Publication, match: Match, position: LiveMessage | undefined): void {
+  offer(publication: Publication, match: FilterOptions, position: LiveMessage | undefined): void {
     const { queued, outgoing } = this.#client;
     const isFull =
       this.#first !== undefined &&
@@ -243,7 +243,7 @@ export class Subscriber implements MessageSupplier {
       return;
     }
     if (!isFull && !mustWait) {
-      this.send(publication, sendingOf(publication, match));
+      this.send(publication, receiverFieldsOf(publication, match));
     }
     // A delayed message comes long after its offset, so reading from there would repeat others.
     else if (position?.dueAt === 0) {
@@ -257,7 +257,7 @@ export class Subscriber implements MessageSupplier {
    * Sends a message, or queues it. The caller limits the queue, for example by waiting for
    * `emptied`.
    */
-  send(publication: Publication, how: Sending): void {
+  send(publication: Publication, how: ReceiverFields): void {
     const { outbox, connection } = this.#client;
     if (this.#first === undefined && outbox.hasCapacityFor(how)) {
       this.#write(publication, how);
@@ -353,7 +353,7 @@ export class Subscriber implements MessageSupplier {
     }
   }
 
-  #write(publication: Publication, how: Sending): void {
+  #write(publication: Publication, how: ReceiverFields): void {
     const { outbox } = this.#client;
     const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
     if (!outbox.publish(publication, how, packetId) && packetId !== 0) {
@@ -369,7 +369,7 @@ export class Subscriber implements MessageSupplier {
     this.#client.outgoing.add(bytes);
   }
 
-  #subscriptionsOf(publication: Publication): Subscription[] {
+  #subscriptionsOf(publication: Publication): FilterSubscription[] {
     if (this.#byFilter.size > triedFiltersMax) {
       return this.#matching(publication.topic).filter(
         (one) => one.subscriber === this && this.accepts(one, publication),
@@ -440,14 +440,14 @@ export class Subscriber implements MessageSupplier {
     const subscriptions = this.#subscriptionsOf(publication).filter(
       ({ startsAt }) => message.offset >= (startsAt?.get(message.partition) ?? 0),
     );
-    const match = subscriptions.reduce<Match | undefined>(combine, undefined);
+    const match = subscriptions.reduce<FilterOptions | undefined>(mergeFilterOptions, undefined);
     if (match === undefined || subscriptions.some((one) => isDurableAt(one, message))) {
       return undefined;
     }
     // A filter that is durable now still had QoS 0 at this position.
     return {
       publication,
-      how: sendingOf(publication, match.isDurable ? { ...match, qos: 0 } : match),
+      how: receiverFieldsOf(publication, match.isDurable ? { ...match, qos: 0 } : match),
     };
   }
 }

@@ -14,30 +14,30 @@ import {
   MqttError,
   type Qos,
   type ReasonName,
-  reasons,
-  type Subscribe,
-  type Unsubscribe,
+  reasonCodes,
+  type SubscribePacket,
+  type UnsubscribePacket,
 } from './packets/packet.ts';
 import { Publication } from './publication.ts';
 import { SessionPump } from './session-pump.ts';
 import { SharedConsumer } from './shared-consumer.ts';
 import {
+  type FilterOptions,
+  type FilterSubscription,
   isSystemTopic,
-  type Match,
+  receiverFieldsOf,
   Subscriber,
-  type Subscription,
-  sendingOf,
 } from './subscriber.ts';
 
 /** A filter in force, and the object that delivers its messages. */
-type Active = Subscription | SharedConsumer;
+type Active = FilterSubscription | SharedConsumer;
 
 /**
  * A subscription that waits for its retained messages. Messages from `subscribedAt` on reach it as
  * new ones.
  */
 interface RetainedRequest {
-  readonly subscription: Subscription;
+  readonly subscription: FilterSubscription;
   readonly subscribedAt: Positions;
 }
 
@@ -73,7 +73,7 @@ const bytesOf = (filter: string) =>
  * Handles one client's SUBSCRIBE and UNSUBSCRIBE, and connects each filter to its source of
  * messages.
  */
-export class Subscriptions {
+export class ClientSubscriptions {
   readonly subscriber: Subscriber;
   /** The filters in force, as the client wrote them. */
   readonly active = new Map<string, Active>();
@@ -135,7 +135,7 @@ export class Subscriptions {
     this.#client.outbox.pumpSoon();
   }
 
-  async subscribe({ packetId, filters }: Subscribe): Promise<void> {
+  async subscribe({ packetId, filters }: SubscribePacket): Promise<void> {
     const { connection, wantsReasons } = this.#client;
     const requests = filters.map(
       (request): FilterRequest =>
@@ -161,7 +161,7 @@ export class Subscriptions {
       return;
     }
     const codes = requests.map(({ filter, qos }) =>
-      refusals.has(filter) ? reasons[refusals.get(filter)!.reason] : qos,
+      refusals.has(filter) ? reasonCodes[refusals.get(filter)!.reason] : qos,
     );
     const [refusal] = wantsReasons ? refusals.values() : [];
     const text = refusal?.message;
@@ -185,10 +185,10 @@ export class Subscriptions {
     resume?.();
   }
 
-  async unsubscribe({ packetId, filters }: Unsubscribe): Promise<void> {
+  async unsubscribe({ packetId, filters }: UnsubscribePacket): Promise<void> {
     const { connection, session } = this.#client;
     const codes = filters.map((filter) =>
-      this.active.has(filter) ? reasons.success : reasons.noSubscriptionExisted,
+      this.active.has(filter) ? reasonCodes.success : reasonCodes.noSubscriptionExisted,
     );
     await session.subscribe(
       [],
@@ -365,7 +365,7 @@ export class Subscriptions {
     }
     const { filter, qos, noLocal, retainAsPublished, subscriptionId, sendRetained } = request;
     const path = this.#pathOf(request);
-    const match: Match = {
+    const match: FilterOptions = {
       qos,
       retainAsPublished,
       subscriptionIds: subscriptionId === 0 ? noIds : [subscriptionId],
@@ -435,7 +435,7 @@ export class Subscriptions {
         if (!subscriber.accepts(subscription, publication)) {
           continue;
         }
-        const how = { ...sendingOf(publication, subscription), retain: true };
+        const how = { ...receiverFieldsOf(publication, subscription), retain: true };
         if (how.qos === 2 && subscription.isDurable) {
           recorded.push(this.#pump!.sendRetained(publication.compact, how));
         } else {

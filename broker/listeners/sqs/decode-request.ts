@@ -40,7 +40,7 @@ export function integerIn(value: unknown, min: number, max: number): number | un
  * The fields of a request, or of an object in it. Each method checks the type. Null counts as
  * absent.
  */
-export class Fields {
+export class RequestFields {
   readonly #values: Readonly<Record<string, unknown>>;
 
   constructor(values: unknown, name: string) {
@@ -59,7 +59,7 @@ export class Fields {
   }
 
   required(name: string): string {
-    return this.text(name) || missing(name);
+    return this.text(name) || throwMissing(name);
   }
 
   integer(name: string, min: number, max: number): number | undefined {
@@ -108,7 +108,7 @@ export class Fields {
   }
 }
 
-export function missing(name: string): never {
+export function throwMissing(name: string): never {
   throw new SqsError('MissingParameter', `The request must contain the parameter ${name}.`);
 }
 
@@ -119,12 +119,12 @@ export function missing(name: string): never {
 export function decodeRequest(
   body: Buffer,
   target: string | undefined,
-): { operation: string; fields: Fields } {
+): { operation: string; fields: RequestFields } {
   if (!isUtf8(body)) {
     throw invalid('The body is not UTF-8.');
   }
   if (target === undefined) {
-    const fields = new Fields(fromForm(parseForm(body.toString())), 'The form');
+    const fields = new RequestFields(fromForm(parseForm(body.toString())), 'The form');
     return { operation: fields.text('Action') ?? '', fields };
   }
   if (
@@ -133,7 +133,7 @@ export function decodeRequest(
   ) {
     throw tooComplex();
   }
-  const fields = new Fields(parseObject(body.toString() || '{}'), 'The JSON body');
+  const fields = new RequestFields(parseObject(body.toString() || '{}'), 'The JSON body');
   return { operation: target.replace(/^AmazonSQS\./, ''), fields };
 }
 
@@ -214,5 +214,7 @@ function itemsOf(value: Tree | string): (Tree | string)[] {
 
 function toPair(item: Tree | string): [string, unknown] {
   const key = typeof item === 'string' ? undefined : (item.get('Name') ?? item.get('Key'));
-  return typeof key === 'string' ? [key, fromForm((item as Tree).get('Value'))] : missing('Name');
+  return typeof key === 'string'
+    ? [key, fromForm((item as Tree).get('Value'))]
+    : throwMissing('Name');
 }

@@ -2,7 +2,7 @@
 import type { SqsError } from './sqs-error.ts';
 
 /** An operation's result in the shape of the JSON protocol. Undefined fields are left out. */
-export type Result = Readonly<Record<string, unknown>> | undefined;
+export type SqsResult = Readonly<Record<string, unknown>> | undefined;
 
 /** Matches a character that XML cannot hold, and that SQS therefore forbids in messages. */
 export const forbiddenCharacter = /[^\t\n\r\x20-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u;
@@ -63,7 +63,7 @@ const toDocument = (root: string, content: string) =>
 export function encodeResult(
   isJson: boolean,
   operation: string,
-  result: Result,
+  result: SqsResult,
   RequestId: string,
 ): string {
   if (isJson) {

@@ -8,12 +8,12 @@ import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { payloadProblem } from '../../router/input-checks.ts';
 import type { MessageContent, StoredMessage } from '../../router/messages/message-types.ts';
-import { Fields, isObject, parseObject } from './decode-request.ts';
+import { isObject, parseObject, RequestFields } from './decode-request.ts';
 import { forbiddenCharacter } from './encode-answer.ts';
 import { invalid, SqsError } from './sqs-error.ts';
 
 /** A message attribute. A binary value is in base64. */
-export interface Attribute {
+export interface MessageAttribute {
   readonly name: string;
   readonly type: string;
   readonly value: string;
@@ -21,7 +21,7 @@ export interface Attribute {
 
 export interface SqsContent {
   readonly body: string;
-  readonly attributes: readonly Attribute[];
+  readonly attributes: readonly MessageAttribute[];
   readonly dedupId?: string | undefined;
   /** The system attribute `AWSTraceHeader`. */
   readonly trace?: string | undefined;
@@ -42,12 +42,12 @@ const nameForm = /^(?!aws\.|amazon\.|\.|.*\.\.|.*\.$)[\p{L}\p{M}\p{N}_.-]+$/iu;
 const typeForm = /^(?:String|Number|Binary)(?:\.[^\p{C}]{1,249})?$/u;
 const numberForm = /^[+-]?(?:\d{1,200}(?:\.\d{0,200})?|\.\d{1,200})(?:e[+-]?\d{1,3})?$/i;
 
-export const isBinary = ({ type }: Attribute): boolean => type.startsWith('Binary');
-const bytesOf = (attribute: Attribute) =>
+export const isBinary = ({ type }: MessageAttribute): boolean => type.startsWith('Binary');
+const bytesOf = (attribute: MessageAttribute) =>
   Buffer.from(attribute.value, isBinary(attribute) ? 'base64' : 'utf8');
 
 /** Says which rule of SQS an attribute breaks. Undefined if it is valid. */
-function attributeProblem(attribute: Attribute): string | undefined {
+function attributeProblem(attribute: MessageAttribute): string | undefined {
   const { name, type, value } = attribute;
   if (name.length > 256 || !nameForm.test(name)) {
     return 'needs a name of up to 256 letters, digits, _, - and single inner dots, without AWS. or Amazon. in front';
@@ -67,13 +67,13 @@ function attributeProblem(attribute: Attribute): string | undefined {
   return forbiddenCharacter.test(value) ? 'has a character that SQS forbids' : undefined;
 }
 
-function readAttributes(fields: Fields, field: string): Attribute[] {
+function readAttributes(fields: RequestFields, field: string): MessageAttribute[] {
   const given = fields.map(field);
   if (given.length > attributesMax) {
     throw invalid(`A message has at most ${attributesMax} attributes.`);
   }
   return given.map(([name, content]) => {
-    const parts = new Fields(content, `The attribute ${name}`);
+    const parts = new RequestFields(content, `The attribute ${name}`);
     const type = parts.text('DataType') ?? '';
     const attribute = {
       name,
@@ -91,7 +91,7 @@ function readAttributes(fields: Fields, field: string): Attribute[] {
 }
 
 /** Reads and checks the body and the attributes of a message to send. */
-export function readContent(fields: Fields): SqsContent {
+export function readContent(fields: RequestFields): SqsContent {
   const body = fields.required('MessageBody');
   if (forbiddenCharacter.test(body)) {
     throw new SqsError(
@@ -115,7 +115,7 @@ export function sizeOf({ body, attributes }: SqsContent): number {
 }
 
 /** The MD5 digest by which SDKs check attributes. Without attributes there must be none. */
-export function digestOf(attributes: readonly Attribute[]): string | undefined {
+export function digestOf(attributes: readonly MessageAttribute[]): string | undefined {
   if (attributes.length === 0) {
     return undefined;
   }

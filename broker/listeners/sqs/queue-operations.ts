@@ -10,7 +10,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { GroupView } from '../../router/lists/view-types.ts';
-import { missing } from './decode-request.ts';
+import { throwMissing } from './decode-request.ts';
 import { mapOf } from './encode-answer.ts';
 import {
   attributeNames,
@@ -25,11 +25,11 @@ import {
   arnOf,
   groupsOf,
   isFifo,
-  lookUp,
+  lookUpQueue,
   noSuchQueue,
-  type Operation,
   queueOf,
   type SqsCall,
+  type SqsOperation,
   urlOf,
 } from './sqs-call.ts';
 import { invalid, SqsError } from './sqs-error.ts';
@@ -39,13 +39,13 @@ const pageMax = 1_000;
 const modifiedLabel = `${labelPrefix}LastModifiedTimestamp`;
 const toSeconds = (ms: number) => String(Math.floor(ms / 1000));
 
-const createQueue: Operation = async (call) => {
+const createQueue: SqsOperation = async (call) => {
   const { fields, router, identity, region } = call;
-  const name = fields.text('QueueName') ?? missing('QueueName');
+  const name = fields.text('QueueName') ?? throwMissing('QueueName');
   const fifo = name.endsWith('.fifo');
   const given = parseAttributes(fields.textMap('Attributes'), fifo);
   const tags = toTagLabels([...fields.textMap('tags'), ...fields.textMap('Tags')]);
-  let queue = await lookUp(call, name, true);
+  let queue = await lookUpQueue(call, name, true);
   if (queue === undefined) {
     checkName(name, given.get('FifoQueue') === 'true');
     const defaults = parseAttributes(
@@ -62,7 +62,7 @@ const createQueue: Operation = async (call) => {
     } catch (error) {
       // Workers that start together all create their queue.
       if (error instanceof BrokerError && error.code === 'queue_exists') {
-        queue = await lookUp(call, name, true);
+        queue = await lookUpQueue(call, name, true);
       }
       if (queue === undefined) {
         throw error;
@@ -106,7 +106,7 @@ async function mustSetPolicy(
 ) {
   return (
     deadToOutdated ||
-    (isDeadToStopped && (await lookUp(call, options.deadTo!, false)) === undefined)
+    (isDeadToStopped && (await lookUpQueue(call, options.deadTo!, false)) === undefined)
   );
 }
 
@@ -130,7 +130,7 @@ async function change(
   patch: Partial<GroupOptions>,
   write: (patch: Partial<GroupOptions>) => Promise<{ readonly name: string }>,
 ): Promise<undefined> {
-  const target = patch.deadTo && (await lookUp(call, patch.deadTo, false));
+  const target = patch.deadTo && (await lookUpQueue(call, patch.deadTo, false));
   if (patch.deadTo && (!target || isFifo(target) !== fifo)) {
     throw invalid(
       `The target of the RedrivePolicy must be an existing ${fifo ? 'FIFO' : 'standard'} queue.`,
@@ -150,11 +150,11 @@ const update = (call: SqsCall, queue: QueueDefinition, patch: Partial<GroupOptio
     call.router.updateQueue(call.identity, queue.name, all, true),
   );
 
-const setQueueAttributes: Operation = async (call) => {
+const setQueueAttributes: SqsOperation = async (call) => {
   const queue = await queueOf(call, true);
   const given = parseAttributes(call.fields.textMap('Attributes'), isFifo(queue));
   if (given.size === 0) {
-    missing('Attributes');
+    throwMissing('Attributes');
   }
   if (given.has('FifoQueue') && given.get('FifoQueue') !== String(isFifo(queue))) {
     throw new SqsError(
@@ -175,7 +175,7 @@ const countNames: Readonly<Record<string, (group: GroupView) => number>> = {
   ApproximateNumberOfMessagesDelayed: ({ counts, runnable = 0 }) => counts.scheduled - runnable,
 };
 
-const getQueueAttributes: Operation = async (call) => {
+const getQueueAttributes: SqsOperation = async (call) => {
   const queue = await queueOf(call, true);
   const asked = call.fields.texts('AttributeNames');
   const isAsked = ([name]: readonly [string, unknown]) =>
@@ -265,7 +265,7 @@ const unsupported = (instead: string) => async () => {
   );
 };
 
-export const readingOperations: Readonly<Record<string, Operation>> = {
+export const readingOperations: Readonly<Record<string, SqsOperation>> = {
   GetQueueAttributes: getQueueAttributes,
   async GetQueueUrl(call) {
     const name = call.fields.required('QueueName');
@@ -301,14 +301,14 @@ export const readingOperations: Readonly<Record<string, Operation>> = {
 };
 
 /** The operations that the audit log records. */
-export const changingOperations: Readonly<Record<string, Operation>> = {
+export const changingOperations: Readonly<Record<string, SqsOperation>> = {
   CreateQueue: createQueue,
   SetQueueAttributes: setQueueAttributes,
   async TagQueue(call) {
     const queue = await queueOf(call, true);
     const tags = call.fields.textMap('Tags');
     if (tags.length === 0) {
-      missing('Tags');
+      throwMissing('Tags');
     }
     return update(call, queue, { labels: toTagLabels(tags, queue.options.labels) });
   },
@@ -316,7 +316,7 @@ export const changingOperations: Readonly<Record<string, Operation>> = {
     const queue = await queueOf(call, true);
     const keys = call.fields.texts('TagKeys');
     if (keys.length === 0) {
-      missing('TagKeys');
+      throwMissing('TagKeys');
     }
     return update(call, queue, {
       labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])),

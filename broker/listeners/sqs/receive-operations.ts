@@ -9,23 +9,23 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
 import { tickToBuild } from '../http/unsent-answers.ts';
-import { type Fields, integerIn, missing } from './decode-request.ts';
+import { integerIn, type RequestFields, throwMissing } from './decode-request.ts';
 import { mapOf } from './encode-answer.ts';
-import { type Attribute, digestOf, fromStored, isBinary } from './message-content.ts';
+import { digestOf, fromStored, isBinary, type MessageAttribute } from './message-content.ts';
 import { attributeOf } from './queue-attributes.ts';
 import { sequenceNumberOf } from './send-operations.ts';
 import {
   arnOf,
-  batch,
+  batchOperation,
+  type EntryOutcome,
   groupsOf,
   isAccepted,
   isFifo,
-  type Operation,
-  type Outcome,
   orRefusal,
   queueOf,
   type SqsCall,
-  single,
+  type SqsOperation,
+  singleOperation,
 } from './sqs-call.ts';
 import { invalid, SqsError } from './sqs-error.ts';
 
@@ -37,7 +37,7 @@ const toNack = ({ lease }: { readonly lease: string }) => ({
   error: sqsGivenBack,
 });
 
-const receiveMessage: Operation = async (call) => {
+const receiveMessage: SqsOperation = async (call) => {
   const { fields, identity, consumer } = call;
   const queue = await queueOf(call);
   const max = fields.integer('MaxNumberOfMessages', 1, 10) ?? 1;
@@ -83,7 +83,7 @@ const receiveMessage: Operation = async (call) => {
  * Whether a name or pattern of a receive selects an attribute. The facts about a dead letter come
  * only by name.
  */
-function selects(asked: string, { name }: Attribute): boolean {
+function selects(asked: string, { name }: MessageAttribute): boolean {
   if (asked === name || name.startsWith(deadHeaderPrefix)) {
     return asked === name;
   }
@@ -122,7 +122,7 @@ function toMessage(
   };
   const isAsked = (name: string) => system.includes('All') || system.includes(name);
   const returned = attributes.filter((attribute) => own.some((asked) => selects(asked, attribute)));
-  const toValue = (one: Attribute) => ({
+  const toValue = (one: MessageAttribute) => ({
     [isBinary(one) ? 'BinaryValue' : 'StringValue']: one.value,
     DataType: one.type,
   });
@@ -155,7 +155,7 @@ const handleForm =
 const foreignHandle = () =>
   new SqsError('ReceiptHandleIsInvalid', 'The receipt handle is not from a receive of this queue.');
 
-function readHandle(queue: QueueDefinition, entry: Fields): Settlement {
+function readHandle(queue: QueueDefinition, entry: RequestFields): Settlement {
   const [, lease, partition, queueId, offset, revivedAt = 0] =
     handleForm.exec(entry.required('ReceiptHandle')) ?? [];
   if (lease === undefined || Number(queueId) !== queue.id) {
@@ -168,19 +168,19 @@ function readHandle(queue: QueueDefinition, entry: Fields): Settlement {
   };
 }
 
-function readChange(queue: QueueDefinition, entry: Fields): Settlement {
+function readChange(queue: QueueDefinition, entry: RequestFields): Settlement {
   const seconds =
-    entry.integer('VisibilityTimeout', 0, visibilityMax) ?? missing('VisibilityTimeout');
+    entry.integer('VisibilityTimeout', 0, visibilityMax) ?? throwMissing('VisibilityTimeout');
   return { ...readHandle(queue, entry), seconds };
 }
 
 /** Builds the handler of the entries that `read` converts to settlements. */
-function settling(read: (queue: QueueDefinition, entry: Fields) => Settlement) {
+function settling(read: (queue: QueueDefinition, entry: RequestFields) => Settlement) {
   return async (
     call: SqsCall,
     queue: QueueDefinition,
-    entries: readonly Fields[],
-  ): Promise<Outcome[]> => {
+    entries: readonly RequestFields[],
+  ): Promise<EntryOutcome[]> => {
     const items = entries.map((entry) => orRefusal(() => read(queue, entry)));
     const {
       ack = [],
@@ -280,8 +280,8 @@ async function isWaiting(
 
 export const receiveOperations = {
   ReceiveMessage: receiveMessage,
-  DeleteMessage: single(settling(readHandle)),
-  DeleteMessageBatch: batch(settling(readHandle)),
-  ChangeMessageVisibility: single(settling(readChange)),
-  ChangeMessageVisibilityBatch: batch(settling(readChange)),
+  DeleteMessage: singleOperation(settling(readHandle)),
+  DeleteMessageBatch: batchOperation(settling(readHandle)),
+  ChangeMessageVisibility: singleOperation(settling(readChange)),
+  ChangeMessageVisibilityBatch: batchOperation(settling(readChange)),
 };

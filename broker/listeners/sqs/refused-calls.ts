@@ -1,4 +1,4 @@
-// Notifies the node's `ProgramWatch` about the refused calls of SQS.
+// Notifies the node's `RefusedProgramTracker` about the refused calls of SQS.
 import type { FastifyRequest } from 'fastify';
 import type { CallTarget } from '../../router/diagnosis/program-watch.ts';
 import type { ListenerContext } from '../listener.ts';

@@ -6,17 +6,17 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { MessageToSend, SendResult } from '../../router/messages/message-types.ts';
 import { sendWhenAdmitted } from '../http/send-in-turn.ts';
-import type { Fields } from './decode-request.ts';
+import type { RequestFields } from './decode-request.ts';
 import { digestOf, readContent, type SqsContent, sizeOf, toStored } from './message-content.ts';
 import { attributeOf } from './queue-attributes.ts';
 import {
-  batch,
+  batchOperation,
+  type EntryOutcome,
   isAccepted,
   isFifo,
-  type Outcome,
   orRefusal,
   type SqsCall,
-  single,
+  singleOperation,
 } from './sqs-call.ts';
 import { invalid, SqsError, toSqsError } from './sqs-error.ts';
 
@@ -27,8 +27,8 @@ export const sequenceNumberOf = (id: string): string =>
 async function send(
   call: SqsCall,
   queue: QueueDefinition,
-  entries: readonly Fields[],
-): Promise<Outcome[]> {
+  entries: readonly RequestFields[],
+): Promise<EntryOutcome[]> {
   // Clients know a FIFO queue by its name, so they give no ids to an ordered queue of another name.
   if (isFifo(queue) && queue.name.endsWith('.fifo')) {
     for (const entry of entries) {
@@ -60,7 +60,7 @@ async function send(
  * Refuses a FIFO message without a group or a deduplication id. As at AWS, that fails its whole
  * batch.
  */
-function mustHaveIds(queue: QueueDefinition, entry: Fields): void {
+function mustHaveIds(queue: QueueDefinition, entry: RequestFields): void {
   entry.required('MessageGroupId');
   if (
     entry.text('MessageDeduplicationId') ||
@@ -73,7 +73,7 @@ function mustHaveIds(queue: QueueDefinition, entry: Fields): void {
   );
 }
 
-function readId(entry: Fields, name: string): string | undefined {
+function readId(entry: RequestFields, name: string): string | undefined {
   const id = entry.text(name);
   if (id === undefined || /^[!-~]{1,128}$/.test(id)) {
     return id;
@@ -83,7 +83,7 @@ function readId(entry: Fields, name: string): string | undefined {
 
 function toOutgoing(
   queue: QueueDefinition,
-  entry: Fields,
+  entry: RequestFields,
   content: SqsContent,
   call: SqsCall,
 ): MessageToSend {
@@ -146,7 +146,7 @@ function outcomeOf(
   queue: QueueDefinition,
   { body, attributes, trace }: SqsContent,
   result: SendResult,
-): Outcome {
+): EntryOutcome {
   if ('error' in result) {
     return toSqsError(new BrokerError(result.error.code, result.error));
   }
@@ -160,4 +160,7 @@ function outcomeOf(
   };
 }
 
-export const sendOperations = { SendMessage: single(send), SendMessageBatch: batch(send) };
+export const sendOperations = {
+  SendMessage: singleOperation(send),
+  SendMessageBatch: batchOperation(send),
+};

@@ -4,14 +4,14 @@ import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../listener.ts';
-import { Fields } from './decode-request.ts';
-import type { Result } from './encode-answer.ts';
+import { RequestFields } from './decode-request.ts';
+import type { SqsResult } from './encode-answer.ts';
 import { SqsError } from './sqs-error.ts';
 
 /** One authenticated request, with the services that operations use. */
 export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   readonly identity: Identity;
-  readonly fields: Fields;
+  readonly fields: RequestFields;
   /** The name of the queue that the request is for. Empty if it names none. */
   readonly queueName: string;
   /**
@@ -38,7 +38,7 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   beginWait(waitMs: number): Disposable & { readonly signal: AbortSignal; readonly leftMs: number };
 }
 
-export type Operation = (call: SqsCall) => Promise<Result>;
+export type SqsOperation = (call: SqsCall) => Promise<SqsResult>;
 
 const account = '000000000000';
 export const urlOf = ({ origin }: SqsCall, name: string, kind: GroupKind = 'queue'): string =>
@@ -62,7 +62,7 @@ export const isFifo = ({ options }: QueueDefinition): boolean => options.ordered
  * Looks up a queue that the caller may see. `fresh` first fetches the changes that were made
  * through other nodes.
  */
-export async function lookUp(
+export async function lookUpQueue(
   { router, identity }: SqsCall,
   name: string,
   fresh: boolean,
@@ -81,11 +81,12 @@ export async function lookUp(
 /** Returns the queue or subscription that the request is for. */
 export async function queueOf(call: SqsCall, fresh = false): Promise<QueueDefinition> {
   const name = call.queueName || call.fields.required('QueueUrl');
-  const queue = await lookUp(call, name, fresh, call.kind);
+  const queue = await lookUpQueue(call, name, fresh, call.kind);
   if (queue !== undefined) {
     return queue;
   }
-  const isSubscription = call.kind === 'queue' && (await lookUp(call, name, false, 'subscription'));
+  const isSubscription =
+    call.kind === 'queue' && (await lookUpQueue(call, name, false, 'subscription'));
   throw noSuchQueue(
     isSubscription ? ` The subscription has the URL ${urlOf(call, name, 'subscription')}` : '',
   );
@@ -95,17 +96,17 @@ export const noSuchQueue = (hint = '') =>
   new SqsError('QueueDoesNotExist', `The specified queue does not exist.${hint}`);
 
 /** The outcome of one entry of a batch: the fields of its result, or its error. */
-export type Outcome = Result | SqsError;
+export type EntryOutcome = SqsResult | SqsError;
 
 /** Handles the entries of a batch, and returns their outcomes in order. */
 type Entries = (
   call: SqsCall,
   queue: QueueDefinition,
-  entries: readonly Fields[],
-) => Promise<readonly Outcome[]>;
+  entries: readonly RequestFields[],
+) => Promise<readonly EntryOutcome[]>;
 
 /** Builds the operation for one message. It is a batch of one entry. */
-export function single(handle: Entries): Operation {
+export function singleOperation(handle: Entries): SqsOperation {
   return async (call) => {
     const [outcome] = await handle(call, await queueOf(call), [call.fields]);
     if (outcome instanceof SqsError) {
@@ -115,10 +116,12 @@ export function single(handle: Entries): Operation {
   };
 }
 
-export function batch(handle: Entries): Operation {
+export function batchOperation(handle: Entries): SqsOperation {
   return async (call) => {
     const queue = await queueOf(call);
-    const entries = call.fields.list('Entries').map((entry) => new Fields(entry, 'An entry'));
+    const entries = call.fields
+      .list('Entries')
+      .map((entry) => new RequestFields(entry, 'An entry'));
     const ids = entries.map((entry) => entry.text('Id') ?? '');
     if (ids.length === 0) {
       throw new SqsError('EmptyBatchRequest', 'A batch needs at least one entry.');

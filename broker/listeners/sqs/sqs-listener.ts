@@ -5,20 +5,20 @@ import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { sqsConsumerPrefix } from '../../../proto/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { FoundKey } from '../../auth/access-keys.ts';
+import type { FoundAccessKey } from '../../auth/access-keys.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeContext } from '../../plugins/session.ts';
 import { auditedFields } from '../audited-fields.ts';
 import { createFastify } from '../http/app.ts';
-import { open } from '../http/http-listener.ts';
-import { addLifecycle } from '../http/request-handling.ts';
+import { openHttpListener } from '../http/http-listener.ts';
+import { addLifecycleHooks } from '../http/request-handling.ts';
 import { countResponse } from '../http/unsent-answers.ts';
-import { WaitingCalls } from '../http/waiting-calls.ts';
+import { LongPolls } from '../http/waiting-calls.ts';
 import type { OpenListener } from '../listener.ts';
 import { requireTls } from '../server-setup.ts';
 import { decodeRequest } from './decode-request.ts';
-import { encodeError, encodeResult, type Result } from './encode-answer.ts';
+import { encodeError, encodeResult, type SqsResult } from './encode-answer.ts';
 import { attributeNames } from './queue-attributes.ts';
 import { changingOperations, readingOperations } from './queue-operations.ts';
 import { receiveOperations } from './receive-operations.ts';
@@ -53,12 +53,12 @@ export function openSqsListener(url: URL, context: NodeContext): Promise<OpenLis
     log.warn({ user }, 'SQS clients need no valid key: they act as this user');
   }
   const files = url.protocol === 'sqss:' ? requireTls(url, context) : undefined;
-  return open(url, context, files, (_, tls) => buildApp(context, tls));
+  return openHttpListener(url, context, files, (_, tls) => buildApp(context, tls));
 }
 
 function buildApp(context: NodeContext, tls: SecureContextOptions | undefined): FastifyInstance {
   const { auth, router, now = Date.now, earliest = now } = context;
-  const waiting = new WaitingCalls({
+  const waiting = new LongPolls({
     auth,
     now,
     earliest,
@@ -67,7 +67,7 @@ function buildApp(context: NodeContext, tls: SecureContextOptions | undefined): 
   });
   const exchanges = new WeakMap<FastifyRequest, Exchange>();
   const app = createFastify(tls, context, (request) => exchanges.get(request)?.payer ?? '');
-  addLifecycle(app, waiting);
+  addLifecycleHooks(app, waiting);
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
   app.setErrorHandler((error, request, reply) => {
@@ -90,7 +90,7 @@ class Exchange {
   /** The user in whose share of memory the request counts. It is known once the key is found. */
   payer = '';
   readonly #context: NodeContext;
-  readonly #waiting: WaitingCalls;
+  readonly #waiting: LongPolls;
   readonly #reply: FastifyReply;
   readonly #request: FastifyRequest;
   /** The header that names the operation. Only the JSON protocol has it. */
@@ -104,7 +104,7 @@ class Exchange {
   #operation = '';
   #audit: object | undefined;
 
-  constructor(context: NodeContext, waiting: WaitingCalls, reply: FastifyReply) {
+  constructor(context: NodeContext, waiting: LongPolls, reply: FastifyReply) {
     this.#context = context;
     this.#waiting = waiting;
     this.#reply = reply;
@@ -149,7 +149,7 @@ class Exchange {
    * Finds the request's key. The refusal of a key that was once valid is returned instead of thrown.
    * It then follows the body, which names the queue that has lost its worker.
    */
-  async #findKey(): Promise<FoundKey | BrokerError | undefined> {
+  async #findKey(): Promise<FoundAccessKey | BrokerError | undefined> {
     const { accessKeys, claimants } = this.#context.auth;
     try {
       return await this.#holding(() => accessKeys.find(this.#accessKeyId), true);
@@ -184,7 +184,7 @@ class Exchange {
     // newer ones.
     const isRepeatable =
       name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
-    const result: Result = await this.#holding(() => operation(call), isRepeatable);
+    const result: SqsResult = await this.#holding(() => operation(call), isRepeatable);
     this.#finish(200);
     const response = encodeResult(this.#target !== undefined, name, result, this.#request.id);
     countResponse(this.#context.router.memory.answers, identity.user, this.#reply, response.length);

@@ -15,7 +15,7 @@ import {
 } from '../../runtime/charts/read-charts.ts';
 import { causesMax, keptSeconds, sameMarkerMs } from '../../runtime/charts/series.ts';
 import { chartQuery } from '../../runtime/queries/carried-queries.ts';
-import type { CatalogService, Kind, RecordOf } from '../directory.ts';
+import type { CatalogService, RecordOf, ResourceKind } from '../directory.ts';
 import type { EventsView } from '../events/gather-events.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { OverviewCalls } from '../lists/list-types.ts';
@@ -37,7 +37,7 @@ const instant = (ms: number): string => new Date(ms).toISOString();
  * Creates the router's call for chart data. It remembers the events of nodes, so that a poll
  * fetches only new ones.
  */
-export function chartCall(
+export function createChartCall(
   catalog: CatalogService,
   readEvents: ReadEvents,
 ): OverviewCalls['history'] {
@@ -105,7 +105,7 @@ export function chartCall(
 }
 
 /** Whether the caller's permission covers a whole topic, and not only some of its addresses. */
-const seesAll = (actor: Actor, record: RecordOf<Kind>): boolean =>
+const seesAll = (actor: Actor, record: RecordOf<ResourceKind>): boolean =>
   record.kind !== 'topic' ||
   (['send', 'watch', 'alter'] as const).some((action) => may(actor, action, record));
 
@@ -116,7 +116,7 @@ const seesAll = (actor: Actor, record: RecordOf<Kind>): boolean =>
 async function askPartitions(
   catalog: CatalogService,
   actor: Actor,
-  record: RecordOf<Kind> | undefined,
+  record: RecordOf<ResourceKind> | undefined,
   period: Record<'from' | 'until' | 'stepSeconds', number>,
 ) {
   const { ports, runtime, state } = catalog;

@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type Actor, requireAllowed } from '../../core/catalog/may.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
-import type { CatalogService, Kind } from '../directory.ts';
+import type { CatalogService, ResourceKind } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 
 /**
@@ -33,7 +33,7 @@ export async function readSettings(
     return settings;
   }
   const isShown = isVisibleTo(state, actor);
-  const list = (kind: Kind) => {
+  const list = (kind: ResourceKind) => {
     const all = catalog.records(kind).sorted();
     const found = all.filter(
       (record) => !withTopicPrivacy(state, record).options.private && isShown(record),

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterDescription } from '../../runtime/membership/node-description.ts';
-import { clusterView } from './cluster-view.ts';
+import { buildClusterView } from './cluster-view.ts';
 
 const gibibyte = 2 ** 30;
 
@@ -40,7 +40,7 @@ function describedCluster(
 
 /** The partitions that refuse sends. */
 function refusing(...given: Parameters<typeof describedCluster>): number[] {
-  const { partitions } = clusterView(describedCluster(...given), 3, 0);
+  const { partitions } = buildClusterView(describedCluster(...given), 3, 0);
   return partitions.filter(({ refusesSends }) => refusesSends).map(({ partition }) => partition);
 }
 
@@ -74,7 +74,7 @@ test('a leader without the coordinator refuses sends if any member is full, beca
     description: { ...node.description!, lacksCoordinator: node.name === 'n1' },
   }));
 
-  const { partitions } = clusterView({ ...described, nodes }, 3, 0);
+  const { partitions } = buildClusterView({ ...described, nodes }, 3, 0);
   assert.ok(partitions[1]!.refusesSends);
 });
 
@@ -98,7 +98,8 @@ test('without the coordinator, one node that is down makes every partition with 
 test('replicas that only the viewing node cannot reach still count for their leader', () => {
   const tooFewReplicasOf = (lacksReplicas: boolean) => {
     const described = describedCluster({ n1: gibibyte }, ['n1', 'n2', 'n3'], { lacksReplicas });
-    return clusterView({ ...described, bridged: ['n2', 'n3'] }, 1, 0).partitions[1]!.tooFewCopies;
+    return buildClusterView({ ...described, bridged: ['n2', 'n3'] }, 1, 0).partitions[1]!
+      .tooFewCopies;
   };
   assert.not(tooFewReplicasOf(false));
   assert.ok(tooFewReplicasOf(true), 'the leader cannot reach them either');
@@ -108,7 +109,7 @@ test('the downtime of a node is no stall, and a node that is down has no progres
   const catchUps = ['n2', 'n3'].map((node) => ({ node, remainingBytes: 5, stalledMs: 600_000 }));
   const described = describedCluster({ n1: gibibyte, n2: gibibyte }, ['n1']);
   Object.assign(described.nodes[0]!.description!, { catchUps: new Map([[1, catchUps]]) });
-  const { partitions } = clusterView(described, 2, 2_000);
+  const { partitions } = buildClusterView(described, 2, 2_000);
   assert.equal(partitions[1]!.catchUps, [{ node: 'n2', remainingBytes: 5, stalledMs: 2_000 }]);
 });
 

@@ -114,7 +114,7 @@ type Placement = Omit<PartitionView, 'refusesSends'> & Pick<LedPartition, 'lacks
  * Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last
  * known replicas. A caller who is no admin sees only the tokens of `tokenOwner`.
  */
-export function clusterView(
+export function buildClusterView(
   described: ClusterDescription,
   partitionCount: number,
   now: number,

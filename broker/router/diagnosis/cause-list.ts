@@ -7,13 +7,13 @@ import {
 } from '../../../proto/diagnosis/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 
-export interface Subject extends CauseWords {
+export interface CauseSubject extends CauseWords {
   /** The cause's position among causes of equal severity, from the lowest for the worst. */
   readonly rank: number;
 }
 
 interface Collected {
-  subject: Subject;
+  subject: CauseSubject;
   readonly affected: AffectedGroup[];
 }
 
@@ -23,12 +23,12 @@ const mixedAdvice = 'These queues need different repairs. Look at each one.';
 export class CauseList {
   readonly #causes = new Map<string, Collected>();
 
-  subject(id: string): Subject | undefined {
+  subject(id: string): CauseSubject | undefined {
     return this.#causes.get(id)?.subject;
   }
 
   /** Adds a cause, or gives it a new title. */
-  add(subject: Subject, affected?: AffectedGroup): void {
+  add(subject: CauseSubject, affected?: AffectedGroup): void {
     const collected = this.#causes.get(subject.id) ?? { subject, affected: [] };
     this.#causes.set(subject.id, collected);
     // The advice for one queue may harm another: more workers help a flood, but not a slow
@@ -63,7 +63,7 @@ export class CauseList {
 }
 
 /** Returns a cause with only its worst `count` queues and subscriptions, in order. */
-export function withWorst(cause: BrokerCause, count: number): BrokerCause {
+export function withWorstGroups(cause: BrokerCause, count: number): BrokerCause {
   return { ...cause, affected: cause.affected.sort(worstGroupFirst).slice(0, count) };
 }
 

@@ -16,15 +16,15 @@ import { topicOfName } from '../../../proto/text/mqtt-names.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
-import type { Subject } from './cause-list.ts';
-import type { Judged } from './explain-group.ts';
+import type { CauseSubject } from './cause-list.ts';
+import type { JudgedGroup } from './explain-group.ts';
 
 /** Makes one cause of all clients with one problem. In many fleets, each device has its own user. */
 export function subjectOfClients(
   catalog: CatalogState,
   actor: Actor,
   finding: ClientFinding,
-): Required<Subject> {
+): Required<CauseSubject> {
   const { row } = finding;
   const mayName = may(actor, 'manageOwnClients');
   const facts = mayName ? withGrant(catalog, actor, clientFacts(finding, actor.user)) : {};
@@ -71,7 +71,7 @@ function withGrant(catalog: CatalogState, actor: Actor, facts: Reason['facts']):
 }
 
 /** The end of a sentence about a program that lacks a permission. */
-export function lackText({ permission, target }: RefusedProgram): string {
+export function missingPermissionText({ permission, target }: RefusedProgram): string {
   const lack = permission === 'see' ? 'has no permission' : `lacks the ${permission} permission`;
   return `${lack} on the ${target!.kind} ${target!.name}`;
 }
@@ -84,7 +84,7 @@ function forOwner(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
   const reduced = symptoms.map(({ cause, user, count, ageMs, since, isGranted, program }) => {
     const { target, permission = 'see' } = program!;
     const shown = { target, permission };
-    const problem = `A program of user ${user} ${lackText(shown)}.`;
+    const problem = `A program of user ${user} ${missingPermissionText(shown)}.`;
     return {
       cause,
       user,
@@ -107,7 +107,7 @@ function forOwner(symptoms: readonly ClientSymptom[]): ClientSymptom[] {
 export function refusalsOfGroup(
   catalog: CatalogState,
   actor: Actor,
-  { record, reasons }: Pick<Judged, 'record' | 'reasons'>,
+  { record, reasons }: Pick<JudgedGroup, 'record' | 'reasons'>,
   reported: readonly ClientSymptom[],
 ): Refusals[] {
   const lacksConsumers = reasons.some(({ cause }) => cause === 'no_consumers');

@@ -68,8 +68,8 @@ import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/views.ts';
 import { ExaminerFailures } from './examiner-failures.ts';
 import { explainFailures } from './explain-failures.ts';
-import { askForErrors, compareWaitsOf, type Judged } from './explain-group.ts';
-import { keepingOf } from './list-incidents.ts';
+import { askForErrors, compareWaitsOf, type JudgedGroup } from './explain-group.ts';
+import { retentionOf } from './list-incidents.ts';
 import { examinerActor, ledRunners, runnerOf, surveyGroups } from './survey-groups.ts';
 import { troubleMetrics } from './trouble-figures.ts';
 
@@ -91,7 +91,7 @@ type BrokerCause = {
 class TaskTimeoutError extends Error {}
 
 /** Finds, examines and records the incidents of the groups whose first partition is led here. */
-export class Examiner {
+export class IncidentExaminer {
   readonly failures = new ExaminerFailures();
   /** Lists the causes that lie in the broker. It is set only on a node that has metrics. */
   listBrokerCauses: ((actor: Actor) => Promise<{ causes: readonly BrokerCause[] }>) | undefined;
@@ -296,7 +296,7 @@ const incidentsOf = (runner: QueueRunner, group: number): readonly StoredInciden
   runner.log.state.groups.get(group)?.incidents ?? [];
 
 function tidyingIn(catalog: CatalogService, { log }: QueueRunner): IncidentChange[] {
-  const keeping = keepingOf(catalog);
+  const keeping = retentionOf(catalog);
   return [...log.state.incidents.groups].flatMap((group) => cleanupChangesOf(group, keeping));
 }
 
@@ -310,7 +310,7 @@ function changesOf({ state }: CatalogService, runner: QueueRunner): IncidentChan
   );
 }
 
-async function compare(survey: LeaderSurvey, judged: Judged, { kind, since }: StoredIncident) {
+async function compare(survey: LeaderSurvey, judged: JudgedGroup, { kind, since }: StoredIncident) {
   if (kind === 'late') {
     const reasons = await compareWaitsOf(survey, judged);
     return { findings: reasons.flatMap(({ findings = [] }) => findings) };
@@ -332,7 +332,7 @@ async function compare(survey: LeaderSurvey, judged: Judged, { kind, since }: St
 }
 
 /** A text that changes when messages come, end or fail, or the verdict changes. */
-const stateOf = ({ parts, reasons }: Judged): string =>
+const stateOf = ({ parts, reasons }: JudgedGroup): string =>
   JSON.stringify([
     parts.map(({ counts }) => counts),
     parts.map(({ symptoms }) => symptoms?.tries?.[0]?.recent),

@@ -29,7 +29,7 @@ import { explainWaits } from './explain-waits.ts';
 import { errorsOfGroup } from './group-errors.ts';
 
 /** A queue or subscription with the reports of its leaders, and the verdict on them. */
-export interface Judged {
+export interface JudgedGroup {
   readonly record: GroupRecord;
   readonly parts: readonly GroupPart[];
   readonly reasons: readonly Reason[];
@@ -50,7 +50,7 @@ export const isReasonOf = (
  */
 export async function explainGroup(
   survey: LeaderSurvey,
-  judged: Judged,
+  judged: JudgedGroup,
   incidents: readonly StoredIncident[],
   prefersRecord = false,
 ): Promise<readonly Reason[]> {
@@ -96,7 +96,7 @@ function predatesRule({ examinedAt }: StoredIncident, reasons: readonly Reason[]
  */
 export async function compareWaitsOf(
   survey: LeaderSurvey,
-  { record, parts, reasons }: Judged,
+  { record, parts, reasons }: JudgedGroup,
 ): Promise<readonly Reason[]> {
   const compared = await explainWaits(survey, record, reasons);
   if (forgottenStats(parts)?.runTimeRoseAt === undefined) {
@@ -151,7 +151,7 @@ export const coversFailure = (incident: StoredIncident, reason: Reason): boolean
 
 async function withRecordedCauses(
   survey: LeaderSurvey,
-  judged: Judged,
+  judged: JudgedGroup,
   incident: StoredIncident,
 ): Promise<readonly Reason[]> {
   const isCovered = (reason: Reason) => coversFailure(incident, reason);
@@ -219,7 +219,7 @@ export async function askForErrors(
 }
 
 /** Returns a function that gives a reason's causes with live counts, but without a comparison. */
-async function countErrors(survey: LeaderSurvey, { record, reasons }: Judged) {
+async function countErrors(survey: LeaderSurvey, { record, reasons }: JudgedGroup) {
   const { runtime } = survey.catalog;
   const parts = await askForErrors(survey, record);
   if (survey.missing.size > 0) {

@@ -26,20 +26,20 @@ import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
-import { coversFailure, type Judged } from './explain-group.ts';
-import { keptOf } from './list-incidents.ts';
+import { coversFailure, type JudgedGroup } from './explain-group.ts';
+import { retainedIncidents } from './list-incidents.ts';
 
 /** Describes the findings of one queue or subscription. */
 export class GroupAnnotations {
   readonly #survey: LeaderSurvey;
-  readonly #judged: Judged;
+  readonly #judged: JudgedGroup;
   readonly #records: readonly StoredIncident[];
   /** Whether the caller may browse the messages. Only then do the annotations name culprits. */
   readonly #mayRead: boolean;
   readonly #failures: NonNullable<Findings['causes']>;
   readonly #datedErrors: readonly ErrorCount[];
 
-  constructor(survey: LeaderSurvey, actor: Actor, judged: Judged) {
+  constructor(survey: LeaderSurvey, actor: Actor, judged: JudgedGroup) {
     const { record, parts, reasons } = judged;
     this.#survey = survey;
     this.#judged = judged;
@@ -47,7 +47,7 @@ export class GroupAnnotations {
 
     const ended = parts.flatMap(({ endedFailure }) => endedFailure ?? []);
     const lasting = ended.filter((one) => reasons.some((reason) => coversFailure(one, reason)));
-    this.#records = keptOf(survey.catalog, [...openIncidentsIn(parts), ...lasting]);
+    this.#records = retainedIncidents(survey.catalog, [...openIncidentsIn(parts), ...lasting]);
 
     const recorded = this.#findingsIn(this.#recordOf('failing'));
     this.#failures = [...reasons, recorded].flatMap((found) => found?.causes ?? []);

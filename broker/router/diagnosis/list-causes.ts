@@ -27,15 +27,15 @@ import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { fullQuotasFor } from '../lists/statistics.ts';
 import { reasonsOf } from '../lists/views.ts';
-import type { RoutedClients } from '../mqtt/routed-clients.ts';
+import type { MqttClientService } from '../mqtt/routed-clients.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { CauseList, type Subject, withWorst } from './cause-list.ts';
+import { CauseList, type CauseSubject, withWorstGroups } from './cause-list.ts';
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
-import { isReasonOf, type Judged } from './explain-group.ts';
+import { isReasonOf, type JudgedGroup } from './explain-group.ts';
 import { GroupAnnotations } from './finding-notes.ts';
 import { errorsOfGroup, type GroupEffect } from './group-errors.ts';
-import { keptOf } from './list-incidents.ts';
+import { retainedIncidents } from './list-incidents.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
 
@@ -43,7 +43,7 @@ import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
  * A working queue or subscription with a few retries. They may all come from one unhealthy worker
  * among many.
  */
-interface Suspect extends Judged {
+interface Suspect extends JudgedGroup {
   readonly failedPerSecond: number;
 }
 
@@ -56,7 +56,7 @@ export async function listCauses(
   actor: Actor,
   query: BrokerCausesQuery,
   describeCluster: () => Promise<ClusterView>,
-  clients: Pick<RoutedClients, 'causes'>,
+  clients: Pick<MqttClientService, 'causes'>,
   signal?: AbortSignal,
 ): Promise<BrokerCauses> {
   if (query.nodesOnly) {
@@ -134,7 +134,7 @@ function* selectCauses(
 
   const listed = wanted === undefined ? all.slice(0, limit) : all.filter(({ id }) => id === wanted);
   const affectedMax = wanted === undefined ? limits.affectedListed : Number.POSITIVE_INFINITY;
-  return { causes: listed.map((cause) => withWorst(cause, affectedMax)), total: all.length };
+  return { causes: listed.map((cause) => withWorstGroups(cause, affectedMax)), total: all.length };
 }
 
 /**
@@ -191,7 +191,7 @@ class ProblemSorter {
   readonly #cluster: ClusterView;
   readonly #nodeCauses: readonly NodeCause[];
   readonly #suspects: Suspect[] = [];
-  readonly #judged = new Map<string, Judged & { annotations?: GroupAnnotations }>();
+  readonly #judged = new Map<string, JudgedGroup & { annotations?: GroupAnnotations }>();
 
   constructor(survey: LeaderSurvey, actor: Actor, cluster: ClusterView) {
     const { catalog } = survey;
@@ -339,7 +339,7 @@ class ProblemSorter {
   }
 
   /** The nodes, links and disks from which a finding follows. */
-  #blamed(record: GroupRecord, { cause, facts }: Reason): Subject[] {
+  #blamed(record: GroupRecord, { cause, facts }: Reason): CauseSubject[] {
     const lack = rowOf(cause)!.lacks?.(facts);
     if (lack === undefined) {
       return [];
@@ -374,7 +374,7 @@ class ProblemSorter {
    */
   #ageOfFindings(record: GroupRecord, parts: readonly GroupPart[], cause: string) {
     const { catalog } = this.#survey;
-    const incident = keptOf(catalog, openIncidentsIn(parts)).find(
+    const incident = retainedIncidents(catalog, openIncidentsIn(parts)).find(
       (one) => one.findings && isReasonOf(one, { cause, facts: {} }),
     );
     const isShown = incident && mayCompare(catalog.state, this.#actor, record);

@@ -23,7 +23,7 @@ import {
 import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 
-export const keepingOf = ({ runtime }: CatalogService): RetentionContext => ({
+export const retentionOf = ({ runtime }: CatalogService): RetentionContext => ({
   now: runtime.earliest,
   historyMs: runtime.historyLimits.ms,
 });
@@ -32,11 +32,11 @@ export const keepingOf = ({ runtime }: CatalogService): RetentionContext => ({
  * The records that a response may use, the newest first. The leader drops and erases the others a
  * little later, when it can write.
  */
-export function keptOf(
+export function retainedIncidents(
   catalog: CatalogService,
   stored: readonly StoredIncident[],
 ): StoredIncident[] {
-  const keeping = keepingOf(catalog);
+  const keeping = retentionOf(catalog);
   const isShown = (incident: StoredIncident, index: number) =>
     incident.until === 0 || (index < limits.incidentsKept && !isExpired(incident, keeping));
   return stored
@@ -47,7 +47,7 @@ export function keptOf(
 }
 
 /** The records of a group. Empty below their feature level, or if their leader does not respond. */
-export async function askForRecords(
+export async function askForIncidentRecords(
   survey: LeaderSurvey,
   record: GroupRecord,
 ): Promise<StoredIncident[]> {
@@ -57,7 +57,7 @@ export async function askForRecords(
     return [];
   }
   const [part] = (await survey.ask(first, { type: 'incidents', group: record.id })) ?? [];
-  return keptOf(catalog, part?.incidents ?? []);
+  return retainedIncidents(catalog, part?.incidents ?? []);
 }
 
 /** Lists the incidents of one group. Rejects if their leader does not respond. */
@@ -72,7 +72,9 @@ export function listIncidents(
     const [part] = (await first?.query({ type: 'incidents', group: record.id })) ?? [];
 
     const mayRead = isAllowed(catalog.state, actor, 'browse', record);
-    return keptOf(catalog, part?.incidents ?? []).map((one) => incidentView(one, mayRead));
+    return retainedIncidents(catalog, part?.incidents ?? []).map((one) =>
+      incidentView(one, mayRead),
+    );
   });
 }
 
@@ -94,7 +96,7 @@ export async function listBrokerIncidents(
   const all = parts.flatMap(({ id, incidents }) => {
     const record = state.groupById(id);
     return record && isShown(record)
-      ? keptOf(catalog, incidents).map((incident) => ({ record, incident }))
+      ? retainedIncidents(catalog, incidents).map((incident) => ({ record, incident }))
       : [];
   });
   all.sort((a, b) => b.incident.since - a.incident.since || a.record.id - b.record.id);

@@ -5,11 +5,11 @@ import {
   type MergedWorker,
   mergeWorkerReports,
 } from '../../core/diagnosis/merge-workers.ts';
-import type { Target } from '../directory.ts';
+import type { RoutingTarget } from '../directory.ts';
 import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-types.ts';
 
 /** Reads the counts of a group's workers from the leaders of its partitions. */
-export async function gatherWorkers(target: Target): Promise<readonly MergedWorker[]> {
+export async function gatherWorkers(target: RoutingTarget): Promise<readonly MergedWorker[]> {
   const reports = await target.askAll((port) =>
     port.query({ type: 'workers', group: target.record.id }),
   );

@@ -5,10 +5,10 @@ import {
   nodeRows,
 } from '../../../proto/diagnosis/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import type { Subject } from './cause-list.ts';
+import type { CauseSubject } from './cause-list.ts';
 
 export interface NodeCause extends FoundCause {
-  readonly subject: Subject;
+  readonly subject: CauseSubject;
 }
 
 /**

@@ -16,12 +16,12 @@ import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import type { RefusedUser } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
-import type { CatalogService, Kind } from '../directory.ts';
+import type { CatalogService, ResourceKind } from '../directory.ts';
 import type { MessageToSend, SendResult } from '../messages/message-types.ts';
 import { addressOf } from '../messages/send-messages.ts';
 import { namesakeOf } from '../mqtt/share-members.ts';
-import { lackText } from './client-causes.ts';
-import { RecentSymptoms } from './recent-symptoms.ts';
+import { missingPermissionText } from './client-causes.ts';
+import { SymptomTracker } from './recent-symptoms.ts';
 
 /** The upper limit covers a supervisor that restarts a crashed worker every five minutes. */
 const lifetime = { minMs: 30_000, maxMs: 600_000, restartsFrom: refusalsMin };
@@ -39,7 +39,7 @@ export interface CallOrigin {
 
 /** The queue, subscription or topic that a call names. It may not exist. */
 export interface CallTarget {
-  readonly kind: Kind;
+  readonly kind: ResourceKind;
   readonly name: string;
 }
 
@@ -47,7 +47,7 @@ type WorkerAction = 'see' | 'receive' | 'settle' | 'send';
 
 /** The calls by which listeners report refusals. */
 export type RefusalRecorder = Pick<
-  ProgramWatch,
+  RefusedProgramTracker,
   'noteLoginRefused' | 'noteLogin' | 'noteForbidden' | 'noteSend'
 >;
 
@@ -60,9 +60,9 @@ interface Refusal extends RefusalFacts {
 }
 
 /** Remembers the programs that this node keeps refusing. */
-export class ProgramWatch {
-  readonly #logins: RecentSymptoms;
-  readonly #permissions: RecentSymptoms;
+export class RefusedProgramTracker {
+  readonly #logins: SymptomTracker;
+  readonly #permissions: SymptomTracker;
   readonly #catalog: CatalogService;
   /** The time of the latest event about each user, while it is recent. */
   readonly #eventAt = new Map<string, number>();
@@ -70,11 +70,11 @@ export class ProgramWatch {
 
   constructor(catalog: CatalogService) {
     this.#catalog = catalog;
-    this.#logins = new RecentSymptoms('program_logins_fail', catalog.runtime, lifetime);
-    this.#permissions = new RecentSymptoms('permission_refused', catalog.runtime, lifetime);
+    this.#logins = new SymptomTracker('program_logins_fail', catalog.runtime, lifetime);
+    this.#permissions = new SymptomTracker('permission_refused', catalog.runtime, lifetime);
   }
 
-  get all(): RecentSymptoms[] {
+  get all(): SymptomTracker[] {
     return [this.#logins, this.#permissions];
   }
 
@@ -144,7 +144,7 @@ export class ProgramWatch {
     this.#count(this.#permissions, {
       user,
       key: `${keyOf(origin, token?.id, target)} ${permission}`,
-      problem: `${holder} ${lackText(program)}.`,
+      problem: `${holder} ${missingPermissionText(program)}.`,
       program,
       isGranted: Boolean(isOfToken),
       isCured,
@@ -218,7 +218,7 @@ export class ProgramWatch {
     }
   }
 
-  #count(symptoms: RecentSymptoms, { user, key, problem, isCured, ...facts }: Refusal): void {
+  #count(symptoms: SymptomTracker, { user, key, problem, isCured, ...facts }: Refusal): void {
     const earlier = symptoms.get(user, key);
     if (earlier !== undefined && earlier.ageMs < attemptMs) {
       return;

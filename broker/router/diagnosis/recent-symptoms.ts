@@ -40,7 +40,7 @@ interface Entry {
  * Counts one kind of event for each client of this node. A symptom ends when its next event is
  * overdue, so it ends soon for a busy client, and does not come and go for a slow one.
  */
-export class RecentSymptoms {
+export class SymptomTracker {
   readonly #cause: ClientCause;
   readonly #clock: Clock;
   readonly #lifetime: Lifetime;

@@ -5,7 +5,7 @@ import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { postponedIn } from '../groups/routed-matches.ts';
+import { postponementFieldsOf } from '../groups/routed-matches.ts';
 import { ann, type Builds, buildsOf, metricsOf } from '../test/troubled-queue.ts';
 
 /** Runs the body with an empty queue `q` that is late after 5 s, and whose rule covers a flood. */
@@ -92,7 +92,8 @@ test('a quiet queue with runnable messages gets metrics beside the busiest one',
   }));
 
 test('the runnable count is left out if an older leader has postponed messages', () => {
-  const runnableOf = (...parts: Partial<GroupPart>[]) => postponedIn(parts as GroupPart[]).runnable;
+  const runnableOf = (...parts: Partial<GroupPart>[]) =>
+    postponementFieldsOf(parts as GroupPart[]).runnable;
 
   assert.is(runnableOf({ postponed: 5, runnable: 2 }, {}), 2);
   assert.is(runnableOf({ postponed: 5, runnable: 2 }, { postponed: 1 }), undefined);

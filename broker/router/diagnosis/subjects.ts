@@ -7,10 +7,10 @@ import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
 import { idOf } from '../../../proto/diagnosis/node-causes.ts';
 import { causes, type Reason, rowOf } from '../../../proto/diagnosis/verdict.ts';
 import { errorWords } from '../../../proto/diagnosis/words.ts';
-import type { Subject } from './cause-list.ts';
+import type { CauseSubject } from './cause-list.ts';
 
 /** The cause under which a finding is listed, if no node and no error explains it. */
-export function subjectOfReason({ cause, facts }: Pick<Reason, 'cause' | 'facts'>): Subject {
+export function subjectOfReason({ cause, facts }: Pick<Reason, 'cause' | 'facts'>): CauseSubject {
   const row = rowOf(cause)!;
   const { kind = cause, title = row.title, names = {} } = row.heading?.(facts) ?? {};
   const id = idOf([kind, ...Object.values(names)].join(' '));
@@ -25,7 +25,7 @@ export function subjectOfReason({ cause, facts }: Pick<Reason, 'cause' | 'facts'
 }
 
 /** A full quota is a failure even if its user has only topics. */
-export const subjectOfQuota = (user: string): Subject => ({
+export const subjectOfQuota = (user: string): CauseSubject => ({
   ...subjectOfReason({ cause: 'quota_full', facts: { user } }),
   severity: 'failure',
 });
@@ -33,7 +33,7 @@ export const subjectOfQuota = (user: string): Subject => ({
 const failing = subjectOfReason({ cause: 'failing', facts: {} });
 
 /** The cause of an error. Without an id, the error was not read. */
-export function subjectOfError(id: string, error: string): Subject {
+export function subjectOfError(id: string, error: string): CauseSubject {
   const advice = isThrottling(error) ? wholeText(throttlingAdvice) : failing.advice;
   return id === '' ? failing : { ...failing, id, kind: 'error', title: errorWords(error), advice };
 }

@@ -15,7 +15,7 @@ const interval = { part: 0.02, msMin: 1_000 };
 const nextChecks = new WeakMap<DeliveryGroup, number>();
 
 /** Starts the checks that are due in a partition. */
-export function watchTargets(catalog: CatalogService, runner: QueueRunner): void {
+export function checkDeadLetterTargets(catalog: CatalogService, runner: QueueRunner): void {
   const { attempts } = runner.machine!;
   const { runtime } = catalog;
   for (const group of runner.log.state.moving) {

@@ -15,12 +15,12 @@ import type { ClientCalls } from '../mqtt/client-types.ts';
 import type { MqttTopics } from '../mqtt/mqtt-topics.ts';
 import {
   closeness,
-  type Explanation,
+  type DeliveryExplanation,
+  delivered,
   filterDiffers,
   isMeantFor,
   matches,
-  no,
-  yes,
+  notDelivered,
 } from './explanation.ts';
 
 export interface MqttSources {
@@ -66,12 +66,12 @@ export async function explainClients(
   const denialOf: DenialOf = ({ user, name: key }) => {
     const reader = storedActor(catalog.state, user, undefined, key.slice(user.length + 1));
     if (reader === undefined) {
-      return no('forbidden', `The user ${user} is disabled.`);
+      return notDelivered('forbidden', `The user ${user} is disabled.`);
     }
     if (sources.mqttTopics.mayRead(reader, name)) {
       return undefined;
     }
-    return no('forbidden', `${user} may not consume this address.`);
+    return notDelivered('forbidden', `${user} may not consume this address.`);
   };
   const receivers = [...clients.values()].flatMap(
     (client) => explainClient(client, name, denialOf) ?? [],
@@ -91,7 +91,7 @@ export async function explainClients(
  * Explains why a user may not read the message although their filter matches. Undefined if they
  * may.
  */
-type DenialOf = (client: Client) => Explanation | undefined;
+type DenialOf = (client: Client) => DeliveryExplanation | undefined;
 
 /**
  * Explains the client's filter that comes closest to the name. Undefined if none is meant for its
@@ -119,13 +119,16 @@ function explainFilter(
   given: Client['filters'][number],
   name: string,
   denialOf: DenialOf,
-): Explanation {
+): DeliveryExplanation {
   const share = parseShare(given.filter);
   const filter = share?.filter ?? given.filter;
   const byWildcard = topicOfMqttFilter(filter) === undefined;
   if (byWildcard && name.startsWith('$')) {
     return {
-      ...no('filter_differs', 'A leading wildcard does not match a name that begins with $.'),
+      ...notDelivered(
+        'filter_differs',
+        'A leading wildcard does not match a name that begins with $.',
+      ),
       level: 1,
     };
   }
@@ -137,18 +140,21 @@ function explainFilter(
     return denial;
   }
   if (client.connected && share) {
-    return yes('shared', `One member of the group ${share.group} gets it.`);
+    return delivered('shared', `One member of the group ${share.group} gets it.`);
   }
   if (client.connected) {
     return matches;
   }
   if (given.routes?.length) {
-    return yes('stored', 'It is not connected. Its session keeps the message.');
+    return delivered('stored', 'It is not connected. Its session keeps the message.');
   }
   if (share) {
-    return no('not_connected', `It is not connected. The group ${share.group} keeps the message.`);
+    return notDelivered(
+      'not_connected',
+      `It is not connected. The group ${share.group} keeps the message.`,
+    );
   }
-  return no(
+  return notDelivered(
     'not_connected',
     'It is not connected, and a filter with QoS 0 collects nothing meanwhile.',
   );

@@ -16,12 +16,12 @@ import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
 import {
   closeness,
-  type Explanation,
+  type DeliveryExplanation,
+  delivered,
   filterDiffers,
   isMeantFor,
   matches,
   privateTopic,
-  yes,
 } from './explanation.ts';
 
 type Refusal = RouteExplanation['refusal'];
@@ -124,14 +124,17 @@ function matchSubscriptions({ state }: CatalogService, address: string, isPrivat
 }
 
 /** Says what happens to a message in a subscription that gets it. */
-function stateOf({ options }: SubscriptionRecord, part: GroupPart | undefined): Explanation {
+function stateOf(
+  { options }: SubscriptionRecord,
+  part: GroupPart | undefined,
+): DeliveryExplanation {
   const full = part?.symptoms?.full;
   const paused = 'It is paused: the message waits until it is resumed.';
   if (full === undefined) {
-    return options.paused ? yes('paused', paused) : matches;
+    return options.paused ? delivered('paused', paused) : matches;
   }
   const sentence = `It is full (${full.limit} ${full.max}): its oldest message is dropped.`;
-  return yes('full', options.paused ? `${sentence} ${paused}` : sentence);
+  return delivered('full', options.paused ? `${sentence} ${paused}` : sentence);
 }
 
 function missingTopic({ state }: CatalogService, actor: Actor, name: string): Refusal {

@@ -4,34 +4,41 @@ import { limits } from '../../../proto/limits.ts';
 import { anyLevels } from '../../core/routing/filter.ts';
 
 /** Whether a receiver gets a message, and why. */
-export type Explanation = Pick<Receiver, 'gets' | 'cause' | 'level' | 'sentence'>;
+export type DeliveryExplanation = Pick<Receiver, 'gets' | 'cause' | 'level' | 'sentence'>;
 
-export const yes = (cause: string, sentence: string): Explanation => ({
+export const delivered = (cause: string, sentence: string): DeliveryExplanation => ({
   gets: true,
   cause,
   sentence,
 });
-export const no = (cause: string, sentence: string): Explanation => ({
+export const notDelivered = (cause: string, sentence: string): DeliveryExplanation => ({
   gets: false,
   cause,
   sentence,
 });
 
-export const matches = yes('matches', 'The filter matches.');
-export const privateTopic = no('private_topic', 'A leading wildcard leaves out private topics.');
+export const matches = delivered('matches', 'The filter matches.');
+export const privateTopic = notDelivered(
+  'private_topic',
+  'A leading wildcard leaves out private topics.',
+);
 
 /**
  * Ranks an explanation: a delivery is highest, and a filter that differs at the first level is
  * lowest.
  */
-export const closeness = ({ gets, level }: Explanation): number =>
+export const closeness = ({ gets, level }: DeliveryExplanation): number =>
   level ?? limits.addressLevelsMax + 2 + Number(gets);
 
 /**
  * Names the first level at which a filter differs from an address. `oneLevel` is the wildcard `*`,
  * or `+` in MQTT.
  */
-export function filterDiffers(filter: string, address: string, oneLevel: string): Explanation {
+export function filterDiffers(
+  filter: string,
+  address: string,
+  oneLevel: string,
+): DeliveryExplanation {
   const wanted = filter.split('/');
   const actual = address.split('/');
   let at = 0;
@@ -39,7 +46,7 @@ export function filterDiffers(filter: string, address: string, oneLevel: string)
     at += 1;
   }
   const level = at + 1;
-  const because = (sentence: string) => ({ ...no('filter_differs', sentence), level });
+  const because = (sentence: string) => ({ ...notDelivered('filter_differs', sentence), level });
   if (at === wanted.length) {
     return because(`The filter ends before level ${level}, "${actual[at]}".`);
   }

@@ -5,7 +5,7 @@ import type { CatalogService } from '../directory.ts';
 import { plainActor } from '../partition-ports.ts';
 import type { FeedQuery, FeedView } from './feed-types.ts';
 import { type FeedNodes, gatherFeed } from './gather-feed.ts';
-import { checkedAgain, pollFeed } from './poll-feed.ts';
+import { pollFeed, recheckPermissions } from './poll-feed.ts';
 
 /** Reads feeds for the clients of this node, from all nodes of the cluster. */
 export class ClusterFeeds {
@@ -38,7 +38,7 @@ export class ClusterFeeds {
     this.#waitingAtPeers += Number(waitsAtPeers);
     try {
       const view = await gatherFeed({ own, others, ask, after, isCurrent }, query, signal);
-      return checkedAgain(catalog, actor, query, view);
+      return recheckPermissions(catalog, actor, query, view);
     } finally {
       this.#waitingAtPeers -= Number(waitsAtPeers);
     }

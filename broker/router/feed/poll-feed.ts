@@ -74,7 +74,7 @@ function topicNamed({ state }: CatalogService, name: string): Resource {
  * Checks the messages of a poll again, because other nodes only know the permissions that the actor
  * had when it began.
  */
-export function checkedAgain(
+export function recheckPermissions(
   catalog: CatalogService,
   actor: Actor,
   query: FeedOf,

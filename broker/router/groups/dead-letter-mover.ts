@@ -21,7 +21,7 @@ import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import { readNonMessages, TimeSlicer } from '../../runtime/queries/paced-reader.ts';
 import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import { watchTargets } from '../diagnosis/watch-targets.ts';
+import { checkDeadLetterTargets } from '../diagnosis/watch-targets.ts';
 import type { CatalogService } from '../directory.ts';
 import { headersProblem } from '../input-checks.ts';
 import { messageOfRow, storedMessage } from '../messages/read-messages.ts';
@@ -44,7 +44,7 @@ export function moveDeadLetters(catalog: CatalogService, runner: QueueRunner): v
   } else {
     startSweeps(catalog, runner);
   }
-  watchTargets(catalog, runner);
+  checkDeadLetterTargets(catalog, runner);
 }
 
 /**

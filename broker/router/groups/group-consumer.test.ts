@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Delivery, SettleRequest, SettleResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
 import { noLeader } from '../test/change-leader-once.ts';
-import { type ConsumerTools, GroupConsumer, leasesOf } from './group-consumer.ts';
+import { type ConsumerDependencies, GroupConsumer, leasesOf } from './group-consumer.ts';
 
 const done: SettleResult = { outcome: 'acked' };
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
@@ -15,7 +15,7 @@ const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
  */
 function consumerWith(
   respond: (lease: string, tries: number) => SettleResult,
-  tools: Partial<ConsumerTools> = {},
+  tools: Partial<ConsumerDependencies> = {},
 ) {
   const seen = { requests: [] as SettleRequest[], logged: [] as string[], now: 0 };
   const consumer = new GroupConsumer({ user: 'ana', admin: false }, 'q', {

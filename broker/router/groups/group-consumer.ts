@@ -15,7 +15,7 @@ import type {
 import type { GroupCalls } from './group-types.ts';
 
 /** The parts of a node that a consumer uses. */
-export interface ConsumerTools {
+export interface ConsumerDependencies {
   readonly calls: Pick<GroupCalls, 'receive' | 'settle'>;
   readonly log: Pick<Logger, 'warn' | 'error'>;
   /** A monotonic clock, in ms. */
@@ -46,9 +46,9 @@ const leasesEnded: readonly ErrorCode[] = [
 export class GroupConsumer {
   readonly #actor: Actor;
   readonly #group: string;
-  readonly #tools: ConsumerTools;
+  readonly #tools: ConsumerDependencies;
 
-  constructor(actor: Actor, group: string, tools: ConsumerTools) {
+  constructor(actor: Actor, group: string, tools: ConsumerDependencies) {
     this.#actor = actor;
     this.#group = group;
     this.#tools = tools;

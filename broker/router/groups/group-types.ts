@@ -19,7 +19,7 @@ import type {
   SettleResult,
 } from '../messages/message-types.ts';
 import type { FinishedPage, FinishedQuery } from '../messages/read-finished.ts';
-import type { RoutedMatches } from './routed-matches.ts';
+import type { SearchMatchService } from './routed-matches.ts';
 
 export type PurgeScope = 'waiting' | 'dead' | 'all';
 
@@ -76,7 +76,7 @@ export interface GroupCalls {
    * are skipped.
    */
   retry(actor: Actor, name: string, request: RetryRequest): Promise<{ retried: number }>;
-  readonly matches: Pick<RoutedMatches, keyof RoutedMatches>;
+  readonly matches: Pick<SearchMatchService, keyof SearchMatchService>;
   purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
   /** Lists the consumers. `skipLeaderless` leaves out the partitions that have no leader. */
   consumers(

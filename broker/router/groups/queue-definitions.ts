@@ -9,7 +9,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import type { CatalogService } from '../directory.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
-import { pageOfNames } from '../lists/page-of-names.ts';
+import { pageByName } from '../lists/page-of-names.ts';
 import type { QueueView } from '../lists/view-types.ts';
 import { groupView } from '../lists/views.ts';
 
@@ -112,7 +112,7 @@ export class QueueDefinitions {
       query.deadTo
         ? group.options.deadTo === query.deadTo && !this.#isStopped(group) && isShown(group)
         : this.#kindOf(actor, group.name) === kind;
-    const { items, cursor } = pageOfNames(catalog.records(kind), query, isWanted);
+    const { items, cursor } = pageByName(catalog.records(kind), query, isWanted);
     return { items: items.map(({ name }) => name), cursor };
   }
 

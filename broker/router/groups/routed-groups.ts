@@ -41,7 +41,7 @@ import { sleep } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';
-import { type CatalogService, Target } from '../directory.ts';
+import { type CatalogService, RoutingTarget } from '../directory.ts';
 import { checkFields, checkReceive, checkSettle } from '../input-checks.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
@@ -57,13 +57,13 @@ import type {
 } from '../messages/message-types.ts';
 import { type FinishedPage, type FinishedQuery, readFinished } from '../messages/read-finished.ts';
 import { browseMessages, storedMessage } from '../messages/read-messages.ts';
-import { type Granted, receiveMessages } from '../messages/receive-messages.ts';
+import { type LeasedMessage, receiveMessages } from '../messages/receive-messages.ts';
 import { refusal } from '../messages/send-messages.ts';
 import { resultAcks } from '../messages/store-results.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { GroupCalls, PurgeScope } from './group-types.ts';
-import { RoutedMatches } from './routed-matches.ts';
+import { SearchMatchService } from './routed-matches.ts';
 
 type Revival = { readonly type: 'redrive' } | { readonly type: 'retry'; readonly delayed: boolean };
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -72,8 +72,8 @@ const releaseRetryMs = 50;
 const releaseTimeoutMs = 3_000;
 
 /** The calls that queues and subscriptions have in common. */
-export class RoutedGroups implements GroupCalls {
-  readonly matches: RoutedMatches;
+export class GroupService implements GroupCalls {
+  readonly matches: SearchMatchService;
   readonly #catalog: CatalogService;
   readonly #kind: GroupKind;
   readonly #leaseKey: SipKey;
@@ -85,7 +85,7 @@ export class RoutedGroups implements GroupCalls {
   constructor(catalog: CatalogService, kind: GroupKind) {
     this.#catalog = catalog;
     this.#kind = kind;
-    this.matches = new RoutedMatches(catalog, kind);
+    this.matches = new SearchMatchService(catalog, kind);
     this.#leaseKey = leaseKeyOf(catalog.runtime.cluster.leaseSecret);
   }
 
@@ -121,7 +121,7 @@ export class RoutedGroups implements GroupCalls {
     const steady = this.#steady;
 
     return await this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
-      const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
+      const giveBack = (granted: readonly LeasedMessage[]) => this.#release(actor, target, granted);
       const granted = await receiveMessages(target, consumer, {
         signal,
         roundRobin,
@@ -233,7 +233,7 @@ export class RoutedGroups implements GroupCalls {
    * The partition and offset of a message. Throws `message_not_found` if the group does not use
    * that partition.
    */
-  async #positionOf(target: Target, id: string) {
+  async #positionOf(target: RoutingTarget, id: string) {
     const position = this.#catalog.ports.ofMessage(id);
     if (target.port(position.port.partition) !== undefined) {
       return position;
@@ -335,7 +335,7 @@ export class RoutedGroups implements GroupCalls {
       const { state } = this.#catalog;
       const record = target.record as GroupRecord;
       const ports = target.ports.filter((port) => !(skipLeaderless && port.lacksLeader));
-      const asked = new Target(record, ports, target.isDefined);
+      const asked = new RoutingTarget(record, ports, target.isDefined);
 
       const [parts, workers] = await Promise.all([
         asked.askAll((port) => port.query({ type: 'consumers', group: record.id })),
@@ -370,7 +370,7 @@ export class RoutedGroups implements GroupCalls {
     actor: Actor,
     action: Action,
     name: string,
-    work: (target: Target) => Promise<T>,
+    work: (target: RoutingTarget) => Promise<T>,
   ): Promise<T> {
     return this.#catalog.use(actor, action, this.#kind, name, work);
   }
@@ -393,7 +393,11 @@ export class RoutedGroups implements GroupCalls {
    * Releases messages that no consumer got, also during a change of leader. If that fails, their
    * leases expire.
    */
-  async #release(actor: Actor, target: Target, granted: readonly Granted[]): Promise<void> {
+  async #release(
+    actor: Actor,
+    target: RoutingTarget,
+    granted: readonly LeasedMessage[],
+  ): Promise<void> {
     const { runtime } = this.#catalog;
     const until = runtime.steadyNow + releaseTimeoutMs;
     let leases = granted.map(({ partition, grant }) =>
@@ -416,7 +420,7 @@ export class RoutedGroups implements GroupCalls {
 
   async #settle(
     { user }: Actor,
-    target: Target,
+    target: RoutingTarget,
     actions: readonly LeaseAction[],
     rules = { late: false },
   ): Promise<SettleResult[]> {
@@ -461,7 +465,10 @@ export class RoutedGroups implements GroupCalls {
   }
 
   #delivery(
-    { partition, grant: { lease, message, publishedAt, isAlone, revivedAt, takenBack } }: Granted,
+    {
+      partition,
+      grant: { lease, message, publishedAt, isAlone, revivedAt, takenBack },
+    }: LeasedMessage,
     { options, maker }: GroupRecord,
   ): Delivery {
     // The fields are set one by one, because `Object.assign` took as long as the MAC of the lease.
@@ -497,7 +504,7 @@ const plainAck: SettleAction = { kind: 'ack' };
 function withHoldResult(
   outcome: Exclude<SettleOutcome, RefusedOutcome>,
   action: SettleAction,
-  { record }: Target,
+  { record }: RoutingTarget,
 ): SettleResult {
   if (action.kind !== 'nack' || !action.hold || outcome.outcome !== 'returned' || outcome.heldMs) {
     return outcome;

@@ -20,13 +20,13 @@ import { decodePostponeRule, hasConditions } from '../../core/groups/postpone-ru
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import type { GroupPart, PostponementPart } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService, Target } from '../directory.ts';
+import type { CatalogService, RoutingTarget } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import type { GroupView } from '../lists/view-types.ts';
 import { checkState } from '../messages/check-search.ts';
 import { pageOfGroup } from '../messages/read-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { ruleOf } from './shared-rule.ts';
+import { postponeRuleOf } from './shared-rule.ts';
 
 /** A call that undoes a postponement responds after about this time, also if messages are left. */
 const retryForMs = 1_000;
@@ -34,7 +34,7 @@ const retryForMs = 1_000;
 const instant = (ms: number) => new Date(ms).toISOString();
 
 /** The calls that list, delete and postpone the matches of a search in a queue or subscription. */
-export class RoutedMatches {
+export class SearchMatchService {
   readonly #catalog: CatalogService;
   readonly #kind: GroupKind;
   /** The deletion that made the last event. One deletion takes many calls, and makes one event. */
@@ -124,7 +124,7 @@ export class RoutedMatches {
 
   #recordDeletion(
     actor: Actor,
-    { record }: Target,
+    { record }: RoutingTarget,
     { state, search, newestAt }: DeleteMatchesRequest,
   ): void {
     const deletion = JSON.stringify([actor.user, record.id, state, search, newestAt]);
@@ -141,7 +141,7 @@ export class RoutedMatches {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(PostponeRequest, request);
       mustBeRule(request);
-      const rule = { ...(await ruleOf(this.#catalog, target, request)), by: actor.user };
+      const rule = { ...(await postponeRuleOf(this.#catalog, target, request)), by: actor.user };
 
       await target.sumCounts((port) =>
         port.request({ type: 'postpone', group: target.record.id, ...rule }),
@@ -181,7 +181,7 @@ export class RoutedMatches {
     actor: Actor,
     action: Action,
     name: string,
-    work: (target: Target) => Promise<T>,
+    work: (target: RoutingTarget) => Promise<T>,
   ): Promise<T> {
     return this.#catalog.use(actor, action, this.#kind, name, async (target) => {
       authorized(this.#catalog.state, actor, 'browse', target.record);
@@ -219,7 +219,7 @@ function mustBeRule({ search, or = [], rate }: PostponeRequest): void {
 
 async function deleteBatch(
   { user }: Actor,
-  { record: { id: group } }: Target,
+  { record: { id: group } }: RoutingTarget,
   port: PartitionPort,
   { state, search, newestAt }: DeleteMatchesRequest,
   offsets: readonly number[],
@@ -240,7 +240,7 @@ async function deleteBatch(
 
 async function gatherPostponement(
   { state }: CatalogService,
-  target: Target,
+  target: RoutingTarget,
 ): Promise<Postponement> {
   const parts = await target.askAll((port) =>
     port.query({ type: 'postponement', group: target.record.id }),
@@ -272,7 +272,7 @@ async function gatherPostponement(
 }
 
 /** The fields of a group's view that describe postponement. They leave out the search. */
-export function postponedIn(
+export function postponementFieldsOf(
   parts: readonly GroupPart[],
 ): Pick<GroupView, 'postponed' | 'postponedEarlier' | 'runnable' | 'postponeRule'> {
   const postponed = sumOf(parts, (part) => part.postponed ?? 0);

@@ -15,20 +15,20 @@ import type { ListPage, ListRequest } from '../lists/list-types.ts';
 import { listPage } from '../lists/listing.ts';
 import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
 import { groupViews, sumFields } from '../lists/views.ts';
-import { broker, membersInSessions, membersOf } from '../mqtt/share-members.ts';
+import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-members.ts';
 import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
-import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
+import { GroupService, optionsUpdate } from './routed-groups.ts';
 
 const kind = 'subscription';
 
 /** The fields that only the subscription behind a `$share` filter has. */
-export type Shared = Pick<SubscriptionRecord, 'maker' | 'routes'>;
+export type ShareFields = Pick<SubscriptionRecord, 'maker' | 'routes'>;
 
-export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCalls {
+export class SubscriptionService extends GroupService implements SubscriptionCalls {
   readonly #catalog: CatalogService;
   readonly #automatic: AutomaticTopics;
 
@@ -140,9 +140,9 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     name: string,
     filter: string,
     options: GroupPatch,
-    shared: Shared,
+    shared: ShareFields,
   ): Promise<SubscriptionView> {
-    return this.#create(broker, name, filter, undefined, options, shared);
+    return this.#create(brokerActor, name, filter, undefined, options, shared);
   }
 
   /**
@@ -150,7 +150,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
    * messages.
    */
   async #mustBeOnlyMember({ user }: Actor, record: SubscriptionRecord): Promise<void> {
-    const connected = await this.consumers(broker, record.name);
+    const connected = await this.consumers(brokerActor, record.name);
     const { state } = this.#catalog;
     const stored = membersOf(state, record, membersInSessions(state));
     if ([...connected, ...stored].every((member) => member.user === user)) {
@@ -167,7 +167,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     filter: string,
     from: LoggedStart | undefined,
     patch: GroupPatch,
-    shared?: Shared,
+    shared?: ShareFields,
   ) {
     const catalog = this.#catalog;
     await catalog.mustBeCreatable(actor, kind, name);

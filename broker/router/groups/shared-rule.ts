@@ -3,14 +3,18 @@
 import type { PostponeRequest } from '../../../proto/http/matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { conditionsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { CatalogService, Target } from '../directory.ts';
+import type { CatalogService, RoutingTarget } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 /** The limits of the search that finds out whether a partition has matches. */
 const firstMatches = { rows: 200, looks: 10_000, bytes: 8 * 1024 * 1024 };
 
 /** The rule that each partition of a group gets. Rejects with `upgrade_needed`. */
-export async function ruleOf(catalog: CatalogService, target: Target, request: PostponeRequest) {
+export async function postponeRuleOf(
+  catalog: CatalogService,
+  target: RoutingTarget,
+  request: PostponeRequest,
+) {
   const { search, or = [], whenIdle, maxLeased, rate = '' } = request;
   if (or.length > 0 || whenIdle || maxLeased) {
     await catalog.runtime.featureLevel.ensure(conditionsFeatureLevel);
@@ -36,7 +40,7 @@ export async function ruleOf(catalog: CatalogService, target: Target, request: P
  * The number of partitions among which a rule's rate and limit are divided: those that have
  * matches, or all if none has.
  */
-async function countSharing(target: Target, searches: readonly string[]): Promise<number> {
+async function countSharing(target: RoutingTarget, searches: readonly string[]): Promise<number> {
   if (target.ports.length === 1) {
     return 1;
   }

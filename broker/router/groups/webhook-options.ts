@@ -113,7 +113,7 @@ export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions
  * Returns a definition as the actor sees it, with the state of its standing orders. A URL's path
  * and the headers need a permission.
  */
-export function seenBy<R extends GroupRecord | TopicRecord>(
+export function definitionSeenBy<R extends GroupRecord | TopicRecord>(
   runtime: NodeRuntime,
   actor: Actor,
   record: R,
@@ -143,8 +143,8 @@ export function seenBy<R extends GroupRecord | TopicRecord>(
   return { ...record, options, webhookStopped, tokenOutdated, deadToOutdated };
 }
 
-/** The fields about standing orders in the view of a record that `seenBy` returned. */
-export function orderState(
+/** The fields about standing orders in the view of a record that `definitionSeenBy` returned. */
+export function standingOrderState(
   record: GroupRecord & Pick<GroupView, 'webhookStopped' | 'tokenOutdated' | 'deadToOutdated'>,
 ) {
   const { options, webhookStopped, tokenOutdated, deadToOutdated } = record;

@@ -5,11 +5,11 @@ import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { topicOfFilter } from '../../core/routing/filter.ts';
-import type { CatalogService, Kind, RecordOf } from '../directory.ts';
+import type { CatalogService, RecordOf, ResourceKind } from '../directory.ts';
 import type { TopicView } from './view-types.ts';
 
 /** Lists the queues, topics or subscriptions that the actor may not see. */
-export function hiddenRecords<K extends Kind>(
+export function hiddenRecords<K extends ResourceKind>(
   catalog: CatalogService,
   actor: Actor,
   kind: K,
@@ -69,7 +69,7 @@ const privateCache = new WeakMap<
  * Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks
  * once a second.
  */
-function privateRecords(catalog: CatalogService, kind: Kind) {
+function privateRecords(catalog: CatalogService, kind: ResourceKind) {
   const records = catalog.records(kind);
   const { highWatermark: version, state } = catalog.runtime.catalog.log;
   if (privateCache.get(records)?.version !== version) {

@@ -18,15 +18,15 @@ import type {
   RankedQueue,
   RankPosition,
 } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService, Kind, RecordOf } from '../directory.ts';
-import { seenBy } from '../groups/webhook-options.ts';
+import type { CatalogService, RecordOf, ResourceKind } from '../directory.ts';
+import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import { hiddenRecords, withHiddenSubscriptions } from './hidden-records.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest } from './list-types.ts';
-import { nameFilter, pageOfNames } from './page-of-names.ts';
-import { type Ranker, rankedPage } from './ranked-page.ts';
+import { nameFilter, pageByName } from './page-of-names.ts';
+import { mergeSortedPage, type SortedSource } from './ranked-page.ts';
 import type { GroupView, ViewsByKind } from './view-types.ts';
 import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './views.ts';
 
@@ -35,7 +35,7 @@ import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './
  * partition that it needs is unavailable. An overview adds verdicts and traffic, and responds
  * without the unavailable partitions.
  */
-export async function listPage<K extends Kind>(
+export async function listPage<K extends ResourceKind>(
   catalog: CatalogService,
   actor: Actor,
   kind: K,
@@ -45,7 +45,7 @@ export async function listPage<K extends Kind>(
   catalog.mustServe();
   const { state, ports } = catalog;
   const survey = isOverview ? new LeaderSurvey(catalog, query.seconds) : undefined;
-  const page = await new Listing<Kind>(
+  const page = await new ResourceLister<ResourceKind>(
     catalog,
     actor,
     kind,
@@ -53,7 +53,7 @@ export async function listPage<K extends Kind>(
     survey,
   ).page();
   const records = page.items.map((record) =>
-    seenBy(catalog.runtime, actor, withTopicPrivacy(state, record)),
+    definitionSeenBy(catalog.runtime, actor, withTopicPrivacy(state, record)),
   );
   let views: Promise<object[]>;
   if (kind === 'topic') {
@@ -69,7 +69,7 @@ export async function listPage<K extends Kind>(
   return { ...page, ...counted, items: (await views) as ViewsByKind[K][] };
 }
 
-function needsOverview(kind: Kind, { search, why, seconds, sort }: ListRequest): boolean {
+function needsOverview(kind: ResourceKind, { search, why, seconds, sort }: ListRequest): boolean {
   const isPlainSort =
     kind === 'queue'
       ? sort !== 'trouble' && sort !== 'severity' && sort !== 'oldest'
@@ -87,7 +87,7 @@ type Selection = Omit<ListRequest, 'sort'> & {
  * their own queues, unless they are down or too old. Subscriptions and topics span partitions, so
  * this node sorts them.
  */
-export class Listing<K extends Kind> {
+export class ResourceLister<K extends ResourceKind> {
   readonly #catalog: CatalogService;
   readonly #actor: Actor;
   readonly #kind: K;
@@ -142,18 +142,18 @@ export class Listing<K extends Kind> {
     // the whole catalog.
     const isLeftToLeaders = this.#survey !== undefined && this.#kind === 'queue' && given === 'asc';
     if (sort === 'name' && this.#search.states.length === 0 && !isLeftToLeaders) {
-      return pageOfNames(records, this.#query, this.#isWanted);
+      return pageByName(records, this.#query, this.#isWanted);
     }
     const order = sort === 'name' && given === 'desc' ? 'reverseNames' : given;
     const measured = this.#kind === 'queue' ? undefined : await this.#measure(this.#wanted());
-    const rankers: Ranker[] = measured
+    const rankers: SortedSource[] = measured
       ? [async (window) => rankAround(measured, window)]
       : this.#catalog.ports.all.map((port) => this.#queueRanker(port));
     const isCentred = typeof part === 'object';
     const from = isCentred
       ? await this.#positionOf(part.around)
       : (part ?? parseRank(sort, cursor));
-    const { items, next, ...position } = await rankedPage(rankers, {
+    const { items, next, ...position } = await mergeSortedPage(rankers, {
       order,
       from,
       limit,
@@ -196,7 +196,7 @@ export class Listing<K extends Kind> {
     return value === undefined ? 'first' : { value, name };
   }
 
-  #queueRanker(port: PartitionPort): Ranker {
+  #queueRanker(port: PartitionPort): SortedSource {
     const survey = this.#survey;
     const { owner, prefix = '', match, search = '', sort = 'name' } = this.#query;
     const ranking = {
@@ -231,7 +231,7 @@ export class Listing<K extends Kind> {
    * Fetches the sort value of each record for an overview. Leaves out records that are not in the
    * searched state.
    */
-  async #measure(records: readonly RecordOf<Kind>[]): Promise<RankedQueue[]> {
+  async #measure(records: readonly RecordOf<ResourceKind>[]): Promise<RankedQueue[]> {
     const survey = this.#survey!;
     const { ports } = this.#catalog;
     const { sort = 'name' } = this.#query;

@@ -12,14 +12,18 @@ import { may } from '../../core/catalog/may.ts';
 import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
-import { chartCall, type ReadEvents } from '../charts/gather-charts.ts';
+import { createChartCall, type ReadEvents } from '../charts/gather-charts.ts';
 import { refusalsOfGroup } from '../diagnosis/client-causes.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { explainGroup } from '../diagnosis/explain-group.ts';
-import { askForRecords, listBrokerIncidents, listIncidents } from '../diagnosis/list-incidents.ts';
-import type { CatalogService, Kind } from '../directory.ts';
+import {
+  askForIncidentRecords,
+  listBrokerIncidents,
+  listIncidents,
+} from '../diagnosis/list-incidents.ts';
+import type { CatalogService, ResourceKind } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
-import type { RoutedClients } from '../mqtt/routed-clients.ts';
+import type { MqttClientService } from '../mqtt/routed-clients.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
@@ -27,19 +31,19 @@ import { partitionContents } from './partition-contents.ts';
 import type { ViewsByKind } from './view-types.ts';
 import { askGroups, groupView, reasonsOf } from './views.ts';
 
-export class Overview implements OverviewCalls {
+export class OverviewService implements OverviewCalls {
   readonly #catalog: CatalogService;
-  readonly #clients: Pick<RoutedClients, 'refusedAt'>;
+  readonly #clients: Pick<MqttClientService, 'refusedAt'>;
   readonly history: OverviewCalls['history'];
 
   constructor(
     catalog: CatalogService,
-    clients: Pick<RoutedClients, 'refusedAt'>,
+    clients: Pick<MqttClientService, 'refusedAt'>,
     events: ReadEvents,
   ) {
     this.#catalog = catalog;
     this.#clients = clients;
-    this.history = chartCall(catalog, events);
+    this.history = createChartCall(catalog, events);
   }
 
   why(
@@ -55,7 +59,7 @@ export class Overview implements OverviewCalls {
       const record = catalog.find(actor, 'see', kind, name);
       const [[byId], incidents, refused] = await Promise.all([
         askGroups(catalog.ports, [record], false, survey, { symptoms: true }),
-        askForRecords(survey, record),
+        askForIncidentRecords(survey, record),
         this.#clients.refusedAt(actor, record),
       ]);
       const parts = byId.get(record.id) ?? [];
@@ -93,7 +97,7 @@ export class Overview implements OverviewCalls {
     return listBrokerIncidents(this.#catalog, actor, query, signal);
   }
 
-  list<K extends Kind>(
+  list<K extends ResourceKind>(
     actor: Actor,
     kind: K,
     query: ListRequest,

@@ -11,7 +11,7 @@ type Order = 'asc' | 'desc';
  * Returns a page of queues, topics or subscriptions sorted by name: after the cursor, at either end
  * of the list, or around a name.
  */
-export function pageOfNames<R extends Listed>(
+export function pageByName<R extends Listed>(
   records: NamedRecords<R>,
   query: ListNames & { readonly order?: Order },
   isShown: (record: R) => boolean = () => true,
@@ -47,7 +47,7 @@ export function pageOfNames<R extends Listed>(
   return { items, cursor: undefined };
 }
 
-/** Returns a test for the `prefix`, `owner` and `match` of a list query. */
+/** Returns a predicate for the `prefix`, `owner` and `match` of a list query. */
 export function nameFilter({ prefix = '', owner, match }: ListNames): (record: Listed) => boolean {
   const fits = match === undefined ? undefined : nameMatcher(match);
   return (record) =>
@@ -57,8 +57,8 @@ export function nameFilter({ prefix = '', owner, match }: ListNames): (record: L
 }
 
 /**
- * Returns a test for a search of plain words. A text must contain each word, but none that begins
- * with `!`.
+ * Returns a predicate for a search of plain words. A text must contain each word, but none that
+ * begins with `!`.
  */
 export function wordSearch(search = ''): (text: string) => boolean {
   const words = search

@@ -12,7 +12,7 @@ import { sumFields } from './views.ts';
  * Fetches the items around a position in a sorted list from one source, such as the queues of one
  * partition.
  */
-export type Ranker = (window: RankWindow) => Promise<RankedPart>;
+export type SortedSource = (window: RankWindow) => Promise<RankedPart>;
 type PageWish = Pick<Ranking, 'order'> & {
   readonly from: RankPosition;
   readonly limit: number;
@@ -23,8 +23,8 @@ type PageWish = Pick<Ranking, 'order'> & {
  * Merges sorted items from several sources into one page, which starts at `from` or is centred on
  * it. `start` is the number of items before the page, and `next` is the first item after it.
  */
-export async function rankedPage(
-  rankers: readonly Ranker[],
+export async function mergeSortedPage(
+  rankers: readonly SortedSource[],
   { order, from, limit, isCentred }: PageWish,
 ): Promise<{ items: RankedQueue[]; start: number; total: number; next: RankedQueue | undefined }> {
   const wanted = { before: isCentred || from === 'last' ? limit : 0, after: limit + 1 };
@@ -41,7 +41,7 @@ type Counts = Pick<QueryOf<'ranking'>, 'before' | 'after'>;
  * statistic.
  */
 async function nearestOf(
-  rankers: readonly Ranker[],
+  rankers: readonly SortedSource[],
   query: Omit<RankWindow, keyof Counts>,
   wanted: Counts,
 ): Promise<RankedPart> {

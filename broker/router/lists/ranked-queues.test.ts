@@ -6,8 +6,8 @@ import { rankQueues } from '../../runtime/lists/rank-queues.ts';
 import type { RankPosition } from '../../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 import type { CatalogService } from '../directory.ts';
-import { Listing } from './listing.ts';
-import { type Ranker, rankedPage } from './ranked-page.ts';
+import { ResourceLister } from './listing.ts';
+import { mergeSortedPage, type SortedSource } from './ranked-page.ts';
 
 /** An actor like a logged-in user: a class whose grants come from a getter. */
 class LoggedIn implements Actor {
@@ -36,7 +36,7 @@ interface Placed {
 }
 
 /** Four partitions with these queues. */
-function rankersWith(queues: readonly Placed[]): Ranker[] {
+function rankersWith(queues: readonly Placed[]): SortedSource[] {
   return Array.from({ length: 4 }, (_, port) => {
     const own = queues.filter((queue) => queue.port === port);
     const groups = new Map(
@@ -56,7 +56,7 @@ test('a ranking query for a logged-in user is plain data', async () => {
     },
   };
   const catalog = { ports: { all: [port] }, records: () => new Map() } as unknown as CatalogService;
-  await new Listing(catalog, new LoggedIn(), 'queue', { sort: 'held', limit: 5 }).page();
+  await new ResourceLister(catalog, new LoggedIn(), 'queue', { sort: 'held', limit: 5 }).page();
   const { shownTo } = asked[0]!;
   assert.is(Object.getPrototypeOf(shownTo), Object.prototype);
   assert.equal(shownTo, { user: 'ann', admin: false, grants: [], scope: undefined });
@@ -88,7 +88,7 @@ test('the queues next to a position are found even if one partition has them all
           live: id % 3,
         }));
         const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
-        const { items, start, total } = await rankedPage(rankersWith(queues), {
+        const { items, start, total } = await mergeSortedPage(rankersWith(queues), {
           order: 'desc',
           from,
           limit,

@@ -1,8 +1,8 @@
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService, Kind } from '../directory.ts';
-import { seenBy } from '../groups/webhook-options.ts';
+import type { CatalogService, ResourceKind } from '../directory.ts';
+import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import type { DefinitionView } from './view-types.ts';
 import { fromGroupOptions } from './views.ts';
@@ -17,7 +17,7 @@ const catchUpMs = 1_000;
 export async function readDefinition(
   catalog: CatalogService,
   actor: Actor,
-  kind: Kind,
+  kind: ResourceKind,
   name: string,
 ): Promise<DefinitionView> {
   const { runtime, ports } = catalog;
@@ -25,7 +25,7 @@ export async function readDefinition(
   await withinTime(runtime.after, catchUpMs, catalog.catchUp().catch(ignoreRefusal));
 
   const found = await catalog.retryIfOutdated(() => catalog.find(actor, 'see', kind, name));
-  const record: GroupRecord | TopicRecord = seenBy(runtime, actor, found);
+  const record: GroupRecord | TopicRecord = definitionSeenBy(runtime, actor, found);
   return {
     name: record.name,
     id: record.id,

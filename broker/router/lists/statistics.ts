@@ -6,12 +6,12 @@ import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
-import { seenBy } from '../groups/webhook-options.ts';
+import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { formatCursor, parseNumberCursor } from './cursor.ts';
 import { hiddenRecords } from './hidden-records.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { StatsQuery, StatsView } from './list-types.ts';
-import { Listing } from './listing.ts';
+import { ResourceLister } from './listing.ts';
 import { groupViews, sumFields } from './views.ts';
 
 const fullQuotasMax = 100;
@@ -20,7 +20,7 @@ const fullQuotasMax = 100;
  * Returns message rates and queue depths from memory. Given the previous cursor, it first
  * long-polls for a change.
  */
-export async function statistics(
+export async function readStatistics(
   catalog: CatalogService,
   actor: Actor,
   query: StatsQuery,
@@ -43,7 +43,7 @@ export async function statistics(
     nodeTotals(catalog, actor, query.seconds),
     chosenQueues(catalog, actor, query),
   ]);
-  const seenQueues = queues.map((record) => seenBy(runtime, actor, record));
+  const seenQueues = queues.map((record) => definitionSeenBy(runtime, actor, record));
   return {
     cursor: formatCursor('v', version),
     at: now,
@@ -63,7 +63,7 @@ async function chosenQueues(
       .filter((record) => record !== undefined);
     return named.filter(isVisibleTo(catalog.state, actor));
   }
-  return (await new Listing(catalog, actor, 'queue', { sort: 'held', limit }).page()).items;
+  return (await new ResourceLister(catalog, actor, 'queue', { sort: 'held', limit }).page()).items;
 }
 
 /**

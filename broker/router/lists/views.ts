@@ -29,8 +29,8 @@ import type {
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';
-import { postponedIn } from '../groups/routed-matches.ts';
-import { orderState, shownWebhook } from '../groups/webhook-options.ts';
+import { postponementFieldsOf } from '../groups/routed-matches.ts';
+import { shownWebhook, standingOrderState } from '../groups/webhook-options.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
 import type { LeaderSurvey } from './leader-survey.ts';
 import type {
@@ -243,13 +243,13 @@ export function groupView<R extends GroupRecord>(
   const sendToAck = ackPercentiles(parts.map(({ ackTimes = [] }) => ackTimes));
   const state = {
     ...(retrying >= 0 && { retrying }),
-    ...postponedIn(parts),
+    ...postponementFieldsOf(parts),
     ...duplicatesOf(record, parts),
     ...(sendToAck && { sendToAck }),
     ...(meanRunMs !== undefined && { meanRunMs }),
     paused,
     pending,
-    ...orderState(record),
+    ...standingOrderState(record),
   };
   const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') {

@@ -21,7 +21,7 @@ export interface Correction {
   readonly idempotencyKey?: string | undefined;
 }
 
-export interface Corrected {
+export interface CorrectionResult {
   readonly id: string;
   readonly partition: number;
   readonly offset: number;
@@ -38,7 +38,7 @@ export function correctMessage(
   catalog: CatalogService,
   actor: Actor,
   correction: Correction,
-): Promise<Corrected> {
+): Promise<CorrectionResult> {
   const { message: given, idempotencyKey } = correction;
   return catalog.use(actor, 'deleteMessage', 'queue', given.queue, async (target) => {
     const { runtime, ports } = catalog;

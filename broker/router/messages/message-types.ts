@@ -85,7 +85,7 @@ export interface Receipt {
   readonly uuid?: string;
 }
 
-export interface Refusal {
+export interface SendRefusal {
   readonly error: {
     readonly code: ErrorCode;
     readonly detail: string | undefined;
@@ -93,7 +93,7 @@ export interface Refusal {
   };
 }
 
-export type SendResult = Receipt | Refusal;
+export type SendResult = Receipt | SendRefusal;
 
 export interface StoredMessage extends MessageContent {
   readonly id: string;
@@ -209,7 +209,7 @@ export interface SettleRequest {
 
 export type SettleResult =
   | Exclude<SettleOutcome, RefusedOutcome>
-  | (Refusal & { readonly cancelled?: boolean; readonly acked?: true });
+  | (SendRefusal & { readonly cancelled?: boolean; readonly acked?: true });
 
 export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */

@@ -1,5 +1,5 @@
 import type { MessageEnd } from '../../runtime/queries/partition-query.ts';
-import type { Target } from '../directory.ts';
+import type { RoutingTarget } from '../directory.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { BrowseMessages, StoredMessage } from './message-types.ts';
 import { messageOfRow, pageOfGroup } from './read-messages.ts';
@@ -20,7 +20,7 @@ export interface FinishedPage extends SearchedPage<FinishedMessage> {
  * partition.
  */
 export async function readFinished(
-  target: Target,
+  target: RoutingTarget,
   query: FinishedQuery,
   signal?: AbortSignal,
 ): Promise<FinishedPage> {

@@ -21,7 +21,7 @@ import type {
   PageOf,
   TopicSelection,
 } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService, Target } from '../directory.ts';
+import type { CatalogService, RoutingTarget } from '../directory.ts';
 import { checkFields } from '../input-checks.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
@@ -87,7 +87,7 @@ export function messageOfRow(partition: number, { offset, bytes }: ReadRow): Sto
  * is consumed.
  */
 export async function browseMessages(
-  target: Target,
+  target: RoutingTarget,
   query: BrowseMessages,
   signal?: AbortSignal,
 ): Promise<SearchedPage<BrowsedMessage>> {
@@ -110,7 +110,7 @@ export async function browseMessages(
 
 /** Fills a page of the messages of a queue or subscription, in the order of its partitions. */
 export function pageOfGroup<Row, Item>(
-  target: Target,
+  target: RoutingTarget,
   { limit, search, cursor }: Omit<BrowseMessages, 'state'>,
   reading: Pick<PageQuery<Row, Item>, 'kind' | 'ask' | 'toItem'>,
 ): Promise<SearchedPage<Item>> {
@@ -146,9 +146,9 @@ const cursorKind = 't';
  * Reads the messages of a topic that the actor may read, as `readTopic` does. Throws `forbidden` if
  * it may read none.
  */
-export async function readOwnPart(
+export async function readPermittedPart(
   actor: Actor,
-  target: Target<TopicRecord>,
+  target: RoutingTarget<TopicRecord>,
   query: ReadTopic,
   signal?: AbortSignal,
 ) {
@@ -179,7 +179,7 @@ export async function readOwnPart(
  * it returns the latest messages of all partitions in a single page.
  */
 export async function readTopic(
-  target: Target<TopicRecord>,
+  target: RoutingTarget<TopicRecord>,
   query: ReadTopic,
   signal?: AbortSignal,
 ): Promise<SearchedPage<TopicMessage>> {
@@ -208,7 +208,7 @@ export async function readTopic(
  * responses may be large.
  */
 async function readNewest(
-  target: Target,
+  target: RoutingTarget,
   selection: TopicSelection,
   limit: number,
   signal?: AbortSignal,
@@ -253,7 +253,7 @@ function selectionOf(
  * Returns where to start reading a topic: an index into its list of partitions, and an offset in
  * that partition.
  */
-async function startOf(target: Target, { from, cursor }: ReadTopic): Promise<PagePosition> {
+async function startOf(target: RoutingTarget, { from, cursor }: ReadTopic): Promise<PagePosition> {
   if (cursor === undefined) {
     if ('time' in from || from.offset === 0) {
       return { partition: 0, offset: 0 };
@@ -308,7 +308,7 @@ const bytesMax = 8 * 1024 * 1024;
  * a cursor. Partitions that do not know the queue, topic or subscription yet are skipped.
  */
 async function pageOverPartitions<Row, Item>(
-  target: Target,
+  target: RoutingTarget,
   { ports, start, rows, kind, isSearch, ask, toItem }: PageQuery<Row, Item>,
 ): Promise<SearchedPage<Item>> {
   const items: Item[] = [];
@@ -376,7 +376,7 @@ const deleted = { name: '', owner: '', options: { private: true } };
  * Returns a message and its state in each queue or subscription. Allowed for its sender and for
  * readers of its queue or topic. `name` is the message's id or UUID.
  */
-export async function messageStatus(
+export async function readMessageStatus(
   catalog: CatalogService,
   actor: Actor,
   name: string,

@@ -8,9 +8,9 @@ import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { Target } from '../directory.ts';
+import { RoutingTarget } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { type Granted, receiveMessages } from './receive-messages.ts';
+import { type LeasedMessage, receiveMessages } from './receive-messages.ts';
 
 const never = new AbortController().signal;
 const backlogOf = () => undefined;
@@ -61,7 +61,7 @@ const after: After = (delayMs, callback) => {
   return stop;
 };
 const givenBack: number[] = [];
-const giveBack = (granted: readonly Granted[]) =>
+const giveBack = (granted: readonly LeasedMessage[]) =>
   givenBack.push(...granted.map(({ partition }) => partition));
 
 /** A watch of leaders that send no notices. */
@@ -93,7 +93,11 @@ const receive = async (
   roundRobin = 0,
   isDefined = false,
 ) => {
-  const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => isDefined);
+  const target = new RoutingTarget(
+    { id: 1, kind: 'subscription' } as never,
+    ports,
+    () => isDefined,
+  );
   const receiving = { ...tools(), roundRobin, after, giveBack };
   const granted = await receiveMessages(target, { ...request, waitMs }, receiving);
   return granted.map(({ grant }) => grant.lease.offset);
@@ -159,7 +163,7 @@ test('ready messages do not wait for a slow partition, and its late messages are
 test('a wait that ends without messages leaks no memory', async () => {
   const waitInVain = async () => {
     const ports = [portTo(1, 'nothing', false), portTo(2, 'nothing', false)];
-    const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => false);
+    const target = new RoutingTarget({ id: 1, kind: 'subscription' } as never, ports, () => false);
     const receiving = {
       ...tools(),
       roundRobin: 0,

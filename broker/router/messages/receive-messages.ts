@@ -8,11 +8,11 @@ import { type After, withinTime } from '../../runtime/time/clock.ts';
 import type { BacklogWatch } from '../../runtime/waiting/backlog-watch.ts';
 import type { WaitingReceive, WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
-import type { Target } from '../directory.ts';
+import type { RoutingTarget } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { ReceiveRequest } from './message-types.ts';
 
-export interface Granted {
+export interface LeasedMessage {
   readonly partition: number;
   readonly grant: LeaseGrant;
 }
@@ -40,7 +40,7 @@ interface RunningReceive {
    * Releases messages for redelivery if a partition leased them after the receive request had
    * stopped waiting.
    */
-  giveBack(granted: readonly Granted[]): void;
+  giveBack(granted: readonly LeasedMessage[]): void;
 }
 
 /**
@@ -77,10 +77,10 @@ const noticeMs = 1_000;
  * ends empty, and any other receive rejects.
  */
 export function receiveMessages(
-  target: Target,
+  target: RoutingTarget,
   consumer: Consumer,
   call: RunningReceive,
-): Promise<Granted[]> {
+): Promise<LeasedMessage[]> {
   const until = call.steady() + consumer.waitMs;
   return receiveOnce(target, consumer, call).catch((error) =>
     receiveWithinBudget(target, consumer, call, until, error),
@@ -92,7 +92,7 @@ export function receiveMessages(
  * the poll goes on.
  */
 async function receiveWithinBudget(
-  target: Target,
+  target: RoutingTarget,
   consumer: Consumer,
   call: RunningReceive,
   until: number,
@@ -135,7 +135,11 @@ async function receiveWithinBudget(
   throw need;
 }
 
-function receiveOnce(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
+function receiveOnce(
+  target: RoutingTarget,
+  consumer: Consumer,
+  call: RunningReceive,
+): Promise<LeasedMessage[]> {
   const { ports } = target;
   if (ports.length === 0 || call.signal.aborted) {
     return Promise.resolve([]);
@@ -146,10 +150,10 @@ function receiveOnce(target: Target, consumer: Consumer, call: RunningReceive): 
 }
 
 async function receiveInAny(
-  target: Target,
+  target: RoutingTarget,
   consumer: Consumer,
   call: RunningReceive,
-): Promise<Granted[]> {
+): Promise<LeasedMessage[]> {
   if (consumer.waitMs === 0) {
     return takeReady(target, consumer, call);
   }
@@ -167,12 +171,12 @@ async function receiveInAny(
 }
 
 async function takeReady(
-  target: Target,
+  target: RoutingTarget,
   consumer: Consumer,
   call: RunningReceive,
-): Promise<Granted[]> {
+): Promise<LeasedMessage[]> {
   const { isEmpty, ask } = askerOf(target, consumer, call);
-  const granted: Granted[] = [];
+  const granted: LeasedMessage[] = [];
   let isKnown = false;
   for (const port of portsRoundRobin(target, call.roundRobin % target.ports.length, granted)) {
     if (granted.length >= consumer.max) {
@@ -204,7 +208,7 @@ async function takeReady(
 }
 
 /** Returns functions that take the ready messages of a partition, and spare empty ones the call. */
-function askerOf(target: Target, consumer: Consumer, call: RunningReceive) {
+function askerOf(target: RoutingTarget, consumer: Consumer, call: RunningReceive) {
   const { line } = call;
   const hasNotices = line && Math.min(consumer.waitMs, call.steady() - line.createdAt) >= noticeMs;
   const isSurveyedEmpty = hasNotices ? undefined : call.backlogs.survey(target.record.id);
@@ -225,9 +229,9 @@ function askerOf(target: Target, consumer: Consumer, call: RunningReceive) {
  * nothing is `granted`.
  */
 function* portsRoundRobin(
-  { ports }: Target,
+  { ports }: RoutingTarget,
   first: number,
-  granted: readonly Granted[],
+  granted: readonly LeasedMessage[],
 ): Generator<PartitionPort> {
   const leaderless: PartitionPort[] = [];
   for (const port of [...ports.slice(first), ...ports.slice(0, first)]) {
@@ -246,7 +250,7 @@ function* portsRoundRobin(
 class LongPoll implements WaitingReceive {
   readonly worker: WaitingReceive['worker'];
   readonly kind: string;
-  readonly #target: Target;
+  readonly #target: RoutingTarget;
   readonly #consumer: Consumer;
   readonly #call: RunningReceive;
   readonly #line: WaitingReceives;
@@ -258,11 +262,16 @@ class LongPoll implements WaitingReceive {
   // memory.
   readonly #enough = new AbortController();
   readonly #ended = Promise.withResolvers<void>();
-  readonly #granted: Granted[] = [];
+  readonly #granted: LeasedMessage[] = [];
   readonly #refusals: unknown[] = [];
   #isOver = false;
 
-  constructor(target: Target, consumer: Consumer, call: RunningReceive, line: WaitingReceives) {
+  constructor(
+    target: RoutingTarget,
+    consumer: Consumer,
+    call: RunningReceive,
+    line: WaitingReceives,
+  ) {
     const { user, process, retries, readyOnly, hiddenRoutes } = consumer;
     this.worker = { user, consumer: consumer.consumer, process };
     this.kind = [retries, readyOnly, hiddenRoutes].join(' ');
@@ -273,7 +282,7 @@ class LongPoll implements WaitingReceive {
     this.#until = call.steady() + consumer.waitMs;
   }
 
-  async run(): Promise<Granted[]> {
+  async run(): Promise<LeasedMessage[]> {
     const { signal, after } = this.#call;
     this.#line.join(this);
 
@@ -354,7 +363,7 @@ class LongPoll implements WaitingReceive {
  * them on arrival.
  */
 async function withinGrace(
-  response: Promise<Granted[] | undefined>,
+  response: Promise<LeasedMessage[] | undefined>,
   { after, giveBack }: RunningReceive,
 ) {
   if (await withinTime(after, graceMs, Promise.allSettled([response]))) {
@@ -369,12 +378,12 @@ async function withinGrace(
  * messages do not fit.
  */
 async function receiveIn(
-  { record }: Target,
+  { record }: RoutingTarget,
   port: PartitionPort,
   consumer: Consumer,
   { signal, reservation, line }: Pick<RunningReceive, 'signal' | 'reservation' | 'line'>,
   reserved = reservation.another(),
-): Promise<Granted[]> {
+): Promise<LeasedMessage[]> {
   const input: RequestInputs<InputOf<'receive'>> = port.isLedHere
     ? { type: 'receive', group: record.id, room: reserved, ...consumer }
     : { type: 'receive', group: record.id, bytesMax: reserved.offer(), ...consumer };

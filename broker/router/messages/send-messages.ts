@@ -19,7 +19,7 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type CatalogService, isUnknownName } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import type { MessageToSend, Refusal, SendIdentity, SendResult } from './message-types.ts';
+import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
 import { limitReplacing } from './own-messages.ts';
 
 /**
@@ -35,10 +35,10 @@ interface PartitionBatch {
 }
 
 export function refusal(
-  code: Refusal['error']['code'],
+  code: SendRefusal['error']['code'],
   detail?: string,
   retryAfterMs?: number,
-): Refusal {
+): SendRefusal {
   return { error: { code, detail, retryAfterMs } };
 }
 

@@ -13,7 +13,7 @@ import type { MqttTopics } from './mqtt-topics.ts';
  * Options for an MQTT disconnect: whether to discard the last will, and a new expiry for the
  * session.
  */
-export type Ending = Pick<
+export type DisconnectOptions = Pick<
   NonNullable<IEntry['clientDetached']>,
   'dropsWill' | 'setsExpiry' | 'expiryMs'
 >;
@@ -30,7 +30,7 @@ const willAttemptMs = 5_000;
  * Records MQTT connects and disconnects in the catalog, and publishes last wills. Each call is safe
  * to retry.
  */
-export class ClientLog {
+export class ConnectionRecorder {
   readonly runtime: NodeRuntime;
   /**
    * The longest time for which the session of an absent client is kept. It is a setting of the
@@ -70,7 +70,7 @@ export class ClientLog {
     const name = clientName(connection.user!, connection.client!);
     const known = this.catalog.clients.get(name);
     if (known === undefined && !this.catalog.clients.hasCapacityFor(connection.user!)) {
-      throw tooMany(
+      throw sessionLimitError(
         `The user's share of ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax) is used up.`,
       );
     }
@@ -111,7 +111,7 @@ export class ClientLog {
    */
   async detach(
     { id: session, epoch }: Pick<ClientRecord, 'id' | 'epoch'>,
-    ending: Ending = {},
+    ending: DisconnectOptions = {},
   ): Promise<void> {
     await this.append({ clientDetached: { session, epoch, ...ending } });
     const record = this.catalog.clientById(session);
@@ -152,7 +152,7 @@ export class ClientLog {
 }
 
 /** The error for a limit on MQTT sessions. `fact` is a sentence that names the limit. */
-export function tooMany(fact: string): BrokerError {
+export function sessionLimitError(fact: string): BrokerError {
   return new BrokerError('limit_reached', {
     detail: `${fact} Remove unused sessions with: chasqui client prune`,
   });

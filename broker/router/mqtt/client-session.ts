@@ -10,8 +10,8 @@ import {
   type SessionFilter,
 } from '../../core/mqtt/client-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
-import { ignoreRefusal, retrying } from '../topics/retry.ts';
-import { type ClientLog, tooMany } from './client-log.ts';
+import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
+import { type ConnectionRecorder, sessionLimitError } from './client-log.ts';
 import type { InboxPort } from './inbox-port.ts';
 import { SessionInbox } from './session-inbox.ts';
 
@@ -34,7 +34,7 @@ type OnRefused = (filter: string, error: unknown) => void;
 
 /** The parts of a node that all its sessions share. */
 export interface SessionHost {
-  readonly log: ClientLog;
+  readonly log: ConnectionRecorder;
   /** The handles for reading and acking the stored messages of MQTT sessions, by partition. */
   readonly ports: ReadonlyMap<number, InboxPort>;
   /** Stops tracking an MQTT connection on this node, after its disconnect has been recorded. */
@@ -175,7 +175,7 @@ export class ClientSession {
       expiryMs: expiryMs ?? 0,
     };
     const record = () => log.detach(this, ending);
-    const recorded = retrying(log.runtime, () => true, record).finally(() =>
+    const recorded = retryWhileTemporary(log.runtime, () => true, record).finally(() =>
       this.#host.forget(this),
     );
     await withinTime(log.runtime.after, detachMs, (resolve) =>
@@ -222,7 +222,7 @@ export class ClientSession {
 
   /** Repeats `work` after temporary errors until the connection has ended. */
   retrying<T>(work: () => Promise<T>): Promise<T> {
-    return retrying(this.#host.log.runtime, () => !this.#isDetached, work);
+    return retryWhileTemporary(this.#host.log.runtime, () => !this.#isDetached, work);
   }
 
   /**
@@ -291,7 +291,7 @@ export class ClientSession {
           throw new BrokerError('limit_reached', { detail });
         }
         if (catalog.clients.exceedsWildcards(this.filters, [added], this.#record!.user)) {
-          throw tooMany(
+          throw sessionLimitError(
             `The user's share of ${wildcardSessionsMax} sessions with a leading wildcard (wildcardSessionsMax) is used up.`,
           );
         }

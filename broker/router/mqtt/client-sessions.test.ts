@@ -7,7 +7,7 @@ import { canonicalFiltersOf } from '../../core/routing/filter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, ben, lineOf, passUntil, publish, withLimits } from '../test/mqtt-calls.ts';
 import type { ClientSession } from './client-session.ts';
-import type { Attachment } from './client-sessions.ts';
+import type { SessionSettings } from './client-sessions.ts';
 
 const dayMs = 86_400_000;
 const filterOf = (filter: string) => ({
@@ -39,10 +39,10 @@ const willAfter = (delayMs: number) => ({
  */
 async function attach(
   { router }: RuntimeRig,
-  more: Partial<Attachment> = {},
+  more: Partial<SessionSettings> = {},
   actor = ann,
 ): Promise<ClientSession> {
-  const onEnded: Attachment['onEnded'] = (why, by) => {
+  const onEnded: SessionSettings['onEnded'] = (why, by) => {
     more.onEnded?.(why, by);
     session.detach({ sendWill: true });
   };

@@ -8,23 +8,23 @@ import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
-import { ignoreRefusal, retrying } from '../topics/retry.ts';
-import { ClientLog } from './client-log.ts';
+import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
+import { ConnectionRecorder } from './client-log.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
-import { DeviceWatch } from './device-watch.ts';
+import { DeviceProblemTracker } from './device-watch.ts';
 import { InboxPort } from './inbox-port.ts';
 import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
-import { RouteUpdates } from './route-updates.ts';
+import { SessionRouteUpdater } from './route-updates.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
 import {
   claimantOf,
-  type Holdings,
   mayTakeOver,
+  type SessionHoldings,
   type TopicPermissions,
 } from './takeover-rights.ts';
 
 /** The session settings of a CONNECT packet. */
-export interface Attachment {
+export interface SessionSettings {
   readonly client: string;
   /** The client's network address. */
   readonly from: string;
@@ -38,7 +38,7 @@ export interface Attachment {
    * Reads the filters and the will of the open connection. Those of a clean session are stored
    * nowhere else.
    */
-  readonly holdings?: () => Holdings;
+  readonly holdings?: () => SessionHoldings;
   readonly onEnded: OnEnded;
 }
 
@@ -62,14 +62,14 @@ const notCovered = {
  * cluster.
  */
 export class ClientSessions implements SessionHost {
-  readonly log: ClientLog;
-  readonly devices: DeviceWatch;
+  readonly log: ConnectionRecorder;
+  readonly devices: DeviceProblemTracker;
   readonly #ports = new Map<number, InboxPort>();
   readonly #catalog: CatalogService;
   readonly #topics: TopicPermissions;
   readonly #sweeper: SessionSweeper;
-  readonly #routes: RouteUpdates;
-  readonly #holdings = new WeakMap<ClientSession, Attachment['holdings']>();
+  readonly #routes: SessionRouteUpdater;
+  readonly #holdings = new WeakMap<ClientSession, SessionSettings['holdings']>();
   /**
    * This node's newest MQTT connection for each `user/client`, until its disconnect is recorded.
    */
@@ -108,9 +108,9 @@ export class ClientSessions implements SessionHost {
     const { runtime } = catalog;
     this.#catalog = catalog;
     this.#topics = topics;
-    this.log = new ClientLog(runtime, topics);
-    this.devices = new DeviceWatch(catalog);
-    this.#routes = new RouteUpdates(this.log, topics);
+    this.log = new ConnectionRecorder(runtime, topics);
+    this.devices = new DeviceProblemTracker(catalog);
+    this.#routes = new SessionRouteUpdater(this.log, topics);
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
       return (
         this.#byEpoch.has(epoch) ||
@@ -136,7 +136,7 @@ export class ClientSessions implements SessionHost {
    * and its will is published if due. The caller must `detach` the result. Rejects with
    * `BrokerError`.
    */
-  async attach(actor: Actor, attachment: Attachment): Promise<ClientSession> {
+  async attach(actor: Actor, attachment: SessionSettings): Promise<ClientSession> {
     this.#catalog.mustServe();
     const { now: at, membership } = this.log.runtime;
     const { client, from, isGeneratedId, onEnded } = attachment;
@@ -342,7 +342,7 @@ export class ClientSessions implements SessionHost {
    */
   async #record(
     { user, token }: Actor,
-    attachment: Attachment,
+    attachment: SessionSettings,
     serial: number,
   ): Promise<ClientRecord | undefined> {
     const { runtime, catalog } = this.log;
@@ -380,7 +380,7 @@ export class ClientSessions implements SessionHost {
     // A clean client is let in even while the catalog is unavailable.
     const isOptional = isStateless && cleanStart;
     const deadline = runtime.steadyNow + (isOptional ? takeOverMs : attachMs);
-    const recorded = retrying(runtime, () => runtime.steadyNow < deadline, attach);
+    const recorded = retryWhileTemporary(runtime, () => runtime.steadyNow < deadline, attach);
     return isOptional ? recorded.catch(() => this.#discardLater(earlier!)) : recorded;
   }
 
@@ -413,12 +413,14 @@ export class ClientSessions implements SessionHost {
     }
     this.#discarding.add(record.epoch);
     const discard = () => this.log.detach(record, { setsExpiry: true, expiryMs: 0 });
-    const discarded = retrying(this.log.runtime, () => true, discard).catch(ignoreRefusal);
+    const discarded = retryWhileTemporary(this.log.runtime, () => true, discard).catch(
+      ignoreRefusal,
+    );
     discarded.finally(() => this.#discarding.delete(record.epoch));
   }
 }
 
-function toWill({ message, delayMs }: NonNullable<Attachment['will']>, token = ''): IWill {
+function toWill({ message, delayMs }: NonNullable<SessionSettings['will']>, token = ''): IWill {
   const { contentType = '', headers = [], ttlMs = 0 } = message;
   return { ...message, contentType, headers: [...headers], ttlMs, delayMs, token };
 }

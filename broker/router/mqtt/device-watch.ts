@@ -1,6 +1,6 @@
 import { missedKeepAlivesMin, type RefusalFacts } from '../../../proto/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { RecentSymptoms } from '../diagnosis/recent-symptoms.ts';
+import { SymptomTracker } from '../diagnosis/recent-symptoms.ts';
 import type { CatalogService } from '../directory.ts';
 import { type Device, KnownDevices } from './known-devices.ts';
 
@@ -16,29 +16,29 @@ export const dropReportsMax = 100;
 export type DropReport = Readonly<Record<'user' | 'sentence', string>>;
 
 /** Remembers the problems of this node's MQTT clients that outlive a connection. */
-export class DeviceWatch {
+export class DeviceProblemTracker {
   readonly known: KnownDevices;
   /** The refused CONNECT packets of known devices. */
-  readonly logins: RecentSymptoms;
+  readonly logins: SymptomTracker;
   /** The refused publishes. A client with MQTT 3 or QoS 0 never learns of them. */
-  readonly drops: RecentSymptoms;
+  readonly drops: SymptomTracker;
   /** The takeovers in which the old connection was still alive. */
-  readonly takeovers: RecentSymptoms;
+  readonly takeovers: SymptomTracker;
   /** The connections that the node has closed because they were silent. */
-  readonly keepAlives: RecentSymptoms;
+  readonly keepAlives: SymptomTracker;
   readonly #catalog: CatalogService;
 
   constructor(catalog: CatalogService) {
     const { runtime } = catalog;
     this.#catalog = catalog;
     this.known = new KnownDevices(catalog);
-    this.logins = new RecentSymptoms('device_logins_fail', runtime, lifetimes.logins);
-    this.drops = new RecentSymptoms('dropped_publishes', runtime, lifetimes.drops);
-    this.takeovers = new RecentSymptoms('client_id_shared', runtime, lifetimes.takeovers);
-    this.keepAlives = new RecentSymptoms('keep_alive_missed', runtime, lifetimes.keepAlives);
+    this.logins = new SymptomTracker('device_logins_fail', runtime, lifetimes.logins);
+    this.drops = new SymptomTracker('dropped_publishes', runtime, lifetimes.drops);
+    this.takeovers = new SymptomTracker('client_id_shared', runtime, lifetimes.takeovers);
+    this.keepAlives = new SymptomTracker('keep_alive_missed', runtime, lifetimes.keepAlives);
   }
 
-  get all(): RecentSymptoms[] {
+  get all(): SymptomTracker[] {
     return [this.logins, this.drops, this.takeovers, this.keepAlives];
   }
 

@@ -11,12 +11,12 @@ import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { readableParts } from '../../core/catalog/readers.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
-import { type CatalogService, Target } from '../directory.ts';
+import { type CatalogService, RoutingTarget } from '../directory.ts';
 import { groupViews } from '../lists/views.ts';
 import { readTopic } from '../messages/read-messages.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import type { ClientView } from './client-types.ts';
-import { createdFor, joinedBy } from './share-members.ts';
+import { brokerSubscriptionFor, joinedSubscription } from './share-members.ts';
 
 /**
  * Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages
@@ -93,7 +93,10 @@ export async function dropsOfShares(
   const actor = storedActor(state, user, undefined, client);
   const shares = filters.filter(({ filter }) => parseShare(filter)).slice(0, examined.filters);
   const records = shares.flatMap(
-    ({ filter }) => (actor && joinedBy(state, actor, filter)) ?? createdFor(state, filter) ?? [],
+    ({ filter }) =>
+      (actor && joinedSubscription(state, actor, filter)) ??
+      brokerSubscriptionFor(state, filter) ??
+      [],
   );
   const views = await groupViews(ports, records).catch(ignoreRefusal);
   if (views === undefined) {
@@ -206,7 +209,10 @@ async function compareWithLatest(
     filter: undefined,
     limit: examined.messages,
   } as const;
-  const { items } = await readTopic(new Target(topic, ports.ofRecord(topic), () => true), query);
+  const { items } = await readTopic(
+    new RoutingTarget(topic, ports.ofRecord(topic), () => true),
+    query,
+  );
   const names = items.map(({ address }) => nameOfAddress(address!));
   if (names.length === 0) {
     return `The topic ${topic.name} has no recent messages.`;

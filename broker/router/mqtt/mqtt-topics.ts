@@ -23,12 +23,12 @@ import { canonicalFiltersOf, isAddress, withPrivatePrefix } from '../../core/rou
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
 import type { CatalogService } from '../directory.ts';
 import { contentProblem } from '../input-checks.ts';
-import type { Refusal, SendResult } from '../messages/message-types.ts';
+import type { SendRefusal, SendResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';
 import type { AutomaticTopics, TopicPurpose } from '../topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from '../topics/live-reader.ts';
 import { type PublishOrigin, PublishQueue } from '../topics/publish-queue.ts';
-import { asBrokerError, isTemporary, retrying } from '../topics/retry.ts';
+import { asBrokerError, isTemporary, retryWhileTemporary } from '../topics/retry.ts';
 
 export type { LiveMessage, LiveReader, Positions } from '../topics/live-reader.ts';
 
@@ -372,7 +372,7 @@ export class MqttTopics {
   async #holdForCreation(name: string, first: PendingPublish): Promise<void> {
     this.#held.set(name, [first]);
     const create = () => this.#automatic.ensure(first.actor, name, 'send');
-    const error = await retrying(
+    const error = await retryWhileTemporary(
       this.#catalog.runtime,
       () => this.#dropAbandoned(name),
       create,
@@ -421,7 +421,7 @@ const waitsForQuota = ({ sender, message }: PendingPublish): boolean =>
 const quotaLineOf = (name: string, { user }: Actor): string => `${name}/${user}`;
 
 /** Returns the refusal of an invalid message, or undefined if it is valid. */
-function refusalOf({ message, sender }: PendingPublish, address: string): Refusal | undefined {
+function refusalOf({ message, sender }: PendingPublish, address: string): SendRefusal | undefined {
   const { payload, contentType = defaultContentType, headers = [], dedupId } = message;
   if (!isAddress(address)) {
     return refusal('invalid_address');

@@ -1,7 +1,7 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { type ClientRecord, filterOf } from '../../core/mqtt/client-record.ts';
-import type { ClientLog } from './client-log.ts';
+import type { ConnectionRecorder } from './client-log.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 
 /** The filters that one tick compares, so that many sessions do not stall the node. */
@@ -12,8 +12,8 @@ const filtersPerTick = 2_000;
  * the clients are offline. Only the catalog's leader does this. Delivery checks the permissions
  * again, so a late update reveals nothing.
  */
-export class RouteUpdates {
-  readonly #log: ClientLog;
+export class SessionRouteUpdater {
+  readonly #log: ConnectionRecorder;
   readonly #topics: Pick<MqttTopics, 'routesOf'>;
   /** The version of the permissions with which each session was last compared. */
   readonly #compared = new WeakMap<ClientRecord, object>();
@@ -21,7 +21,7 @@ export class RouteUpdates {
   /** The end of the catalog when the last pass began. */
   #passFrom = -1;
 
-  constructor(log: ClientLog, topics: Pick<MqttTopics, 'routesOf'>) {
+  constructor(log: ConnectionRecorder, topics: Pick<MqttTopics, 'routesOf'>) {
     this.#log = log;
     this.#topics = topics;
   }

@@ -19,11 +19,11 @@ import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { subjectOfClients } from '../diagnosis/client-causes.ts';
-import type { ProgramWatch } from '../diagnosis/program-watch.ts';
+import type { RefusedProgramTracker } from '../diagnosis/program-watch.ts';
 import type { CatalogService } from '../directory.ts';
 import { mayCountReceivers } from '../lists/hidden-records.ts';
 import type { StatsView } from '../lists/list-types.ts';
-import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
+import { pageByName, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from './client-sessions.ts';
 import type {
   ClientCalls,
@@ -87,7 +87,7 @@ const neverMs = 0xffff_ffff * 1000;
 /**
  * The deliveries of a node to one user's MQTT clients: their rate, and their number in each second.
  */
-export interface Deliveries {
+export interface DeliveryStats {
   readonly perSecond: number;
   readonly counts: number[];
   /** Set in an extra item without deliveries, which a node of an older release ignores. */
@@ -98,15 +98,15 @@ export interface Deliveries {
  * Lists and manages MQTT clients. Sessions come from the catalog, and connections from the nodes
  * that hold them.
  */
-export class RoutedClients implements ClientCalls {
+export class MqttClientService implements ClientCalls {
   readonly #catalog: CatalogService;
   readonly #sessions: ClientSessions;
-  readonly #programs: ProgramWatch;
+  readonly #programs: RefusedProgramTracker;
   readonly #meters = new Map<string, DeliveryMeter>();
   /** This node's own MQTT connections. Undefined if it has no MQTT listener. */
   local: LocalConnections | undefined;
 
-  constructor(catalog: CatalogService, sessions: ClientSessions, programs: ProgramWatch) {
+  constructor(catalog: CatalogService, sessions: ClientSessions, programs: RefusedProgramTracker) {
     this.#catalog = catalog;
     this.#sessions = sessions;
     this.#programs = programs;
@@ -141,7 +141,7 @@ export class RoutedClients implements ClientCalls {
     }
     // The search takes plain words, because a client id may contain any character.
     const matches = wordSearch(search);
-    const page = pageOfNames(names, paging, ({ name }) => matches(name));
+    const page = pageByName(names, paging, ({ name }) => matches(name));
     const { views } = await this.#viewsOf(
       page.items.map(({ name }) => name),
       [...responses.keys()],
@@ -304,7 +304,7 @@ export class RoutedClients implements ClientCalls {
     const until = traffic ? Date.parse(traffic.until) / 1000 : 0;
     const span: TrafficSpan = { from: until - (traffic?.out.length ?? 0), until };
     const user = may(actor, 'manageClients') ? undefined : actor.user;
-    const { responses } = await this.#askNodes<Deliveries>({
+    const { responses } = await this.#askNodes<DeliveryStats>({
       what: 'deliveries',
       user,
       names: [],
@@ -337,7 +337,7 @@ export class RoutedClients implements ClientCalls {
    */
   respond(
     question: ClientsQuery,
-  ): readonly (string | ConnectionFacts | Deliveries | ClientSymptom)[] {
+  ): readonly (string | ConnectionFacts | DeliveryStats | ClientSymptom)[] {
     if (question.what === 'symptoms') {
       return this.symptoms(question.user, question.client);
     }

@@ -1,6 +1,6 @@
 import { type ClientRecord, hasExpired, owesWill } from '../../core/mqtt/client-record.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
-import type { ClientLog, Ending } from './client-log.ts';
+import type { ConnectionRecorder, DisconnectOptions } from './client-log.ts';
 
 const sweepMs = 500;
 /** A node's clients count as disconnected when the node has not been registered for this long. */
@@ -10,7 +10,7 @@ const busyMax = 5_000;
 
 /** Ends the connections of dead processes, publishes delayed wills and removes expired sessions. */
 export class SessionSweeper {
-  readonly #log: ClientLog;
+  readonly #log: ConnectionRecorder;
   readonly #isInUse: (record: ClientRecord) => boolean;
   readonly #busy = new Set<number>();
   /**
@@ -24,7 +24,7 @@ export class SessionSweeper {
    * Creates the periodic cleanup of MQTT sessions. `isInUse` returns whether a connection of this
    * process holds a session, or is just connecting or disconnecting.
    */
-  constructor(log: ClientLog, isInUse: (record: ClientRecord) => boolean) {
+  constructor(log: ConnectionRecorder, isInUse: (record: ClientRecord) => boolean) {
     this.#log = log;
     this.#isInUse = isInUse;
   }
@@ -88,7 +88,7 @@ export class SessionSweeper {
     return runtime.steadyNow - since >= nodeGoneMs;
   }
 
-  #detach(record: ClientRecord, ending: Ending): void {
+  #detach(record: ClientRecord, ending: DisconnectOptions): void {
     if (this.#busy.size >= busyMax || this.#busy.has(record.id) || this.#isInUse(record)) {
       return;
     }

@@ -9,16 +9,16 @@ import { storedActor } from '../../core/catalog/resource-access.ts';
 import { readableRoutes, storedFilterOf, widenedRoutes } from '../../core/catalog/share-routes.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { CatalogService } from '../directory.ts';
-import type { RoutedSubscriptions, Shared } from '../groups/routed-subscriptions.ts';
+import type { ShareFields, SubscriptionService } from '../groups/routed-subscriptions.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import {
-  broker,
-  createdFor,
-  keyOf,
-  type Member,
-  type Members,
+  brokerActor,
+  brokerSubscriptionFor,
   membersInSessions,
   membersOf,
+  type ShareMember,
+  type ShareMembers,
+  shareKeyOf,
 } from './share-members.ts';
 
 /**
@@ -39,9 +39,9 @@ const checksMax = 3;
  */
 export class ShareGroups {
   readonly #catalog: CatalogService;
-  readonly #subscriptions: RoutedSubscriptions;
+  readonly #subscriptions: SubscriptionService;
   /** This node's MQTT clients in each group, by its key. */
-  readonly #local = new Map<string, Member[]>();
+  readonly #local = new Map<string, ShareMember[]>();
   readonly #removals = new Map<string, Promise<unknown>>();
   /**
    * The users that each of the last checks found. A changed subscription has a new record, so its
@@ -50,7 +50,7 @@ export class ShareGroups {
   readonly #found = new WeakMap<SubscriptionRecord, string[][]>();
   readonly #checking = new CoalescedTask(() => this.#check());
 
-  constructor(catalog: CatalogService, subscriptions: RoutedSubscriptions) {
+  constructor(catalog: CatalogService, subscriptions: SubscriptionService) {
     this.#catalog = catalog;
     this.#subscriptions = subscriptions;
   }
@@ -62,10 +62,10 @@ export class ShareGroups {
    */
   async ensure(user: string, share: string, hasSubscribed: boolean): Promise<SubscriptionRecord> {
     const catalog = this.#catalog;
-    await this.#removals.get(createdFor(catalog.state, share)?.name ?? '');
+    await this.#removals.get(brokerSubscriptionFor(catalog.state, share)?.name ?? '');
     // A round is repeated only if another member's change came first.
     for (;;) {
-      const record = createdFor(catalog.state, share);
+      const record = brokerSubscriptionFor(catalog.state, share);
       const mayWiden = record && catalog.state.featureLevel >= mixedSharesFeatureLevel;
       const change = mayWiden ? this.#routesFor(share, [user], record, false) : {};
       if (record === undefined) {
@@ -85,7 +85,7 @@ export class ShareGroups {
 
   /** Registers a client of this node as a member. Returns the function to leave the group. */
   join(share: string, { user, token }: Actor): () => Promise<void> {
-    const key = keyOf(share);
+    const key = shareKeyOf(share);
     const member = { share, user, token: token?.id };
     const members = this.#local.get(key) ?? [];
     this.#local.set(key, members);
@@ -95,7 +95,7 @@ export class ShareGroups {
       if (members.length === 0) {
         this.#local.delete(key);
       }
-      const record = createdFor(this.#catalog.state, share);
+      const record = brokerSubscriptionFor(this.#catalog.state, share);
       const mayChange =
         members.length === 0 ||
         (record?.maker === user && !members.some((one) => one.user === user));
@@ -129,7 +129,7 @@ export class ShareGroups {
    */
   async repay(
     record: SubscriptionRecord,
-    inSessions: Members,
+    inSessions: ShareMembers,
     hasCapacity: (user: string) => boolean,
   ): Promise<string> {
     const users = await this.#usersOf(record, inSessions);
@@ -141,7 +141,9 @@ export class ShareGroups {
 
   async #check(): Promise<void> {
     const { state } = this.#catalog;
-    const created = [...state.subscriptions.values()].filter(({ owner }) => owner === broker.user);
+    const created = [...state.subscriptions.values()].filter(
+      ({ owner }) => owner === brokerActor.user,
+    );
     if (created.length === 0) {
       return;
     }
@@ -151,7 +153,7 @@ export class ShareGroups {
     }
   }
 
-  async #follow(record: SubscriptionRecord, inSessions: Members): Promise<void> {
+  async #follow(record: SubscriptionRecord, inSessions: ShareMembers): Promise<void> {
     const users = await this.#usersOf(record, inSessions);
     const checks = [...(this.#found.get(record) ?? []), users].slice(-checksMax);
     this.#found.set(record, checks);
@@ -172,7 +174,7 @@ export class ShareGroups {
       : this.#change(record, this.#makerFor(users, record)));
   }
 
-  #known(record: SubscriptionRecord, inSessions: Members): Member[] {
+  #known(record: SubscriptionRecord, inSessions: ShareMembers): ShareMember[] {
     return membersOf(this.#catalog.state, record, this.#local, inSessions);
   }
 
@@ -180,10 +182,10 @@ export class ShareGroups {
    * The users of a group's members. A member with a clean session on another node shows only as a
    * consumer.
    */
-  async #usersOf(record: SubscriptionRecord, inSessions: Members): Promise<string[]> {
+  async #usersOf(record: SubscriptionRecord, inSessions: ShareMembers): Promise<string[]> {
     const knowsAll =
       this.#catalog.runtime.membership.isAlone && this.#known(record, inSessions).length > 0;
-    const consumers = knowsAll ? [] : await this.#subscriptions.consumers(broker, record.name);
+    const consumers = knowsAll ? [] : await this.#subscriptions.consumers(brokerActor, record.name);
     return [...new Set([...this.#known(record, inSessions), ...consumers].map(({ user }) => user))];
   }
 
@@ -200,7 +202,11 @@ export class ShareGroups {
    * The change that makes a member pay, and one with capacity if possible. The present payer is
    * preferred.
    */
-  #makerFor(users: readonly string[], before?: Shared, hasCapacity = (_: string) => true): Shared {
+  #makerFor(
+    users: readonly string[],
+    before?: ShareFields,
+    hasCapacity = (_: string) => true,
+  ): ShareFields {
     const members = this.#active(users).sort(
       (a, b) => Number(b === before?.maker) - Number(a === before?.maker),
     );
@@ -212,7 +218,12 @@ export class ShareGroups {
    * The change that adds the routes of these users. If they are `all` members, it also removes the
    * other routes.
    */
-  #routesFor(share: string, users: readonly string[], before: Shared, all: boolean): Shared {
+  #routesFor(
+    share: string,
+    users: readonly string[],
+    before: ShareFields,
+    all: boolean,
+  ): ShareFields {
     const { state } = this.#catalog;
     const { filter } = parseShare(share)!;
     const members = this.#active(users).map((user) => storedActor(state, user)!);
@@ -236,9 +247,9 @@ export class ShareGroups {
         detail: `The user's share of ${subscriptionsMax} subscriptions is used up. Create one named like the group yourself.`,
       });
     }
-    let name = keyOf(share);
+    let name = shareKeyOf(share);
     for (let number = 2; state.subscriptions.get(name); number++) {
-      name = `${keyOf(share)}-${number}`;
+      name = `${shareKeyOf(share)}-${number}`;
     }
     const description = share.slice(0, groupOptions.description.max).toWellFormed();
     const options = {
@@ -257,7 +268,7 @@ export class ShareGroups {
   }
 
   /** Stores a change, unless the subscription has changed meanwhile. */
-  async #change(record: SubscriptionRecord, change: Shared): Promise<void> {
+  async #change(record: SubscriptionRecord, change: ShareFields): Promise<void> {
     if (Object.keys(change).length === 0) {
       return;
     }
@@ -268,7 +279,7 @@ export class ShareGroups {
 
   /** Deletes an unused subscription. If that fails, the next check tries again. */
   async #remove({ name }: SubscriptionRecord): Promise<void> {
-    const removal = this.#subscriptions.delete(broker, name).catch(() => undefined);
+    const removal = this.#subscriptions.delete(brokerActor, name).catch(() => undefined);
     this.#removals.set(name, removal);
     await removal;
     this.#removals.delete(name);

@@ -13,14 +13,14 @@ import { canonicalFiltersOf, topicOfFilter } from '../../core/routing/filter.ts'
  * Acts for the owner of the subscriptions behind `$share` filters, so that clients need permissions
  * only to the topic.
  */
-export const broker: Actor = { user: shareOwner, admin: true };
+export const brokerActor: Actor = { user: shareOwner, admin: true };
 
 /**
  * The key of `$share/group/filter`. The hash keeps different filters of one group apart. The key is
  * also the name of the broker's subscription, with a number at its end if a user has taken that
  * name.
  */
-export function keyOf(share: string): string {
+export function shareKeyOf(share: string): string {
   const group = parseShare(share)!
     .group.replace(/[^\w.-]/g, '_')
     .slice(0, 64);
@@ -31,13 +31,13 @@ const keyIn = ({ name }: SubscriptionRecord): string =>
   name.replace(/(?<=\.share-[\da-f]{12})-\d+$/, '');
 
 /** The subscription that the broker has created for a valid `$share` filter. */
-export function createdFor(
+export function brokerSubscriptionFor(
   { subscriptions }: CatalogState,
   share: string,
 ): SubscriptionRecord | undefined {
-  const key = keyOf(share);
+  const key = shareKeyOf(share);
   const fits = (record?: SubscriptionRecord) =>
-    record?.owner === broker.user && keyIn(record) === key;
+    record?.owner === brokerActor.user && keyIn(record) === key;
   if (fits(subscriptions.get(key))) {
     return subscriptions.get(key);
   }
@@ -60,7 +60,7 @@ export function namesakeOf(
  * broker creates. Once the broker has created one, nothing that happens later moves a member away
  * from it.
  */
-export function joinedBy(
+export function joinedSubscription(
   catalog: CatalogState,
   actor: Actor,
   share: string,
@@ -69,7 +69,7 @@ export function joinedBy(
   if (namesake === undefined || !isAllowed(catalog, actor, 'receive', namesake)) {
     return undefined;
   }
-  const since = createdFor(catalog, share)?.id;
+  const since = brokerSubscriptionFor(catalog, share)?.id;
   if (since === undefined) {
     return namesake;
   }
@@ -83,7 +83,7 @@ export function joinedBy(
 }
 
 /** A client that has subscribed to a `$share` filter. */
-export interface Member {
+export interface ShareMember {
   readonly share: string;
   readonly user: string;
   /** The id of the token with which it logged in. */
@@ -91,10 +91,10 @@ export interface Member {
 }
 
 /** Members by the key of their filter. */
-export type Members = ReadonlyMap<string, readonly Member[]>;
+export type ShareMembers = ReadonlyMap<string, readonly ShareMember[]>;
 
 /** The members that have a stored session. */
-export function membersInSessions({ clients }: CatalogState): Members {
+export function membersInSessions({ clients }: CatalogState): ShareMembers {
   const all = [...clients.values()].flatMap(({ user, token, filters }) =>
     filters.flatMap(({ filter: share }) =>
       parseShare(share) ? { share, user, token: token ?? undefined } : [],
@@ -103,7 +103,7 @@ export function membersInSessions({ clients }: CatalogState): Members {
   return new Map(
     Array.from(
       Map.groupBy(all, ({ share }) => share),
-      ([share, same]) => [keyOf(share), same],
+      ([share, same]) => [shareKeyOf(share), same],
     ),
   );
 }
@@ -112,12 +112,12 @@ export function membersInSessions({ clients }: CatalogState): Members {
 export function membersOf(
   catalog: CatalogState,
   record: SubscriptionRecord,
-  ...sources: Members[]
-): Member[] {
+  ...sources: ShareMembers[]
+): ShareMember[] {
   return sources
     .flatMap((members) => members.get(keyIn(record)) ?? [])
     .filter(({ share, user, token }) => {
       const actor = namesakeOf(catalog, share) && storedActor(catalog, user, token);
-      return actor === undefined || joinedBy(catalog, actor, share) === undefined;
+      return actor === undefined || joinedSubscription(catalog, actor, share) === undefined;
     });
 }

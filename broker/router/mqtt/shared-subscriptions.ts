@@ -27,7 +27,7 @@
 // deleted private topic. The member that meets it drops it (`dropIfAbandoned`).
 //
 // A user may also create a subscription with the group's name and filter. Members who may receive
-// from it use that one, and only its permissions count (`joinedBy`).
+// from it use that one, and only its permissions count (`joinedSubscription`).
 import { limits } from '../../../proto/limits.ts';
 import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
@@ -49,7 +49,7 @@ import { leaseKeyOf } from '../groups/routed-groups.ts';
 import { expectReply } from '../partition-ports.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 import type { ShareGroups } from './share-groups.ts';
-import { broker, joinedBy, namesakeOf } from './share-members.ts';
+import { brokerActor, joinedSubscription, namesakeOf } from './share-members.ts';
 
 /** The subscription behind a `$share/group/filter`, as one member uses it. */
 export interface SharedSubscription {
@@ -107,7 +107,7 @@ export class SharedSubscriptions {
     }
 
     await catalog.catchUp();
-    const joined = joinedBy(catalog.state, actor, share);
+    const joined = joinedSubscription(catalog.state, actor, share);
     if (joined) {
       return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, joined) };
     }
@@ -126,7 +126,7 @@ export class SharedSubscriptions {
     const canNameMember = catalog.state.featureLevel >= sharesFeatureLevel;
     return {
       name: record.name,
-      consumer: canNameMember ? { ...broker, user: actor.user } : broker,
+      consumer: canNameMember ? { ...brokerActor, user: actor.user } : brokerActor,
       notice: this.#noticeFor(actor, share, record),
       judge: (topic, privateTopic) => this.#judge(actor, filter, record, topic, privateTopic),
       hiddenRoutes: this.#hiddenRoutesOf(actor, record),

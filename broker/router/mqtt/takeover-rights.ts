@@ -10,7 +10,7 @@ import type { MqttTopics } from './mqtt-topics.ts';
 export type TopicPermissions = Pick<MqttTopics, 'mayPublish' | 'coversFilter'>;
 
 /** The parts of a live or stored session that a token must cover. */
-export interface Holdings {
+export interface SessionHoldings {
   /** The id of the token with which the session's latest connection logged in. */
   readonly token: string | null | undefined;
   readonly filters: readonly { readonly filter: string; readonly routes?: readonly string[] }[];
@@ -31,14 +31,14 @@ export function mayTakeOver(
   catalog: CatalogState,
   topics: TopicPermissions,
   claimant: Actor,
-  held: Holdings,
+  held: SessionHoldings,
 ): boolean {
   if (held.token && held.token === claimant.token?.id) {
     return true;
   }
   // Names below `$SYS` need no permission.
   const isFree = (name: string) => name.startsWith('$SYS/');
-  const isCovered = ({ filter: text, routes = [] }: Holdings['filters'][number]) => {
+  const isCovered = ({ filter: text, routes = [] }: SessionHoldings['filters'][number]) => {
     const { group = '', filter = text } = parseShare(text) ?? {};
     const named = catalog.subscriptions.get(group);
     if (named !== undefined && named.filter === canonicalFiltersOf(filter)?.[0]) {

@@ -45,7 +45,10 @@ const calmMs = 60_000;
  * Describes a use. Without `isShown`, it is for the user or an admin, who alone learn the name of a
  * session.
  */
-export function fillerOf({ stored, bytes, largest }: StoredBytesUse, isShown?: IsShown): Filler {
+export function quotaFillerOf(
+  { stored, bytes, largest }: StoredBytesUse,
+  isShown?: IsShown,
+): Filler {
   const isNamed = isShown === undefined || (largest.kind !== 'client' && isShown(largest));
   return {
     stored,
@@ -109,7 +112,7 @@ export class FullQuotas {
       }
       const limit = byteLimits.get(user)!;
       this.#quotas.set(user, { since: now, limit, use, fullAt: steadyNow, willBytes: 0 });
-      const filler = fillerText(use && fillerOf(use));
+      const filler = fillerText(use && quotaFillerOf(use));
       events.record('quota_full', { user, limit, filler }, occurrence(user, limit));
     }
   }
@@ -122,7 +125,7 @@ export class FullQuotas {
         user,
         since: quota.since,
         max: quota.limit,
-        filler: quota.use && fillerOf(quota.use, isShown),
+        filler: quota.use && quotaFillerOf(quota.use, isShown),
       }
     );
   }

@@ -13,12 +13,12 @@ import type { StoredPart } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
-import type { RoutedClients } from '../mqtt/routed-clients.ts';
+import type { MqttClientService } from '../mqtt/routed-clients.ts';
 import type { ShareGroups } from '../mqtt/share-groups.ts';
-import { type Members, membersInSessions } from '../mqtt/share-members.ts';
+import { membersInSessions, type ShareMembers } from '../mqtt/share-members.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
-import { fillerOf, type StoredBytesUse } from './full-quotas.ts';
+import { quotaFillerOf, type StoredBytesUse } from './full-quotas.ts';
 
 /** The interval between two counts of the stored bytes. */
 const countIntervalMs = 500;
@@ -37,7 +37,7 @@ export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
  */
 export class UserQuotas {
   readonly #catalog: CatalogService;
-  readonly #clients: RoutedClients;
+  readonly #clients: MqttClientService;
   readonly #shares: ShareGroups;
   /** The last response of each partition. It stands in for a partition that does not respond. */
   readonly #sums = new Map<PartitionPort, readonly StoredPart[]>();
@@ -48,7 +48,7 @@ export class UserQuotas {
   #informed = new WeakSet<object>();
   #countAt = 0;
 
-  constructor(catalog: CatalogService, clients: RoutedClients, shares: ShareGroups) {
+  constructor(catalog: CatalogService, clients: MqttClientService, shares: ShareGroups) {
     this.#shares = shares;
     this.#catalog = catalog;
     this.#clients = clients;
@@ -114,7 +114,7 @@ export class UserQuotas {
         (partsByUser.get(user.username) ?? []);
       const maxBytes = parts && { maxBytes: bytesIn(parts) };
       const filledBy = parts &&
-        user.maxBytes && { filledBy: usesOf(state, parts).map((use) => fillerOf(use)) };
+        user.maxBytes && { filledBy: usesOf(state, parts).map((use) => quotaFillerOf(use)) };
       const maxConnections = Math.max(
         0,
         ...byNode.map((byUser) => byUser.get(user.username)?.length ?? 0),
@@ -190,7 +190,7 @@ export class UserQuotas {
       state.quotaIndex.byteLimits.get(user) ?? Number.POSITIVE_INFINITY;
     const partsOf = (user: string) => partsByUser.get(user) ?? [];
     const deadline = runtime.steadyNow + membersMs;
-    let inSessions: Members | undefined;
+    let inSessions: ShareMembers | undefined;
     for (const user of state.quotaIndex.byteLimits.keys()) {
       if (bytesIn(partsOf(user)) < limitOf(user)) {
         continue;

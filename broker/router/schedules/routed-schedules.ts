@@ -26,7 +26,7 @@ import type { CatalogService } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { ListPage } from '../lists/list-types.ts';
-import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
+import { pageByName, wordSearch } from '../lists/page-of-names.ts';
 import type { Receipt } from '../messages/message-types.ts';
 import { resultOf } from '../messages/send-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
@@ -40,7 +40,7 @@ const pauseBatchSize = 200;
  * The router's calls for schedules. Definitions are in the catalog, and progress is in the
  * partition of the queue.
  */
-export class RoutedSchedules implements api.ScheduleCalls {
+export class ScheduleService implements api.ScheduleCalls {
   readonly #catalog: CatalogService;
 
   constructor(catalog: CatalogService) {
@@ -97,7 +97,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
       (query.queue ?? record.queue) === record.queue &&
       matches(`${record.name} ${record.queue}`) &&
       !isHidden(record);
-    const page = pageOfNames(state.schedules, catalog.resolveOwner(query), isShown);
+    const page = pageByName(state.schedules, catalog.resolveOwner(query), isShown);
     const counted = query.part && { hidden: state.schedules.sorted().filter(isHidden).length };
     return { ...page, ...counted, items: await this.#views(actor, page.items) };
   }

@@ -16,11 +16,11 @@ import { wordSearch } from '../lists/page-of-names.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import {
   AddressIndex,
-  addressOf,
+  addressOfSortKey,
   type IndexedAddress,
-  keyOf,
   type PartitionIndexer,
   rateOf,
+  sortKeyOf,
 } from './known-addresses.ts';
 
 /**
@@ -76,7 +76,7 @@ export class AddressTree {
     const addresses = ([] as IndexedAddress[]).concat(...all.filter(({ length }) => length > 0));
     const isRead = indexes.every(({ parts }) => parts.every(({ isRead }) => isRead));
     const rows = branches(addresses, query);
-    const sought = keyOf(cursor ?? around ?? '');
+    const sought = sortKeyOf(cursor ?? around ?? '');
     const after =
       part === 'last' ? rows.length : rows.findLastIndex(({ key }) => key <= sought) + 1;
     const start = cursor
@@ -250,8 +250,8 @@ export class AddressTree {
         ];
       });
       return {
-        address: addressOf(key),
-        name: addressOf(key.slice(start)),
+        address: addressOfSortKey(key),
+        name: addressOfSortKey(key.slice(start)),
         depth,
         addresses: to - from,
         ...(open !== undefined && { open }),
@@ -284,14 +284,14 @@ function select(
   topic: TopicRecord,
   { under, search }: AddressesQuery,
 ) {
-  const matches = wordSearch(keyOf(search ?? ''));
+  const matches = wordSearch(sortKeyOf(search ?? ''));
   const below = under
-    ? all.slice(indexOf(all, keyOf(under)), indexOf(all, `${keyOf(under)}\x01`))
+    ? all.slice(indexOf(all, sortKeyOf(under)), indexOf(all, `${sortKeyOf(under)}\x01`))
     : all;
   const found = search ? below.filter(({ key }) => matches(key)) : below;
   return may(actor, 'browse', topic)
     ? found
-    : found.filter(({ key }) => may(actor, 'browse', topic, addressOf(key)));
+    : found.filter(({ key }) => may(actor, 'browse', topic, addressOfSortKey(key)));
 }
 
 /** Arranges sorted addresses in the rows of a tree. Levels without a fork share a row. */
@@ -312,7 +312,7 @@ function branches(
         to,
         start,
         depth,
-        open: to - from > 1 ? isOpen(addressOf(key), to - from) : undefined,
+        open: to - from > 1 ? isOpen(addressOfSortKey(key), to - from) : undefined,
       };
       rows.push(row);
       if (row.open) {

@@ -19,8 +19,8 @@ const gapsMax = 100;
  * Writes an address so that it sorts directly before the addresses below it. No address has a
  * control character.
  */
-export const keyOf = (address: string): string => address.split('/').join('\0'); // Sorts faster than `replaceAll`'s.
-export const addressOf = (key: string): string => key.replaceAll('\0', '/');
+export const sortKeyOf = (address: string): string => address.split('/').join('\0'); // Sorts faster than `replaceAll`'s.
+export const addressOfSortKey = (key: string): string => key.replaceAll('\0', '/');
 
 /** An address and the positions of its latest messages. Payloads stay in the log. */
 export interface IndexedAddress {
@@ -81,7 +81,7 @@ export class AddressIndex {
 
   /** Records a message. Messages may come in any order. */
   add(part: PartitionIndexer, [address, offset, at, clears]: Sighting): IndexedAddress | undefined {
-    const key = keyOf(address);
+    const key = sortKeyOf(address);
     const known = this.#byKey.get(key);
     if (known === undefined) {
       return this.#insert({

@@ -19,7 +19,7 @@ import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { RetainedScan, wildcardTopics } from './read-retained.ts';
-import { backOff, retrying } from './retry.ts';
+import { backOff, retryWhileTemporary } from './retry.ts';
 
 export interface LiveMessage extends StoredMessage {
   readonly partition: number;
@@ -230,7 +230,7 @@ export class LiveReader {
           const goBack = scan.checkpoint();
           const read = () =>
             this.#readRetained(scan, actor.user, (messages) => passOn(messages, goBack));
-          await retrying(this.#catalog.runtime, () => !signal.aborted, read);
+          await retryWhileTemporary(this.#catalog.runtime, () => !signal.aborted, read);
           // A long scan without matches reads nothing from the store, and would not let other
           // clients in.
           if (scan.position?.partition === partition) {
@@ -264,7 +264,7 @@ export class LiveReader {
     const { runtime, ports } = this.#catalog;
     const read = () =>
       ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
-    const page = await retrying(
+    const page = await retryWhileTemporary(
       runtime,
       () => !this.#isClosed,
       () => this.#inLane(user, partition, read),

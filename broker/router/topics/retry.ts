@@ -38,7 +38,7 @@ export async function backOff({ after }: NodeRuntime, failures: number): Promise
 /**
  * Runs `attempt` again after each temporary error, as long as `isWanted` holds and the node serves.
  */
-export async function retrying<T>(
+export async function retryWhileTemporary<T>(
   runtime: NodeRuntime,
   isWanted: () => boolean,
   attempt: () => Promise<T>,

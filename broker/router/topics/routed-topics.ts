@@ -21,7 +21,7 @@ import { listPage } from '../lists/listing.ts';
 import type { TopicView } from '../lists/view-types.ts';
 import { topicView, topicViews } from '../lists/views.ts';
 import { checkSearch } from '../messages/check-search.ts';
-import { readOwnPart } from '../messages/read-messages.ts';
+import { readPermittedPart } from '../messages/read-messages.ts';
 import { changeOptions } from '../option-changes.ts';
 import { AddressTree } from './address-tree.ts';
 import { topicUpdate } from './automatic-topics.ts';
@@ -29,7 +29,7 @@ import { readRetained } from './read-retained.ts';
 import { deleteTopic, previewDeletion } from './topic-deletion.ts';
 import type * as api from './topic-types.ts';
 
-export class RoutedTopics implements api.TopicCalls {
+export class TopicService implements api.TopicCalls {
   readonly #catalog: CatalogService;
   readonly #tree: AddressTree;
 
@@ -113,7 +113,7 @@ export class RoutedTopics implements api.TopicCalls {
     return this.#catalog.use(actor, 'see', 'topic', name, async (target) => {
       await checkSearch(this.#catalog, query.search);
       const filter = query.filter && withTopicName(name, query.filter);
-      return readOwnPart(actor, target, { ...query, filter }, signal);
+      return readPermittedPart(actor, target, { ...query, filter }, signal);
     });
   }
 

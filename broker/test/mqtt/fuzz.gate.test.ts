@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodeConnect, decodePacket } from '../../listeners/mqtt/packets/decode.ts';
 import { encodePublish } from '../../listeners/mqtt/packets/encode.ts';
-import { MqttError, type Publish } from '../../listeners/mqtt/packets/packet.ts';
+import { MqttError, type PublishPacket } from '../../listeners/mqtt/packets/packet.ts';
 import { PacketSplitter } from '../../listeners/mqtt/packets/packet-reader.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
@@ -96,7 +96,7 @@ test("the packets of mqtt.js's codec are accepted, and a PUBLISH is encoded to t
     const version = random.pick([4, 5] as const);
     for (const packet of Object.values(randomPackets(random))) {
       const bytes = encode(packet, version);
-      const decoded = decode(random, bytes, version) as Publish;
+      const decoded = decode(random, bytes, version) as PublishPacket;
       assert.is(decoded.type, packet.cmd, repeat);
       if (packet.cmd === 'publish') {
         assert.ok(encodePublish(version, decoded).equals(bytes), repeat);

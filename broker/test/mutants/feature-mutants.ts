@@ -70,7 +70,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'socket: a call is not validated',
-    find: "checkPart('params', schemas.group, { name });",
+    find: "checkRequestPart('params', schemas.group, { name });",
     replace: '',
     killer: { test: 'http/socket-calls.gate' },
   },

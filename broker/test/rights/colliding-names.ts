@@ -1,7 +1,7 @@
 // Three users work with a small pool of names. After each step, nobody may have lost a message or a
 // membership through another.
 import * as assert from 'uvu/assert';
-import { keyOf } from '../../router/mqtt/share-members.ts';
+import { shareKeyOf } from '../../router/mqtt/share-members.ts';
 import { type MqttNode, numbers } from '../mqtt/mqtt-node.ts';
 import type { PacketClient } from '../mqtt/packet-client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -165,7 +165,7 @@ export class CollidingNames {
    * owners.
    */
   async createGroup(owner: Person, given: string): Promise<void> {
-    const name = this.#random.chance(0.2) ? keyOf(`$share/${given}/${this.#filter()}`) : given;
+    const name = this.#random.chance(0.2) ? shareKeyOf(`$share/${given}/${this.#filter()}`) : given;
     const kind = this.#random.pick(['queue', 'subscription', 'subscription']);
     const path = `/${kind}s/${name}`;
     const others = this.#people.filter((person) => person !== owner);

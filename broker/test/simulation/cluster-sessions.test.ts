@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
-import type { Attachment } from '../../router/mqtt/client-sessions.ts';
+import type { SessionSettings } from '../../router/mqtt/client-sessions.ts';
 import { nodeGoneMs } from '../../router/mqtt/session-sweeper.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
@@ -23,7 +23,7 @@ class Cluster extends Simulation {
   attach(
     node: string,
     clients: readonly string[],
-    more: Partial<Attachment> = {},
+    more: Partial<SessionSettings> = {},
     token: Partial<Actor> = {},
   ) {
     const attach = async ({ sessions }: NodeRouter, client: string) => {

@@ -21,7 +21,7 @@ interface Scene {
   readonly target: Target;
 }
 
-export function withScene(
+export function withWebhookNode(
   body: (scene: Scene) => Promise<void>,
   settings: Partial<NodeSettings> = allowing,
 ) {

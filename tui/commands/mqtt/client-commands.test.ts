@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RoutedClients } from '../../../broker/router/mqtt/routed-clients.ts';
+import { MqttClientService } from '../../../broker/router/mqtt/routed-clients.ts';
 import { replace } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';
@@ -129,7 +129,7 @@ test('rm deletes many clients or none, and prune deletes only the ones that have
 test('a user who is no admin can run each command that why advises for devices', () =>
   withCommands(async (rig) => {
     await connect(rig, 'ana', 'lamp');
-    using _symptoms = replace(RoutedClients.prototype, 'symptoms', () =>
+    using _symptoms = replace(MqttClientService.prototype, 'symptoms', () =>
       clientRows.map(({ cause }) => ({
         cause,
         user: 'ana',
@@ -160,7 +160,7 @@ test('queue why warns of a refused program below the verdict, and its command ca
   withCommands(async (rig) => {
     await rig.run('queue create orders');
     const target = { kind: 'queue', name: 'orders' };
-    using _refused = replace(RoutedClients.prototype, 'refusedAt', async () => [
+    using _refused = replace(MqttClientService.prototype, 'refusedAt', async () => [
       {
         cause: 'permission_refused',
         user: 'ana',

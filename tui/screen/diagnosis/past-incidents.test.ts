@@ -1,7 +1,7 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Overview } from '../../../broker/router/lists/overview.ts';
+import { OverviewService } from '../../../broker/router/lists/overview.ts';
 import { type Chasqui, ChasquiError, type Incident } from '../../client/client.ts';
 import { inTimeZone } from '../test/in-time-zone.ts';
 import { withScreen } from '../test/with-screen.ts';
@@ -43,8 +43,8 @@ async function given(client: Chasqui): Promise<void> {
     { ...outage, group: { kind: 'queue', name: 'mail' } },
   ];
   const all = { incidents, total: 2, missingPartitions: 0 };
-  mock.method(Overview.prototype, 'brokerIncidents', async () => all);
-  mock.method(Overview.prototype, 'incidents', async (...[, , name]: unknown[]) =>
+  mock.method(OverviewService.prototype, 'brokerIncidents', async () => all);
+  mock.method(OverviewService.prototype, 'incidents', async (...[, , name]: unknown[]) =>
     name === 'builds' ? [flood] : [outage],
   );
 }

@@ -1,8 +1,8 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ProgramWatch } from '../../../broker/router/diagnosis/program-watch.ts';
-import { RoutedClients } from '../../../broker/router/mqtt/routed-clients.ts';
+import { RefusedProgramTracker } from '../../../broker/router/diagnosis/program-watch.ts';
+import { MqttClientService } from '../../../broker/router/mqtt/routed-clients.ts';
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
@@ -21,8 +21,8 @@ async function given(client: Chasqui): Promise<void> {
   await client.queues.create({ name: 'orders' });
   await client.queue('orders').send({ payload: 1 });
   await client.queues.pause('orders');
-  mock.method(RoutedClients.prototype, 'symptoms', () => [refused]);
-  mock.method(ProgramWatch.prototype, 'about', () => [refused]);
+  mock.method(MqttClientService.prototype, 'symptoms', () => [refused]);
+  mock.method(RefusedProgramTracker.prototype, 'about', () => [refused]);
 }
 
 test.after.each(() => mock.restoreAll());

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterView } from '../../../broker/router/cluster/cluster-view.ts';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
-import { RoutedClients } from '../../../broker/router/mqtt/routed-clients.ts';
+import { MqttClientService } from '../../../broker/router/mqtt/routed-clients.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { AdmissionQueue } from '../../../broker/runtime/call-line.ts';
 import { CredentialExpiryMonitor } from '../../../broker/runtime/time/expiry-watch.ts';
@@ -81,7 +81,7 @@ function stage(pair: readonly string[], changes = {}): void {
     ...calmQueue,
     ...(pair.includes(name) && queueCases[name]!.health),
   }));
-  mock.method(RoutedClients.prototype, 'symptoms', () =>
+  mock.method(MqttClientService.prototype, 'symptoms', () =>
     pair.includes(dropped.cause) ? [dropped] : [],
   );
 }

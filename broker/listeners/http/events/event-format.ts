@@ -23,7 +23,7 @@ export const endEvent = (error: CallFailure): string =>
  * Converts the reason why a stream ended to an error for its reader. An unexpected error is logged
  * with `source`.
  */
-export function failureOf(
+export function streamFailureOf(
   reason: unknown,
   log: ListenerContext['log'],
   source: object,

@@ -5,15 +5,15 @@ import type { GroupConsumer } from '../../../router/groups/group-consumer.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
-import { bytesTaken } from '../../read-progress.ts';
+import { bytesTakenByOs } from '../../read-progress.ts';
 import { deliveryEvent } from '../message-json.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
-import { endEvent, failureOf, heartbeat } from './event-format.ts';
+import { endEvent, heartbeat, streamFailureOf } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
 
 /** The node's two clocks: `now` for dates, and the monotonic `steady` for durations. */
-export type EdgeClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
+export type ListenerClock = Required<Pick<ListenerContext, 'now' | 'steady'>>;
 
 /** The parameters of one stream that pushes messages to a consumer as server-sent events. */
 export interface StreamOptions {
@@ -36,7 +36,7 @@ export interface StreamOptions {
 interface StreamContext {
   readonly edge: {
     readonly log: ListenerContext['log'];
-    readonly clock: EdgeClock;
+    readonly clock: ListenerClock;
     readonly router: Pick<ListenerContext['router'], 'memory'>;
   };
   readonly options: StreamOptions;
@@ -146,7 +146,7 @@ export class EventStream {
   tick(): void {
     const now = this.#edge.clock.steady();
     this.sent.endDue(now);
-    const taken = bytesTaken(this.#raw.req.socket);
+    const taken = bytesTakenByOs(this.#raw.req.socket);
     const hasRead = taken > this.#taken;
     this.#taken = taken;
     if (hasRead || !this.#raw.writableNeedDrain) {
@@ -278,7 +278,7 @@ export class EventStream {
     const raw = this.#raw;
     const { group } = this.options;
     if (!raw.destroyed && reason !== clientGone) {
-      raw.end(endEvent(failureOf(reason, this.#edge.log, { group })));
+      raw.end(endEvent(streamFailureOf(reason, this.#edge.log, { group })));
     }
     if (!raw.closed) {
       await new Promise((resolve) => raw.once('close', resolve));
@@ -310,7 +310,7 @@ export class EventStream {
  */
 export function leaseEnd(
   { leaseUntil }: { readonly leaseUntil: number },
-  { now, steady }: EdgeClock,
+  { now, steady }: ListenerClock,
 ): number {
   return steady() + leaseUntil - now();
 }

@@ -2,7 +2,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { leasesOf } from '../../../router/groups/group-consumer.ts';
 import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
-import { type EdgeClock, EventStream, leaseEnd, type StreamOptions } from './event-stream.ts';
+import { EventStream, type ListenerClock, leaseEnd, type StreamOptions } from './event-stream.ts';
 import { SentEvents } from './sent-events.ts';
 
 const tickMs = 250;
@@ -13,7 +13,7 @@ type StreamContext = Omit<ConstructorParameters<typeof EventStream>[0], 'sent'>;
  * Tracks a listener's open streams of server-sent events, and disconnected ones whose consumers may
  * reconnect.
  */
-export class EventStreams {
+export class EventStreamRegistry {
   readonly #open = new Set<EventStream>();
   /**
    * Disconnected consumer streams with unacked messages, oldest first. They are kept for a
@@ -21,10 +21,10 @@ export class EventStreams {
    */
   readonly #broken = new Set<EventStream>();
   readonly #byLease = new Map<string, SentEvents>();
-  readonly #clock: EdgeClock;
+  readonly #clock: ListenerClock;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(clock: EdgeClock) {
+  constructor(clock: ListenerClock) {
     this.#clock = clock;
   }
 
@@ -180,7 +180,7 @@ function recordSettlement(
   sent: SentEvents,
   lease: string,
   result: SettleResult,
-  clock: EdgeClock,
+  clock: ListenerClock,
 ): void {
   if ('error' in result) {
     if (result.error.code === 'stale_lease') {

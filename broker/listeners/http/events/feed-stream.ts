@@ -8,13 +8,13 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import { feedEvent } from '../message-json.ts';
-import type { HttpEdge } from '../request-handling.ts';
+import type { RouteContext } from '../request-handling.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
-import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
-import type { Viewer } from './feed-viewers.ts';
+import { endEvent, heartbeat, streamFailureOf, streamHeaders } from './event-format.ts';
+import type { FeedViewer } from './feed-viewers.ts';
 
-interface FeedStreamOptions extends Viewer {
+interface FeedStreamOptions extends FeedViewer {
   /**
    * The id of the last event that the viewer has, or the cursor of a long-poll. Without it, the
    * stream starts now.
@@ -36,7 +36,7 @@ const messageOverheadBytes = 300;
  * be opened.
  */
 export async function streamFeed(
-  edge: HttpEdge,
+  edge: RouteContext,
   reply: FastifyReply,
   options: FeedStreamOptions,
 ): Promise<void> {
@@ -57,7 +57,7 @@ export async function streamFeed(
  * ids alone, so any node can resume the stream.
  */
 class FeedStream {
-  readonly #edge: HttpEdge;
+  readonly #edge: RouteContext;
   readonly #raw: ServerResponse;
   readonly #options: FeedStreamOptions;
   readonly #signal: AbortSignal;
@@ -71,7 +71,7 @@ class FeedStream {
   #page: FeedView | undefined;
 
   constructor(
-    edge: HttpEdge,
+    edge: RouteContext,
     raw: ServerResponse,
     options: FeedStreamOptions,
     signal: AbortSignal,
@@ -133,7 +133,7 @@ class FeedStream {
     if (reason === undefined || reason === clientGone) {
       raw.end();
     } else {
-      raw.end(endEvent(failureOf(reason, this.#edge.log, this.#options.feed)));
+      raw.end(endEvent(streamFailureOf(reason, this.#edge.log, this.#options.feed)));
     }
   }
 

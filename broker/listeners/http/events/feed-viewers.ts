@@ -3,10 +3,10 @@ import { BusyMap } from '../../../../proto/busy-map.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
-import type { WaitingCall, WaitingCalls } from '../waiting-calls.ts';
+import type { LongPoll, LongPolls } from '../waiting-calls.ts';
 
 /** A long poll or a stream that reads a feed. */
-export interface Viewer {
+export interface FeedViewer {
   readonly identity: Identity;
   readonly feed: FeedOf;
   /** Whether the viewer has no cursor yet. */
@@ -22,16 +22,16 @@ const reservedPart = 0.1;
 
 /** Shares a user's waiting calls among the viewers of feeds. */
 export class FeedViewers {
-  readonly #waiting: Pick<WaitingCalls, 'begin' | 'slotsOf'>;
+  readonly #waiting: Pick<LongPolls, 'begin' | 'slotsOf'>;
   /** The number of open calls with tickets, by user and feed. */
   readonly #withTickets = new BusyMap<string, number>();
 
-  constructor(waiting: Pick<WaitingCalls, 'begin' | 'slotsOf'>) {
+  constructor(waiting: Pick<LongPolls, 'begin' | 'slotsOf'>) {
     this.#waiting = waiting;
   }
 
   /** Registers a viewer's call. @throws BrokerError `limit_reached`, `too_many_requests` */
-  begin(reply: FastifyReply, viewer: Viewer, waitMs: number): WaitingCall {
+  begin(reply: FastifyReply, viewer: FeedViewer, waitMs: number): LongPoll {
     const { identity, feed, isNew, hasTicket } = viewer;
     const { used, free } = this.#waiting.slotsOf(identity.user);
     if (isNew && free < (used + free) * reservedPart) {

@@ -1,14 +1,14 @@
 import * as schemas from '../../../../proto/http/access.ts';
 import { PermissionsQuery, Rights, UserParams } from '../../../../proto/http/users.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson } from '../list-query.ts';
 
-const route = routesOf('access');
+const route = routeDefiner('access');
 
 /** The routes for grants and service tokens. */
-export const accessRoutes = [
+export const grantAndTokenRoutes = [
   route('GET /v1/me/rights', 'myRights', {
     summary: 'List the actions that you may perform',
     description:

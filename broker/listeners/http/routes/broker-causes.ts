@@ -1,11 +1,11 @@
 import { BrokerCauses, BrokerCausesQuery } from '../../../../proto/http/broker-causes.ts';
 import { BrokerIncidents, BrokerIncidentsQuery } from '../../../../proto/http/incidents.ts';
-import { whenClientLeaves } from '../client-left.ts';
-import { routesOf } from '../describe-route.ts';
+import { disconnectSignalOf } from '../client-left.ts';
+import { routeDefiner } from '../describe-route.ts';
 
-const route = routesOf('cluster');
+const route = routeDefiner('cluster');
 
-export const brokerCauseRoutes = [
+export const diagnosisRoutes = [
   route('GET /v1/why', 'brokerCauses', {
     summary: 'List the causes of all problems',
     description:
@@ -18,7 +18,7 @@ export const brokerCauseRoutes = [
       },
     },
     handle: ({ router }, { identity, query }, reply) =>
-      router.causes(identity, query, whenClientLeaves(reply)),
+      router.causes(identity, query, disconnectSignalOf(reply)),
   }),
 
   route('GET /v1/incidents', 'brokerIncidents', {
@@ -29,6 +29,6 @@ export const brokerCauseRoutes = [
     responses: { 200: { description: 'The incidents', schema: BrokerIncidents } },
     errors: ['upgrade_needed'],
     handle: ({ router }, { identity, query }, reply) =>
-      router.overview.brokerIncidents(identity, query, whenClientLeaves(reply)),
+      router.overview.brokerIncidents(identity, query, disconnectSignalOf(reply)),
   }),
 ];

@@ -1,10 +1,10 @@
 import * as schemas from '../../../../proto/http/clients.ts';
 import type { ClientView } from '../../../router/mqtt/client-types.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 
-const route = routesOf('clients');
+const route = routeDefiner('clients');
 const ofOne = {
   permission: 'an admin, or the user of the client; not with a service token',
   params: schemas.ClientParams,
@@ -17,7 +17,7 @@ const toJson = (view: ClientView) => ({
 });
 
 /** The REST routes that show and manage the MQTT clients of all nodes. */
-export const clientRoutes = [
+export const mqttClientRoutes = [
   route('GET /v1/clients', 'listClients', {
     summary: 'List the MQTT clients that are connected or have a session',
     permission:

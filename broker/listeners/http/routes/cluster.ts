@@ -20,10 +20,10 @@ import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 
-const route = routesOf('cluster');
+const route = routeDefiner('cluster');
 
 const drainFacts = {
   permission: 'an admin',

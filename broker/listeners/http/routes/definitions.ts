@@ -1,10 +1,10 @@
 import { DefinedGroup, DefinedTopic } from '../../../../proto/http/definitions.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { announceProcess, namedKinds } from './group.ts';
 
 /** The routes that return the definition of a queue, subscription or topic, without counts. */
 export const definitionRoutes = namedKinds.map(({ noun, Noun, tag }) =>
-  routesOf(tag)(`GET /v1/${tag}/:name/definition`, `get${Noun}Definition`, {
+  routeDefiner(tag)(`GET /v1/${tag}/:name/definition`, `get${Noun}Definition`, {
     summary: `The owner, options and partitions of a ${noun}`,
     description: 'The response has no counts, so it also comes while partitions are unavailable.',
     responses: {

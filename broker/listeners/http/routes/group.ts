@@ -17,8 +17,8 @@ import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
 import { apiExamples } from '../api-examples.ts';
-import { whenClientLeaves } from '../client-left.ts';
-import { MessageId, routesOf } from '../describe-route.ts';
+import { disconnectSignalOf } from '../client-left.ts';
+import { MessageId, routeDefiner } from '../describe-route.ts';
 import { streamHeaders } from '../events/event-format.ts';
 import type { StreamOptions } from '../events/event-stream.ts';
 import { withInstants } from '../instant.ts';
@@ -26,7 +26,7 @@ import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { browsePageJson, finishedPageJson } from '../message-json.ts';
 import { countReserved, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
-import type { HttpEdge, RestRoute } from '../request-handling.ts';
+import type { RestRoute, RouteContext } from '../request-handling.ts';
 
 /**
  * The names with which each shared REST route is generated twice: for queues and for subscriptions.
@@ -35,7 +35,7 @@ export const groupKinds = [
   { noun: 'queue', Noun: 'Queue', tag: 'queues' },
   { noun: 'subscription', Noun: 'Subscription', tag: 'subscriptions' },
 ] as const;
-export type GroupKind = (typeof groupKinds)[number];
+export type GroupRouteNames = (typeof groupKinds)[number];
 
 /** The names for a route that topics have too. */
 export const namedKinds = [...groupKinds, { noun: 'topic', Noun: 'Topic', tag: 'topics' }] as const;
@@ -61,8 +61,8 @@ export const groupRoutes = [consumerRoutes, browseRoutes, messageRoutes, deliver
 );
 
 /** The routes that consumers use. */
-function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
-  const route = routesOf(tag);
+function consumerRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
+  const route = routeDefiner(tag);
   return [
     route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
       summary: `Receive messages from a ${noun}`,
@@ -151,8 +151,8 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 }
 
 /** The routes that list stored messages. */
-function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
-  const route = routesOf(tag);
+function browseRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
+  const route = routeDefiner(tag);
   return [
     route(`GET /v1/${tag}/:name/messages`, `browse${Noun}`, {
       summary: `Browse the messages of a ${noun} without consuming them`,
@@ -196,8 +196,8 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 }
 
 /** The routes that take back, drop and redrive stored messages. */
-function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
-  const route = routesOf(tag);
+function messageRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
+  const route = routeDefiner(tag);
   const owner = `the owner of the ${noun} or an admin`;
   const busy: ErrorCode[] =
     noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
@@ -267,8 +267,8 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 }
 
 /** The routes that list consumers, and pause and resume delivery. */
-function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
-  const route = routesOf(tag);
+function deliveryRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
+  const route = routeDefiner(tag);
   const owner = `the owner of the ${noun} or an admin`;
   return [
     route(`GET /v1/${tag}/:name/why`, `explain${Noun}`, {
@@ -280,7 +280,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         200: { description: 'At least one finding, worst first', schema: ComparedVerdict },
       },
       handle: ({ router }, { identity, params, query }, reply) =>
-        router.overview.why(identity, noun, params.name, query, whenClientLeaves(reply)),
+        router.overview.why(identity, noun, params.name, query, disconnectSignalOf(reply)),
     }),
 
     route(`GET /v1/${tag}/:name/incidents`, `list${Noun}Incidents`, {
@@ -354,7 +354,7 @@ function onUnsent({ raw }: FastifyReply, callback: () => void): void {
  * the stream ends.
  */
 async function follow(
-  edge: HttpEdge,
+  edge: RouteContext,
   reply: FastifyReply,
   options: StreamOptions,
   lastEventId?: string,

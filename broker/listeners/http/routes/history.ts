@@ -1,5 +1,5 @@
 import { History, HistoryQuery } from '../../../../proto/http/history.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 
 const facts = {
   querystring: HistoryQuery,
@@ -7,16 +7,16 @@ const facts = {
 };
 
 /** The routes for the chart data of queues, subscriptions, topics and the whole broker. */
-export const historyRoutes = [
+export const chartRoutes = [
   ...(['queue', 'subscription', 'topic'] as const).map((kind) =>
-    routesOf(`${kind}s`)(`GET /v1/${kind}s/:name/history`, `${kind}History`, {
+    routeDefiner(`${kind}s`)(`GET /v1/${kind}s/:name/history`, `${kind}History`, {
       ...facts,
       summary: `The chart data of a ${kind}`,
       handle: ({ router }, { identity, query, params: { name } }) =>
         router.overview.history(identity, query, { kind, name }),
     }),
   ),
-  routesOf('cluster')('GET /v1/history', 'history', {
+  routeDefiner('cluster')('GET /v1/history', 'history', {
     ...facts,
     summary: 'The chart data of the whole broker',
     description: 'The sums cover what you may see. A message to a topic counts once in `in`.',

@@ -1,10 +1,10 @@
 import * as schemas from '../../../../proto/http/jobs.ts';
-import { whenClientLeaves } from '../client-left.ts';
-import { routesOf } from '../describe-route.ts';
+import { disconnectSignalOf } from '../client-left.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { endJson } from '../result-json.ts';
 
-const route = routesOf('queues');
+const route = routeDefiner('queues');
 
 const prefixPermission =
   'a user who may delete and read the messages of the queue; with `sendersCancel`, also a sender for its own jobs';
@@ -20,7 +20,7 @@ export const jobRoutes = [
     responses: { 200: { description: 'The job, if there is one', schema: schemas.FoundJob } },
     errors: ['upgrade_needed'],
     handle: async ({ router }, { identity, params, query: { dedupId, base64 } }, reply) => {
-      const job = await router.findJob(identity, params.name, dedupId, whenClientLeaves(reply));
+      const job = await router.findJob(identity, params.name, dedupId, disconnectSignalOf(reply));
       if (job === undefined) {
         return Buffer.from('{}');
       }
@@ -54,7 +54,7 @@ export const jobRoutes = [
     responses: { 200: { description: 'The number of jobs', schema: schemas.PrefixCount } },
     errors: ['invalid_options', 'upgrade_needed'],
     handle: ({ router }, { identity, params, query }, reply) =>
-      router.jobsByPrefix.count(identity, params.name, query.prefix, whenClientLeaves(reply)),
+      router.jobsByPrefix.count(identity, params.name, query.prefix, disconnectSignalOf(reply)),
   }),
 
   route('POST /v1/queues/:name/cancel-prefix', 'cancelPrefix', {
@@ -68,6 +68,6 @@ export const jobRoutes = [
     },
     errors: ['invalid_options', 'upgrade_needed'],
     handle: ({ router }, { identity, params, body }, reply) =>
-      router.jobsByPrefix.cancel(identity, params.name, body, whenClientLeaves(reply)),
+      router.jobsByPrefix.cancel(identity, params.name, body, disconnectSignalOf(reply)),
   }),
 ];

@@ -17,14 +17,14 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import { apiExamples } from '../api-examples.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
 import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
-import type { HttpEdge } from '../request-handling.ts';
+import type { RouteContext } from '../request-handling.ts';
 
-const route = routesOf('messages');
+const route = routeDefiner('messages');
 const keptSeconds = limits.feedKeepMs / 1000;
 const notFound = ['queue_not_found', 'subscription_not_found', 'topic_not_found'] as const;
 
@@ -146,7 +146,10 @@ function wantsEvents({
 }
 
 /** Identifies a caller without a token. The query is not validated yet. */
-async function identifyByTicket({ auth }: HttpEdge, request: FastifyRequest): Promise<Identity> {
+async function identifyByTicket(
+  { auth }: RouteContext,
+  request: FastifyRequest,
+): Promise<Identity> {
   const { ticket, ...feed } = request.query as FeedOf & { readonly ticket?: unknown };
   if (typeof ticket !== 'string') {
     throw new BrokerError('unauthenticated');

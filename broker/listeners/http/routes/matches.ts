@@ -1,18 +1,20 @@
 import * as schemas from '../../../../proto/http/matches.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { whenClientLeaves } from '../client-left.ts';
-import { routesOf } from '../describe-route.ts';
+import { disconnectSignalOf } from '../client-left.ts';
+import { routeDefiner } from '../describe-route.ts';
 import type { RestRoute } from '../request-handling.ts';
-import { type GroupKind, groupKinds } from './group.ts';
+import { type GroupRouteNames, groupKinds } from './group.ts';
 
 const readingOwner = (noun: string) =>
   `the owner of the ${noun} or an admin, with permission to read its messages`;
 
 /** The routes that list, delete and postpone the matches of a search. */
-export const matchRoutes = [deleteRoutes, postponeRoutes].flatMap((of) => groupKinds.flatMap(of));
+export const searchMatchRoutes = [deleteRoutes, postponeRoutes].flatMap((of) =>
+  groupKinds.flatMap(of),
+);
 
-function deleteRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
-  const route = routesOf(tag);
+function deleteRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
+  const route = routeDefiner(tag);
   return [
     route(`GET /v1/${tag}/:name/matches`, `list${Noun}Matches`, {
       summary: `List the ids of the messages of a ${noun} that match a search`,
@@ -21,7 +23,7 @@ function deleteRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       responses: { 200: { description: 'A page', schema: schemas.MatchesPage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
       handle: ({ router }, { identity, params, query }, reply) =>
-        router[tag].matches.list(identity, params.name, query, whenClientLeaves(reply)),
+        router[tag].matches.list(identity, params.name, query, disconnectSignalOf(reply)),
     }),
 
     route(`POST /v1/${tag}/:name/delete-matches`, `delete${Noun}Matches`, {
@@ -39,8 +41,8 @@ function deleteRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   ];
 }
 
-function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
-  const route = routesOf(tag);
+function postponeRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
+  const route = routeDefiner(tag);
   return [
     route(`POST /v1/${tag}/:name/postpone`, `postpone${Noun}Matches`, {
       summary: `Postpone the messages of a ${noun} that match a search, so that the others go first`,

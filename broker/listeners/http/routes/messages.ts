@@ -4,12 +4,12 @@ import { EndQuery, EndsRequest, MessageEnd, MessageEnds } from '../../../../prot
 import { exact } from '../../../../proto/http/shared.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { MessageId, messageIdPattern, routesOf } from '../describe-route.ts';
+import { MessageId, messageIdPattern, routeDefiner } from '../describe-route.ts';
 import { messageStatusJson } from '../message-json.ts';
 import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
 import { endJson, endsJson } from '../result-json.ts';
 
-const route = routesOf('messages');
+const route = routeDefiner('messages');
 const resultReaders = 'the sender of the message, or a user who may read the messages of its queue';
 const MessageIdOrUuid = Type.String({
   ...MessageId,

@@ -2,17 +2,17 @@ import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { Health } from '../../../../proto/http/cluster.ts';
 import { exact, ListQuery } from '../../../../proto/http/shared.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { checkMatch } from '../list-query.ts';
 
-const route = routesOf('operations');
+const route = routeDefiner('operations');
 const open = { permission: 'anyone', token: 'none' } as const;
 const OpenApi = Type.Record(Type.String(), Type.Unknown(), { examples: [{ openapi: '3.1.0' }] });
 /** The serialised OpenAPI document of each listener. It is large, and anyone may ask for it. */
 const documents = new WeakMap<FastifyInstance, Buffer>();
 
 /** The HTTP routes for supervisors, load balancers and tools. They also respond during shutdown. */
-export const operationRoutes = [
+export const monitoringRoutes = [
   route('GET /healthz', 'healthz', {
     ...open,
     summary: 'Check that the process is alive',

@@ -1,10 +1,10 @@
 import * as schemas from '../../../../proto/http/queues.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 import { announceProcess } from './group.ts';
 
-const route = routesOf('queues');
+const route = routeDefiner('queues');
 
 /** The REST routes that create, list, change and delete queues. */
 export const queueRoutes = [

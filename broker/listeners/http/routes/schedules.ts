@@ -3,12 +3,12 @@ import * as schemas from '../../../../proto/http/schedules.ts';
 import { isJsonContent } from '../../../../proto/text/json-text.ts';
 import { InvalidFields } from '../../../router/input-checks.ts';
 import type { ScheduleMessage, ScheduleView } from '../../../router/schedules/schedule-types.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListQuery } from '../list-query.ts';
-import { type BodyMessage, toOutgoing } from '../outgoing-messages.ts';
+import { type BodyMessage, toMessagesToSend } from '../outgoing-messages.ts';
 
-const route = routesOf('schedules');
+const route = routeDefiner('schedules');
 const fullErrors = ['queue_full', 'limit_reached', 'quota_exceeded'] as const;
 const ofOne = ['invalid_name', 'schedule_not_found'] as const;
 const invalid = [
@@ -129,7 +129,10 @@ export const scheduleRoutes = [
 /** Checks and converts a schedule's message by the rules of a send. */
 function toMessage({ delayMs, ...json }: schemas.ScheduleMessage): ScheduleMessage {
   try {
-    return { ...toOutgoing([json as BodyMessage], { target: { queue: '' }, now: 0 })[0]!, delayMs };
+    return {
+      ...toMessagesToSend([json as BodyMessage], { target: { queue: '' }, now: 0 })[0]!,
+      delayMs,
+    };
   } catch (error) {
     if (!(error instanceof InvalidFields)) {
       throw error;

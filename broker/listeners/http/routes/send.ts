@@ -16,13 +16,13 @@ import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { MessageId, routesOf } from '../describe-route.ts';
+import { MessageId, routeDefiner } from '../describe-route.ts';
 import { isPacked, send } from '../message-calls.ts';
-import { type BatchTarget, type BodyMessage, toOutgoing } from '../outgoing-messages.ts';
+import { type BatchTarget, type BodyMessage, toMessagesToSend } from '../outgoing-messages.ts';
 import { restOrigin } from '../refused-calls.ts';
-import type { HttpEdge } from '../request-handling.ts';
+import type { RouteContext } from '../request-handling.ts';
 
-const route = routesOf('messages');
+const route = routeDefiner('messages');
 
 export const SendHeaders = Type.Object({
   'idempotency-key': Type.Optional(
@@ -146,7 +146,7 @@ export const sendRoutes = [
     handle: ({ router, clock }, { identity, params, headers, body }) => {
       const target = { queue: params.name };
       const context = { target, now: clock.now(), earliest: clock.earliest() };
-      const [message, other] = toOutgoing(body.messages as readonly BodyMessage[], context);
+      const [message, other] = toMessagesToSend(body.messages as readonly BodyMessage[], context);
       if (other !== undefined) {
         throw invalidField('messages', 'has more than one message');
       }
@@ -174,7 +174,7 @@ export const sendRoutes = [
 ];
 
 async function sendByRest(
-  edge: HttpEdge,
+  edge: RouteContext,
   request: SendRequest,
   reply: FastifyReply,
   target?: BatchTarget,

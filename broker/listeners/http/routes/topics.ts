@@ -7,13 +7,13 @@ import { parseTime } from '../../../../proto/text/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
 import { readWithinBudget, responseBytesMax } from '../read-with-room.ts';
 
-const route = routesOf('topics');
+const route = routeDefiner('topics');
 const owner = 'the owner of the topic or an admin';
 
 /** The REST routes that manage topics and read their messages. */

@@ -3,12 +3,12 @@ import {
   TopicUpdateQuery,
   UpdatePreview,
 } from '../../../../proto/http/update-preview.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { namedKinds } from './group.ts';
 
 /** The routes that report which messages a change of options would delete. */
 export const updatePreviewRoutes = namedKinds.map(({ noun, Noun, tag }) =>
-  routesOf(tag)(`GET /v1/${tag}/:name/update-preview`, `preview${Noun}Update`, {
+  routeDefiner(tag)(`GET /v1/${tag}/:name/update-preview`, `preview${Noun}Update`, {
     summary: `Count the messages that new options of a ${noun} would delete`,
     description:
       'Nothing is changed. A message counts if the new options would delete it within a minute, or before it is due. For a large backlog the response is a range.',

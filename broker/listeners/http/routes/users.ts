@@ -1,12 +1,12 @@
 import * as schemas from '../../../../proto/http/users.ts';
 import type { IssuedTokens } from '../../../auth/auth.ts';
-import { routesOf } from '../describe-route.ts';
+import { routeDefiner } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 import { restOrigin } from '../refused-calls.ts';
 import { bearerToken } from '../request-handling.ts';
 
-const route = routesOf('users');
+const route = routeDefiner('users');
 
 const toTokensJson = ({ accessToken, expiresAt, refreshToken }: IssuedTokens) =>
   withInstants({ accessToken, expiresAt, refreshToken });

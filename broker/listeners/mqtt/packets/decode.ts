@@ -2,31 +2,31 @@
 // UTF-8. The tests use that package as an independent reference.
 import { parseShare } from '../../../../proto/text/mqtt-names.ts';
 import {
-  type Ack,
-  type Connect,
-  type Disconnect,
+  type AckPacket,
+  type ApplicationMessage,
+  type ClientPacket,
+  type ConnectPacket,
+  type DisconnectPacket,
   type FilterRequest,
-  type Message,
   MqttError,
+  type MqttVersion,
   malformed,
   noProperties,
-  type Packet,
   type PacketType,
   type Properties,
   type PropertyRule,
-  type Publish,
+  type PublishPacket,
   packetTypes,
   propertyTable,
   protocolError,
   type Qos,
-  type Subscribe,
-  type Unsubscribe,
-  type Version,
+  type SubscribePacket,
+  type UnsubscribePacket,
 } from './packet.ts';
 import type { PacketReader } from './packet-reader.ts';
 
 /** Decodes and validates the first packet of a connection. @throws MqttError */
-export function decodeConnect(reader: PacketReader): Connect {
+export function decodeConnect(reader: PacketReader): ConnectPacket {
   if (packetTypes[reader.header >> 4] !== 'connect') {
     throw protocolError('The first packet is not CONNECT.');
   }
@@ -38,7 +38,7 @@ export function decodeConnect(reader: PacketReader): Connect {
   if (version < 5 && (flags & 0xc0) === 0x40) {
     throw malformed('CONNECT has a password but no user name.');
   }
-  const connect: Connect = {
+  const connect: ConnectPacket = {
     type: 'connect',
     version,
     isBridge,
@@ -64,7 +64,7 @@ export function decodeConnect(reader: PacketReader): Connect {
   return connect;
 }
 
-function readProtocol(reader: PacketReader): Pick<Connect, 'version' | 'isBridge'> {
+function readProtocol(reader: PacketReader): Pick<ConnectPacket, 'version' | 'isBridge'> {
   const name = reader.text();
   if (name !== 'MQTT' && name !== 'MQIsdp') {
     throw protocolError('The protocol is not MQTT.');
@@ -74,7 +74,7 @@ function readProtocol(reader: PacketReader): Pick<Connect, 'version' | 'isBridge
   const version = level & 0x7f;
   const isKnown = name === 'MQTT' ? version === 4 || version === 5 : version === 3;
   if (isKnown) {
-    return { version: version as Version, isBridge: level !== version };
+    return { version: version as MqttVersion, isBridge: level !== version };
   }
   throw new MqttError(
     'unsupportedProtocolVersion',
@@ -82,7 +82,11 @@ function readProtocol(reader: PacketReader): Pick<Connect, 'version' | 'isBridge
   );
 }
 
-function readWill(reader: PacketReader, version: Version, flags: number): Message | undefined {
+function readWill(
+  reader: PacketReader,
+  version: MqttVersion,
+  flags: number,
+): ApplicationMessage | undefined {
   if ((flags & 0x3c) === 0) {
     return undefined;
   }
@@ -107,7 +111,7 @@ function readWill(reader: PacketReader, version: Version, flags: number): Messag
 const decoders: {
   readonly [Type in PacketType]?: {
     readonly flags?: number;
-    read(reader: PacketReader, version: Version): Packet;
+    read(reader: PacketReader, version: MqttVersion): ClientPacket;
   };
 } = {
   publish: { read: readPublish },
@@ -122,7 +126,7 @@ const decoders: {
 };
 
 /** Decodes and validates a packet that follows CONNECT. @throws MqttError */
-export function decodePacket(reader: PacketReader, version: Version): Packet {
+export function decodePacket(reader: PacketReader, version: MqttVersion): ClientPacket {
   const type = packetTypes[reader.header >> 4]!;
   const decoder = decoders[type];
   if (decoder === undefined) {
@@ -140,7 +144,7 @@ export function decodePacket(reader: PacketReader, version: Version): Packet {
   return packet;
 }
 
-function readPublish(reader: PacketReader, version: Version): Publish {
+function readPublish(reader: PacketReader, version: MqttVersion): PublishPacket {
   const { header, isCut, remaining: size } = reader;
   const qos = toQos(header >> 1);
   const dup = (header & 0x08) !== 0;
@@ -173,8 +177,8 @@ const receiptCodes = [0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99];
 /** The reason codes that PUBREL and PUBCOMP may carry (§3.6.2.1). */
 const releaseCodes = [0x00, 0x92];
 
-function readAck(reader: PacketReader, version: Version): Ack {
-  const type = packetTypes[reader.header >> 4] as Ack['type'];
+function readAck(reader: PacketReader, version: MqttVersion): AckPacket {
+  const type = packetTypes[reader.header >> 4] as AckPacket['type'];
   const packetId = readPacketId(reader);
   const reasonCode = version === 5 && reader.remaining > 0 ? reader.byte() : 0;
   if (reader.remaining > 0) {
@@ -187,7 +191,7 @@ function readAck(reader: PacketReader, version: Version): Ack {
   return { type, packetId, reasonCode };
 }
 
-function readSubscribe(reader: PacketReader, version: Version): Subscribe {
+function readSubscribe(reader: PacketReader, version: MqttVersion): SubscribePacket {
   const packetId = readPacketId(reader);
   const [subscriptionId] = readProperties(reader, version, 'subscribe').subscriptionIds ?? [];
   if (subscriptionId === 0) {
@@ -202,7 +206,7 @@ function readSubscribe(reader: PacketReader, version: Version): Subscribe {
 
 function readFilterRequest(
   reader: PacketReader,
-  version: Version,
+  version: MqttVersion,
   subscriptionId = 0,
 ): FilterRequest {
   const filter = readFilter(reader);
@@ -231,7 +235,7 @@ function readFilterRequest(
 
 const misplacedWildcard = /[^/][+#]|\+[^/]|#./s;
 
-function readUnsubscribe(reader: PacketReader, version: Version): Unsubscribe {
+function readUnsubscribe(reader: PacketReader, version: MqttVersion): UnsubscribePacket {
   const packetId = readPacketId(reader);
   readProperties(reader, version, 'unsubscribe');
   const filters: string[] = [];
@@ -244,7 +248,7 @@ function readUnsubscribe(reader: PacketReader, version: Version): Unsubscribe {
   return { type: 'unsubscribe', packetId, filters };
 }
 
-function readDisconnect(reader: PacketReader, version: Version): Disconnect {
+function readDisconnect(reader: PacketReader, version: MqttVersion): DisconnectPacket {
   const reasonCode = version === 5 && reader.remaining > 0 ? reader.byte() : 0;
   const properties =
     reader.remaining > 0 ? readProperties(reader, version, 'disconnect') : noProperties;
@@ -294,7 +298,7 @@ const propertiesById = new Map(
 
 function readProperties(
   packet: PacketReader,
-  version: Version,
+  version: MqttVersion,
   location: PacketType | 'will',
 ): Properties {
   const length = version === 5 ? packet.varint() : 0;

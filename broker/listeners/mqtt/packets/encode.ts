@@ -1,16 +1,16 @@
 import { sumOf } from '../../../../proto/sum.ts';
 import {
-  type Ack,
+  type AckPacket,
+  type MqttVersion,
   noProperties,
   type PacketType,
   type Properties,
   type PropertyValues,
-  type Publish,
+  type PublishPacket,
   packetTypes,
   propertyTable,
   type ReasonName,
-  reasons,
-  type Version,
+  reasonCodes,
 } from './packet.ts';
 
 function varint(value: number): number[] {
@@ -41,7 +41,7 @@ const encoders: {
 const noBytes = Buffer.alloc(0);
 const emptyProperties = Buffer.of(0);
 
-function encodeProperties(version: Version, properties: Properties): Buffer {
+function encodeProperties(version: MqttVersion, properties: Properties): Buffer {
   if (version < 5) {
     return noBytes;
   }
@@ -72,7 +72,7 @@ function packet(type: PacketType, ...parts: Buffer[]): Buffer {
 /** The last fields of an MQTT 5 ack or DISCONNECT. */
 function reasonFields(reason: ReasonName, reasonString: string | undefined): Buffer[] {
   return [
-    integer(reasons[reason], 1),
+    integer(reasonCodes[reason], 1),
     reasonString === undefined ? noBytes : encodeProperties(5, { reasonString }),
   ];
 }
@@ -88,12 +88,12 @@ const returnCodes: { readonly [Name in ReasonName]?: number } = {
 };
 
 export function encodeConnack(
-  version: Version,
+  version: MqttVersion,
   reason: ReasonName,
   sessionPresent: boolean,
   properties: Properties,
 ): Buffer {
-  const code = version === 5 ? reasons[reason] : (returnCodes[reason] ?? 3);
+  const code = version === 5 ? reasonCodes[reason] : (returnCodes[reason] ?? 3);
   return packet(
     'connack',
     Buffer.from([Number(sessionPresent && version > 3), code]),
@@ -102,8 +102,8 @@ export function encodeConnack(
 }
 
 export function encodePublish(
-  version: Version,
-  publish: Omit<Publish, 'isCut' | 'type' | 'size' | 'payload'> & { payload: Uint8Array },
+  version: MqttVersion,
+  publish: Omit<PublishPacket, 'isCut' | 'type' | 'size' | 'payload'> & { payload: Uint8Array },
   omitsPayload = false,
 ): Buffer {
   const { topic, payload, qos, retain, dup, packetId } = publish;
@@ -131,7 +131,7 @@ export function encodePublish(
 }
 
 /** Encodes a successful ack, which is the same in all versions. */
-export function encodeAck(type: Ack['type'], packetId: number): Buffer {
+export function encodeAck(type: AckPacket['type'], packetId: number): Buffer {
   const bytes = Buffer.allocUnsafe(4);
   bytes[0] = firstByte(type);
   bytes[1] = 2;
@@ -141,7 +141,7 @@ export function encodeAck(type: Ack['type'], packetId: number): Buffer {
 
 /** Encodes the ack of a refused PUBLISH. Only MQTT 5 has one. */
 export function encodeRefusal(
-  type: Ack['type'],
+  type: AckPacket['type'],
   packetId: number,
   reason: ReasonName,
   reasonString?: string,
@@ -151,13 +151,13 @@ export function encodeRefusal(
 
 /** Encodes a SUBACK. Each of `codes` is a granted QoS or an MQTT 5 reason code. */
 export function encodeSuback(
-  version: Version,
+  version: MqttVersion,
   packetId: number,
   codes: readonly number[],
   reasonString?: string,
 ): Buffer {
   const known =
-    version === 5 ? codes : codes.map((code) => Math.min(code, reasons.unspecifiedError));
+    version === 5 ? codes : codes.map((code) => Math.min(code, reasonCodes.unspecifiedError));
   return packet(
     'suback',
     integer(packetId, 2),
@@ -167,7 +167,7 @@ export function encodeSuback(
 }
 
 export function encodeUnsuback(
-  version: Version,
+  version: MqttVersion,
   packetId: number,
   codes: readonly number[],
 ): Buffer {

@@ -2,7 +2,7 @@
 // the 5.0 specification.
 
 /** The protocol level: 3 is MQTT 3.1, 4 is 3.1.1, and 5 is 5.0. */
-export type Version = 3 | 4 | 5;
+export type MqttVersion = 3 | 4 | 5;
 export type Qos = 0 | 1 | 2;
 
 /** The packet types. The index is the number in the high four bits of a packet's first byte. */
@@ -27,7 +27,7 @@ export const packetTypes = [
 export type PacketType = (typeof packetTypes)[number];
 
 /** The MQTT 5 reason codes that the broker uses (§2.4). Codes from 0x80 are failures. */
-export const reasons = {
+export const reasonCodes = {
   success: 0x00,
   noSubscriptionExisted: 0x11,
   unspecifiedError: 0x80,
@@ -54,7 +54,7 @@ export const reasons = {
   payloadFormatInvalid: 0x99,
   connectionRateExceeded: 0x9f,
 } as const;
-export type ReasonName = keyof typeof reasons;
+export type ReasonName = keyof typeof reasonCodes;
 
 /** A refusal that has an MQTT reason code. The message is a sentence for people. */
 export class MqttError extends Error {
@@ -145,7 +145,7 @@ export type Properties = {
 export const noProperties: Properties = {};
 
 /** An application message: the content of a PUBLISH or of a will. */
-export interface Message {
+export interface ApplicationMessage {
   readonly topic: string;
   readonly payload: Buffer;
   readonly qos: Qos;
@@ -153,21 +153,21 @@ export interface Message {
   readonly properties: Properties;
 }
 
-export interface Connect {
+export interface ConnectPacket {
   readonly type: 'connect';
-  readonly version: Version;
+  readonly version: MqttVersion;
   /** Whether the client is a bridge of another broker, and must not get its own messages back. */
   readonly isBridge: boolean;
   readonly cleanStart: boolean;
   readonly keepAliveSeconds: number;
   readonly properties: Properties;
   readonly clientId: string;
-  readonly will: Message | undefined;
+  readonly will: ApplicationMessage | undefined;
   readonly username: string | undefined;
   readonly password: Buffer | undefined;
 }
 
-export interface Publish extends Message {
+export interface PublishPacket extends ApplicationMessage {
   readonly type: 'publish';
   readonly dup: boolean;
   /** The packet identifier, or 0 with QoS 0. */
@@ -178,7 +178,7 @@ export interface Publish extends Message {
   readonly isCut: boolean;
 }
 
-export interface Ack {
+export interface AckPacket {
   readonly type: 'puback' | 'pubrec' | 'pubrel' | 'pubcomp';
   readonly packetId: number;
   readonly reasonCode: number;
@@ -196,31 +196,31 @@ export interface FilterRequest {
   readonly subscriptionId: number;
 }
 
-export interface Subscribe {
+export interface SubscribePacket {
   readonly type: 'subscribe';
   readonly packetId: number;
   readonly filters: readonly FilterRequest[];
 }
 
-export interface Unsubscribe {
+export interface UnsubscribePacket {
   readonly type: 'unsubscribe';
   readonly packetId: number;
   readonly filters: readonly string[];
 }
 
-export interface Disconnect {
+export interface DisconnectPacket {
   readonly type: 'disconnect';
   readonly reasonCode: number;
   readonly properties: Properties;
 }
 
 /** A packet that a client may send after its CONNECT. */
-export type Packet =
-  | Publish
-  | Ack
-  | Subscribe
-  | Unsubscribe
-  | Disconnect
+export type ClientPacket =
+  | PublishPacket
+  | AckPacket
+  | SubscribePacket
+  | UnsubscribePacket
+  | DisconnectPacket
   | { readonly type: 'pingreq' };
 
 /**

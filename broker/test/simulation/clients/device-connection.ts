@@ -1,9 +1,9 @@
 import type { AckStep, MessageSupplier } from '../../../listeners/mqtt/outbox.ts';
-import type { Publication, Sending } from '../../../listeners/mqtt/publication.ts';
+import type { Publication, ReceiverFields } from '../../../listeners/mqtt/publication.ts';
 import { SessionPump } from '../../../listeners/mqtt/session-pump.ts';
 import type { StoredMessage } from '../../../router/messages/message-types.ts';
 import type { ClientSession } from '../../../router/mqtt/client-session.ts';
-import type { Attachment } from '../../../router/mqtt/client-sessions.ts';
+import type { SessionSettings } from '../../../router/mqtt/client-sessions.ts';
 import type { NodeRouter } from '../../../router/node-router.ts';
 import { positionOf } from '../checks/send-ledger.ts';
 import type { Random } from '../random.ts';
@@ -17,7 +17,8 @@ export interface Receiver {
 }
 
 /** The QoS at which simulated devices get the message at an offset. */
-export const qosAt = (offset: number): Sending['qos'] => ([1, 2, 2, 1, 0] as const)[offset % 5]!;
+export const qosAt = (offset: number): ReceiverFields['qos'] =>
+  ([1, 2, 2, 1, 0] as const)[offset % 5]!;
 
 /**
  * A simulated MQTT connection. It stands in for the listener and the socket, around the real
@@ -71,7 +72,7 @@ export class DeviceConnection {
   }
 
   /** Resolves with whether the device got a CONNACK. */
-  async open(settings: Omit<Attachment, 'onEnded'>): Promise<boolean> {
+  async open(settings: Omit<SessionSettings, 'onEnded'>): Promise<boolean> {
     const match = ({ message }: Publication) => ({
       qos: qosAt(positionOf((message as StoredMessage).id)[1]),
       retain: false,
@@ -151,7 +152,7 @@ export class DeviceConnection {
     }
   }
 
-  publish({ message }: Publication, { qos }: Sending, packetId = 0): boolean {
+  publish({ message }: Publication, { qos }: ReceiverFields, packetId = 0): boolean {
     this.#transmit(() => {
       this.#receiver.onPublish((message as StoredMessage).id, qos, packetId);
       if (qos > 0) {

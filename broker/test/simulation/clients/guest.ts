@@ -1,4 +1,4 @@
-import { KnownUser } from '../../../auth/known-user.ts';
+import { AuthenticatedUser } from '../../../auth/known-user.ts';
 import type { Actor } from '../../../core/catalog/may.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
@@ -139,5 +139,5 @@ function guestAt(runtime: NodeRuntime, name: string): Actor {
       return runtime.catalog.log.state;
     },
   };
-  return new KnownUser(catalog, undefined, { user: name, sessionId: '', expiresAt: 0 });
+  return new AuthenticatedUser(catalog, undefined, { user: name, sessionId: '', expiresAt: 0 });
 }

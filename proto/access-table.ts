@@ -86,13 +86,15 @@ export const accessTable = {
   },
 } as const satisfies Record<string, AccessRule>;
 
-export type Action = keyof typeof accessTable;
+export type AccessAction = keyof typeof accessTable;
 
 const isAboutThings = ({ who, right }: AccessRule) => right !== undefined || who === 'owner';
 /** The permissions and actions that `access explain` takes. */
 export const explainedActions = [
   ...new Set([
     ...permissions,
-    ...(Object.keys(accessTable) as Action[]).filter((name) => isAboutThings(accessTable[name])),
+    ...(Object.keys(accessTable) as AccessAction[]).filter((name) =>
+      isAboutThings(accessTable[name]),
+    ),
   ]),
 ];

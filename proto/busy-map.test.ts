@@ -3,12 +3,12 @@ import { extname } from 'node:path';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BusyMap } from './busy-map.ts';
+import { HighChurnMap } from './busy-map.ts';
 
 test('a busy map has the entries of a Map, in the same order', () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(20)), { minLength: 200, maxLength: 400 });
   const property = fc.property(steps, (changes) => {
-    const busy = new BusyMap();
+    const busy = new HighChurnMap();
     const plain = new Map();
     for (const [index, [isSet, key]] of changes.entries()) {
       if (isSet) {

@@ -1,7 +1,8 @@
 // A Map whose entries come and go replaces its inner table again and again, and in V8 each
 // discarded table points to the next. Once one table is in the old generation, all later ones
-// survive until a full collection, with the entries that they held. `BusyMap` breaks that chain:
-// now and then it moves its entries to a new Map. `clear` of a Map or Set also replaces its table.
+// survive until a full collection, with the entries that they held. `HighChurnMap` breaks that
+// chain: now and then it moves its entries to a new Map. `clear` of a Map or Set also replaces its
+// table.
 
 /**
  * The number of additions between two moves, beyond the size of the collection. A move copies all
@@ -10,7 +11,7 @@
 const spareAdditions = 16;
 
 /** A map for short-lived entries on a hot path. Do not add entries while you iterate over it. */
-export class BusyMap<Key, Value> {
+export class HighChurnMap<Key, Value> {
   #map = new Map<Key, Value>();
   #additionsLeft = spareAdditions;
 

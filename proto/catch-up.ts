@@ -20,7 +20,7 @@ export interface CatchUpProgress {
 }
 
 /** The part of a replica's progress that says why it copies nothing. */
-export type Stop = Pick<CatchUpProgress, 'stopped' | 'divergedFrom'>;
+export type CatchUpStop = Pick<CatchUpProgress, 'stopped' | 'divergedFrom'>;
 
 /** The progress of the replica on one node. */
 export interface ReplicaCatchUp extends CatchUpProgress {
@@ -44,7 +44,7 @@ export const isStalled = (progress: CatchUpProgress | undefined): boolean =>
   progress !== undefined && progress.stopped === undefined && progress.stalledMs >= stalledAfterMs;
 
 /** The partitions in which a node's replica is stopped for this reason. */
-export function stoppedOn<
+export function partitionsStoppedOn<
   Led extends { readonly catchUps?: readonly ReplicaCatchUp[] | undefined },
 >(name: string, reason: StopReason, partitions: readonly Led[]): Led[] {
   return partitions.filter(({ catchUps }) =>

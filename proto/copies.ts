@@ -5,7 +5,7 @@ export const replicationFactorMax = 7;
  * Says why a cluster with `usable` nodes, which run and are not draining, cannot have so many
  * replicas.
  */
-export function lackOfNodes(replicationFactor: number, usable: number): string | undefined {
+export function tooFewNodesText(replicationFactor: number, usable: number): string | undefined {
   if (replicationFactor <= usable) {
     return undefined;
   }

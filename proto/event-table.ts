@@ -336,14 +336,20 @@ type NamesIn<Text extends string> = Text extends `${string}{${infer Name}}${infe
   : never;
 
 /** The values for the `{name}` placeholders in an operator event's message. */
-export type EventFacts<Code extends EventCode> = Readonly<
+export type OperatorEventFacts<Code extends EventCode> = Readonly<
   Record<NamesIn<(typeof eventTable)[Code]['text']>, string | number>
 >;
 
 /** A callback that reports an event to operators, for code that may not import `EventLog`. */
-export type ReportEvent = <Code extends EventCode>(code: Code, facts: EventFacts<Code>) => void;
+export type ReportEvent = <Code extends EventCode>(
+  code: Code,
+  facts: OperatorEventFacts<Code>,
+) => void;
 
-export function eventText<Code extends EventCode>(code: Code, facts: EventFacts<Code>): string {
+export function operatorEventText<Code extends EventCode>(
+  code: Code,
+  facts: OperatorEventFacts<Code>,
+): string {
   const values: Readonly<Record<string, string | number>> = facts;
   return eventTable[code].text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
 }

@@ -11,7 +11,7 @@ export const shownDueTime = (dueAt: number | undefined): number | undefined =>
   dueAt === undefined || dueAt >= undatedAt ? undefined : dueAt;
 
 /** A rule of postponement as one partition reports it. Older leaders may omit the two counts. */
-export interface RulePart {
+export interface PartitionRule {
   readonly since: number;
   readonly maxLeased?: number;
   readonly rate: string;
@@ -25,7 +25,9 @@ export interface RulePart {
  * The rule of a whole group, with its total limit and rate. Both grow when matches reach more
  * partitions than they were divided among, because each partition has the same share.
  */
-export function mergeRules<Part extends RulePart>(parts: readonly Part[]): Part | undefined {
+export function mergePartitionRules<Part extends PartitionRule>(
+  parts: readonly Part[],
+): Part | undefined {
   // The partitions have the same rule, unless a call has failed halfway.
   const newestFirst = parts.toSorted((a, b) => b.since - a.since);
   const [rule] = newestFirst;

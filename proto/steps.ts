@@ -5,7 +5,7 @@
 export type Steps<Result> = Generator<void, Result, void>;
 
 /** Runs all steps without yielding, and returns the result. */
-export function finishAtOnce<Result>(steps: Steps<Result>): Result {
+export function runAllSteps<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();
     if (step.done) {

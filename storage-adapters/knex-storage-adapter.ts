@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { BusyMap } from '../proto/busy-map.ts';
+import { HighChurnMap } from '../proto/busy-map.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { packBatches } from './log-segment.ts';
 import {
@@ -60,7 +60,7 @@ export class KnexStorageAdapter implements StorageAdapter {
   #phase: Phase = 'closed';
   #transition: Promise<unknown> = Promise.resolve();
   #failure: StorageError | undefined;
-  readonly #calls = new BusyMap<object, Promise<unknown>>();
+  readonly #calls = new HighChurnMap<object, Promise<unknown>>();
 
   constructor(dialect: Dialect) {
     this.#dialect = dialect;

@@ -4,16 +4,20 @@ import { sampleBatch, sampleRows } from './conformance/sample-rows.ts';
 import {
   headsChecksum,
   type LogSegment,
-  OpenSegment,
   packBatchSegments,
   packedSize,
   packRows,
+  SegmentReader,
 } from './log-segment.ts';
 import type { LogRow } from './storage-adapter.ts';
 
 function rowsOf(segments: readonly LogSegment[]): LogRow[] {
   return segments.flatMap((segment) => {
-    const open = new OpenSegment({ ...segment, partition: 1, headsCrc: headsChecksum(1, segment) });
+    const open = new SegmentReader({
+      ...segment,
+      partition: 1,
+      headsCrc: headsChecksum(1, segment),
+    });
     return Array.from({ length: open.count }, (_, i) => open.verifiedRow(i));
   });
 }

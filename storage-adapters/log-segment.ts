@@ -97,7 +97,7 @@ export function packRows(rows: readonly LogRow[]): LogSegment[] {
  * Indexed access to a log segment's entry headers. Throws `corrupt` if its checksum or its lengths
  * are wrong.
  */
-export class OpenHeads {
+export class SegmentHeadsReader {
   readonly partition: number;
   readonly count: number;
   readonly leaderEpoch: number;
@@ -144,7 +144,7 @@ export class OpenHeads {
   }
 }
 
-export class OpenSegment extends OpenHeads {
+export class SegmentReader extends SegmentHeadsReader {
   readonly #bodies: Uint8Array;
   /**
    * The byte position of each entry's body in the log segment, followed by the end of the last

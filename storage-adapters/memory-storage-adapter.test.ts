@@ -1,8 +1,8 @@
 import { test } from 'uvu';
-import { register } from './conformance/conformance.ts';
+import { registerStoreTests } from './conformance/conformance.ts';
 import { MemoryStorageAdapter } from './memory-storage-adapter.ts';
 
-register({
+registerStoreTests({
   name: 'memory',
   open: (body) => {
     const adapter = new MemoryStorageAdapter();

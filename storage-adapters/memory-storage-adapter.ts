@@ -23,7 +23,7 @@ import {
   type PartitionRecord,
   partitionStates,
 } from './partition-rules.ts';
-import { addRows, noRows } from './retained-checksum.ts';
+import { addRows, emptyRowSummary } from './retained-checksum.ts';
 import {
   blockChecksum,
   entryMismatch,
@@ -324,7 +324,7 @@ export class MemoryStorageAdapter implements StorageAdapter {
     const found = this.#openPartition(partition);
     const retained = found.rows.slice(0, indexOf(found.rows, manifest.floor));
     const complete = indexOf(found.rows, manifest.end) - retained.length;
-    const installed = { retained: addRows(noRows, retained), complete };
+    const installed = { retained: addRows(emptyRowSummary, retained), complete };
     this.#keep(found, afterFinishInstall(found.record, manifest, checkpoint, installed));
     found.headers.set(
       checkpoint.offset,

@@ -3,7 +3,7 @@ import type { StorageOptions } from './dialects/dialect.ts';
 import { MysqlServer } from './dialects/mysql-server.ts';
 import { PostgresServer } from './dialects/postgres-server.ts';
 import { ReadOnlySqlite } from './dialects/read-only-sqlite.ts';
-import { parseServerAddress } from './dialects/server-address.ts';
+import { parseDatabaseAddress } from './dialects/server-address.ts';
 import { ServerDialect } from './dialects/server-dialect.ts';
 import { SqliteDialect } from './dialects/sqlite.ts';
 import { requireDatabase } from './dialects/sqlite-connection.ts';
@@ -88,6 +88,6 @@ export function serverOf(
 ): DatabaseServer {
   const scheme = url.slice(0, url.indexOf(':') + 1) as keyof typeof servers;
   const { port, Server } = servers[scheme];
-  const address = parseServerAddress(scheme, url.slice(scheme.length), port);
+  const address = parseDatabaseAddress(scheme, url.slice(scheme.length), port);
   return new Server({ ...address, database: database ?? address.database }, options);
 }

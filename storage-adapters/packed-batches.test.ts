@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sampleBatch, sampleRows } from './conformance/sample-rows.ts';
-import { headsChecksum, OpenSegment, packBatches, unpackBatches } from './log-segment.ts';
+import { headsChecksum, packBatches, SegmentReader, unpackBatches } from './log-segment.ts';
 
 const samples = [
   { partition: 3, from: 2 ** 40, count: 40, leaderEpoch: 7 },
@@ -21,7 +21,7 @@ test('batches come out of their two buffers as they went in', () => {
   );
   const rows = batches.map(({ segments }) =>
     segments.flatMap((segment) => {
-      const open = new OpenSegment({
+      const open = new SegmentReader({
         ...segment,
         partition: 1,
         headsCrc: headsChecksum(1, segment),

@@ -18,11 +18,11 @@ const scratchBytes = new Uint8Array(scratch.buffer);
 /**
  * The count, size and checksum of log entries, used to verify that two stores hold the same ones.
  */
-export type RowSum = SnapshotManifest['retained'];
+export type RowSummary = SnapshotManifest['retained'];
 
-export const noRows: RowSum = { rows: 0, bytes: 0, checksum: 0 };
+export const emptyRowSummary: RowSummary = { rows: 0, bytes: 0, checksum: 0 };
 
-export function addRows(sum: RowSum, rows: readonly LogRow[]): RowSum {
+export function addRows(sum: RowSummary, rows: readonly LogRow[]): RowSummary {
   let { bytes, checksum } = sum;
   for (const row of rows) {
     bytes += row.bytes.length;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { BusyMap } from '../../proto/busy-map.ts';
+import { HighChurnMap } from '../../proto/busy-map.ts';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
@@ -43,7 +43,7 @@ interface EndListener {
  */
 export class LiveSessions {
   readonly #env: AuthEnvironment;
-  readonly #listeners = new BusyMap<string, BusyMap<EndListener, true>>();
+  readonly #listeners = new HighChurnMap<string, HighChurnMap<EndListener, true>>();
   /**
    * Logged-out sessions that the catalog never stored: session id → expiry time of the access
    * token.
@@ -139,7 +139,7 @@ export class LiveSessions {
       call,
       hasLostKey: () => holder?.isKeyReplaced ?? isKeyReplaced(catalog, keyId),
     };
-    const listeners = this.#listeners.get(sessionId) ?? new BusyMap();
+    const listeners = this.#listeners.get(sessionId) ?? new HighChurnMap();
     listeners.set(listener, true);
     this.#listeners.set(sessionId, listeners);
     if (!this.lives(sessionId) || listener.hasLostKey()) {

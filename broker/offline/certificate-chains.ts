@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { textOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/text/text-file.ts';
 
 const pemStart = /-----BEGIN [A-Z0-9 ]*CERTIFICATE/g;
 /** OpenSSL reads a certificate only if its markers are on lines of their own. */
@@ -8,7 +8,7 @@ const chainLengthMax = 10;
 
 /** The certificates in a PEM file. A file with a damaged one has none. */
 export function certificatesIn(file: Uint8Array | undefined): X509Certificate[] {
-  const text = textOf(file ?? new Uint8Array());
+  const text = fileTextOf(file ?? new Uint8Array());
   const blocks = text.match(pemBlock) ?? [];
   if (blocks.length !== text.match(pemStart)?.length) {
     return [];

@@ -1,6 +1,10 @@
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
-import { addRows, noRows, type RowSum } from '../../storage-adapters/retained-checksum.ts';
+import {
+  addRows,
+  emptyRowSummary,
+  type RowSummary,
+} from '../../storage-adapters/retained-checksum.ts';
 import {
   type IndexBlock,
   type PartitionState,
@@ -46,7 +50,7 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
     const { partitions: there } = await target.open();
     try {
       await empty(target, there);
-      let total = noRows;
+      let total = emptyRowSummary;
       // Copy the catalog last: a node can start on the copy as soon as it has one.
       const inOrder = partitions.toSorted((a, b) => b.partition - a.partition);
       for (const [index, state] of inOrder.entries()) {
@@ -83,11 +87,11 @@ export async function copyPartition(
   target: StorageAdapter,
   state: PartitionState,
   signal?: AbortSignal,
-): Promise<RowSum> {
+): Promise<RowSummary> {
   const { partition, floor, end, currentEpoch, epochs } = state;
   const checkpoint = await source.loadCheckpoint(partition, 'newest');
-  let sum = noRows;
-  let retained = noRows;
+  let sum = emptyRowSummary;
+  let retained = emptyRowSummary;
   if (checkpoint !== undefined) {
     await target.beginInstall(partition);
   }
@@ -131,9 +135,9 @@ export async function copyPartition(
 async function compare(
   target: StorageAdapter,
   state: PartitionState,
-  expected: RowSum,
+  expected: RowSummary,
 ): Promise<void> {
-  let found = noRows;
+  let found = emptyRowSummary;
   for await (const rows of storedRows(target, state)) {
     found = addRows(found, rows);
   }

@@ -10,7 +10,7 @@ import { isIP, SocketAddress } from 'node:net';
 import { join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
 import { nodeUri } from '../../proto/text/node-uri.ts';
-import { textOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/text/text-file.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { certificatesIn } from './certificate-chains.ts';
 import { signCertificate } from './sign-certificate.ts';
@@ -189,7 +189,7 @@ function hostsOf({ subjectAltName = '' }: X509Certificate): string[] {
 /** Reads the hosts of a certificate file. A missing or damaged file has none. */
 function readHosts(file: string): string[] {
   try {
-    return hostsOf(new X509Certificate(textOf(readFileSync(file))));
+    return hostsOf(new X509Certificate(fileTextOf(readFileSync(file))));
   } catch {
     return [];
   }
@@ -211,11 +211,11 @@ function existingKey(
   isWanted: (found: X509Certificate) => boolean,
 ): KeyObject | undefined {
   try {
-    const found = createPrivateKey(textOf(readFileSync(key)));
+    const found = createPrivateKey(fileTextOf(readFileSync(key)));
     const file = readFileSync(cert);
     // While a CA is being replaced, its file has two certificates. The first counts even if the
     // second is damaged.
-    const certificates = [new X509Certificate(textOf(file)), ...certificatesIn(file)];
+    const certificates = [new X509Certificate(fileTextOf(file)), ...certificatesIn(file)];
     const fits = certificates.some((one) => one.checkPrivateKey(found) && isWanted(one));
     return fits ? found : undefined;
   } catch {

@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
-import { addRows, noRows } from '../../storage-adapters/retained-checksum.ts';
+import { addRows, emptyRowSummary } from '../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,
   type PartitionState,
@@ -64,7 +64,7 @@ async function verify(
   signal: AbortSignal,
 ): Promise<VerifiedPartition> {
   const { partition } = state;
-  let sum = noRows;
+  let sum = emptyRowSummary;
   let replayed: number | undefined;
   let damage: string | undefined;
   try {

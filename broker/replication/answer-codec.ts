@@ -2,7 +2,7 @@
 
 import { isErrorCode } from '../../proto/error-catalogue.ts';
 import type { NotHeldReason } from '../../proto/holds.ts';
-import { encodeReusing } from '../../proto/log/encode-entries.ts';
+import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import type { PeerResponse } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type {
@@ -32,7 +32,7 @@ type Grants = Extract<PeerReply, { type: 'received' }>['grants'];
  */
 export function encodeResponse(response: PeerResponse, isReply: boolean): Uint8Array {
   const message = isReply ? toReply(response as PeerReply) : { plain: encodePlain(response) };
-  return encodeReusing((writer) => CallAnswer.encode(message, writer));
+  return encodeWithSharedWriter((writer) => CallAnswer.encode(message, writer));
 }
 
 export function encodeError(error: BrokerError): Uint8Array {

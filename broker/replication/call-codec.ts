@@ -1,5 +1,5 @@
 import { holdScopes } from '../../proto/holds.ts';
-import { encodeEach, encodeReusing } from '../../proto/log/encode-entries.ts';
+import { encodeEach, encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { Entry, Message } from '../../proto/log/log-messages.ts';
 import type { PeerCall } from '../cluster/peer-network.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
@@ -29,7 +29,7 @@ type InputOf<T extends Input['type']> = Extract<Input, { type: T }>;
 
 export function encodeCall(call: PeerCall): Uint8Array {
   const request = toCallRequest(call);
-  return encodeReusing((writer) => CallRequest.encode(request, writer));
+  return encodeWithSharedWriter((writer) => CallRequest.encode(request, writer));
 }
 
 function toCallRequest(call: PeerCall): ICallRequest {

@@ -1,5 +1,5 @@
-import { BusyMap } from '../../proto/busy-map.ts';
-import { encodeReusing } from '../../proto/log/encode-entries.ts';
+import { HighChurnMap } from '../../proto/busy-map.ts';
+import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { PartJoiner } from './frame-codec.ts';
 import { decodeOrThrow, Malformed } from './malformed-input.ts';
 import { CongestionWindow } from './part-window.ts';
@@ -46,9 +46,9 @@ export class CallMultiplexer {
   readonly #connection: Pick<StreamWire, 'write'>;
   readonly #owner: MultiplexerOwner;
   readonly #settings: PeerSettings;
-  readonly #small = new BusyMap<number, Unsent>();
-  readonly #large = new BusyMap<number, Unsent>();
-  readonly #joiners = new BusyMap<number, PartJoiner>();
+  readonly #small = new HighChurnMap<number, Unsent>();
+  readonly #large = new HighChurnMap<number, Unsent>();
+  readonly #joiners = new HighChurnMap<number, PartJoiner>();
   readonly #window: CongestionWindow;
   /** The next frame, if it has notices. It gets its bodies when it is written. */
   #next: CallFrame | undefined;
@@ -236,7 +236,7 @@ export class CallMultiplexer {
       this.#addLarge(frame);
     }
 
-    const bytes = encodeReusing((writer) => CallFrame.encode(frame, writer));
+    const bytes = encodeWithSharedWriter((writer) => CallFrame.encode(frame, writer));
     this.#connection.write(asBuffer(bytes), () => {
       this.#write();
       this.#owner.written?.();

@@ -1,6 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
 import { status } from '@grpc/grpc-js';
-import { BusyMap } from '../../proto/busy-map.ts';
+import { HighChurnMap } from '../../proto/busy-map.ts';
 import { CallMultiplexer } from './call-wire.ts';
 import { Malformed } from './malformed-input.ts';
 import type { PeerSettings } from './peer-settings.ts';
@@ -18,7 +18,7 @@ export class CalleeStream {
   readonly #owner: CalleeOwner;
   readonly #wire: CallMultiplexer;
   /** The running calls whose responses the caller still accepts. */
-  readonly #running = new BusyMap<number, AbortController>();
+  readonly #running = new HighChurnMap<number, AbortController>();
   #isFinishing = false;
 
   constructor(stream: Readable & Writable, owner: CalleeOwner, settings: PeerSettings) {

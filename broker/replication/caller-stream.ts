@@ -5,7 +5,7 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { BusyMap } from '../../proto/busy-map.ts';
+import { HighChurnMap } from '../../proto/busy-map.ts';
 import { PeerUnreachable } from '../cluster/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { CallMultiplexer } from './call-wire.ts';
@@ -45,7 +45,7 @@ export class CallerStream {
   readonly #after: After;
   readonly #stream: ClientDuplexStream<Buffer, Buffer>;
   readonly #wire: CallMultiplexer;
-  readonly #waiters = new BusyMap<number, Waiter>();
+  readonly #waiters = new HighChurnMap<number, Waiter>();
   readonly #isSameCluster: () => boolean;
   /** `unsupported`: the peer runs a release before 0.7.0. `retired`: only responses still come. */
   #state: 'opening' | 'open' | 'unsupported' | 'retired' = 'opening';

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
-import { encodeReusing } from '../../proto/log/encode-entries.ts';
-import { encodeFields, field } from '../../proto/log/nested-bytes.ts';
+import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
+import { encodeFields, protobufField } from '../../proto/log/nested-bytes.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerHealth } from '../core/node-health/outage-watch.ts';
 import type { PeerConnectivity } from '../core/reach/surroundings.ts';
@@ -45,25 +45,27 @@ export function encodeMessage(partition: number, message: PeerMessage): Uint8Arr
   }
 
   const frame = { messages: [toPartitionMessage(partition, message)] };
-  return encodeReusing((writer) => Frame.encode(frame, writer));
+  return encodeWithSharedWriter((writer) => Frame.encode(frame, writer));
 }
 
 /** Encodes a frame with log entries, and copies each entry only once. */
 function encodeAppend(partition: number, { batches, ...positions }: AppendRequest): Uint8Array {
-  const positionBytes = encodeReusing((writer) => AppendMessage.encode(positions, writer));
-  const append = field(fields.append, [positionBytes, ...batches.map(toBatchField)]);
+  const positionBytes = encodeWithSharedWriter((writer) => AppendMessage.encode(positions, writer));
+  const append = protobufField(fields.append, [positionBytes, ...batches.map(toBatchField)]);
 
-  const partitionBytes = encodeReusing((writer) => PartitionMessage.encode({ partition }, writer));
-  return encodeFields([field(fields.messages, [partitionBytes, append])]);
+  const partitionBytes = encodeWithSharedWriter((writer) =>
+    PartitionMessage.encode({ partition }, writer),
+  );
+  return encodeFields([protobufField(fields.messages, [partitionBytes, append])]);
 }
 
 function toBatchField({ entries, ...columns }: RowBatch) {
   // The cast is safe: the encoder only reads the arrays.
-  const columnBytes = encodeReusing((writer) =>
+  const columnBytes = encodeWithSharedWriter((writer) =>
     RowBatchMessage.encode(columns as IRowBatch, writer),
   );
-  const entryFields = entries.map((entry) => field(fields.entries, [entry]));
-  return field(fields.batches, [columnBytes, ...entryFields]);
+  const entryFields = entries.map((entry) => protobufField(fields.entries, [entry]));
+  return protobufField(fields.batches, [columnBytes, ...entryFields]);
 }
 
 export function encodeHeartbeat(vitals: Vitals): Uint8Array {
@@ -74,8 +76,10 @@ export function encodeHeartbeat(vitals: Vitals): Uint8Array {
 /** Splits a long frame into frames that carry at most `bytesMax` of it each. */
 export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uint8Array> {
   for (const { bytes, isLast } of partsOf(frame, bytesMax)) {
-    const flagBytes = encodeReusing((writer) => Part.encode({ isLast }, writer));
-    yield encodeFields([field(fields.part, [field(fields.partBytes, [bytes]), flagBytes])]);
+    const flagBytes = encodeWithSharedWriter((writer) => Part.encode({ isLast }, writer));
+    yield encodeFields([
+      protobufField(fields.part, [protobufField(fields.partBytes, [bytes]), flagBytes]),
+    ]);
   }
 }
 

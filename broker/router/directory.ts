@@ -11,7 +11,7 @@ import type {
   TopicRecord,
 } from '../core/catalog/catalog-record.ts';
 import { requireMayUseName } from '../core/catalog/creation.ts';
-import { type Action, type Actor, may } from '../core/catalog/may.ts';
+import { type AccessAction, type Actor, may } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import {
   authorized,
@@ -147,7 +147,12 @@ export class CatalogService {
    * Looks up a queue, topic or subscription locally. Throws if it is unknown or the actor may not
    * do `action`.
    */
-  find<K extends ResourceKind>(actor: Actor, action: Action, kind: K, name: string): RecordOf<K> {
+  find<K extends ResourceKind>(
+    actor: Actor,
+    action: AccessAction,
+    kind: K,
+    name: string,
+  ): RecordOf<K> {
     this.mustServe();
     const record = this.records(kind).get(name);
     if (record === undefined) {
@@ -198,7 +203,7 @@ export class CatalogService {
    */
   async use<K extends ResourceKind, T>(
     actor: Actor,
-    action: Action,
+    action: AccessAction,
     kind: K,
     name: string,
     work: (target: RoutingTarget<RecordOf<K>>) => Promise<T>,
@@ -232,7 +237,7 @@ export class CatalogService {
 
   #target<K extends ResourceKind>(
     actor: Actor,
-    action: Action,
+    action: AccessAction,
     kind: K,
     name: string,
   ): RoutingTarget<RecordOf<K>> {
@@ -375,7 +380,7 @@ export class CatalogService {
    */
   async alter<K extends ResourceKind>(
     actor: Actor,
-    action: Action,
+    action: AccessAction,
     kind: K,
     name: string,
     entryFor: (before: RecordOf<K>) => IEntry,

@@ -1,6 +1,6 @@
 // Changes the options of queues, subscriptions and topics, and finds out which messages a change
 // deletes.
-import { countWords } from '../../proto/diagnosis/words.ts';
+import { formatCount } from '../../proto/diagnosis/words.ts';
 import { TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
 import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';
@@ -155,9 +155,9 @@ function rangeText({ atLeast, atMost }: CountRange, noun: string): string | unde
   if (atMost === 0) {
     return undefined;
   }
-  const most = `${countWords(atMost)} ${noun}${atMost === 1 ? '' : 's'}`;
+  const most = `${formatCount(atMost)} ${noun}${atMost === 1 ? '' : 's'}`;
   if (atLeast === atMost) {
     return most;
   }
-  return atLeast === 0 ? `up to ${most}` : `${countWords(atLeast)} to ${most}`;
+  return atLeast === 0 ? `up to ${most}` : `${formatCount(atLeast)} to ${most}`;
 }

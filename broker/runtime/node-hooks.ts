@@ -1,5 +1,5 @@
 import type { Symptoms } from '../../proto/diagnosis/health.ts';
-import type { Expiry } from '../../proto/diagnosis/node-problems.ts';
+import type { CredentialExpiry } from '../../proto/diagnosis/node-problems.ts';
 import type { ClientsQuery, NewMqttConnection, PeerCall } from '../cluster/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 
@@ -30,7 +30,7 @@ export interface NodeHooks {
    */
   partitionLoaded?(partition: number): void;
   /** Returns the certificates and tokens in use that end soon. */
-  expiries?(): readonly Expiry[];
+  expiries?(): readonly CredentialExpiry[];
   /** Returns the problems of a group's webhook, if this node pushes it. */
   webhookSymptoms?(group: number): Symptoms | undefined;
 }

@@ -1,7 +1,7 @@
 // The node's log. Each line has a size limit, so that no caller can fill the disk or stop the node
 // with one value.
 import pino, { type DestinationStream, type Logger } from 'pino';
-import { escapeBare } from '../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 import { stderrOutput } from './log-output.ts';
 
 /** The size limit of a line. Docker splits longer lines. */
@@ -98,7 +98,8 @@ class LineContent {
   }
 }
 
-const jsonBytes = (text: string): number => Buffer.byteLength(escapeBare(JSON.stringify(text)));
+const jsonBytes = (text: string): number =>
+  Buffer.byteLength(escapeForTerminal(JSON.stringify(text)));
 
 /**
  * Limits the arguments of a log call: optional fields or an error, then the message and its format
@@ -123,7 +124,7 @@ function limitArguments([first, ...others]: readonly unknown[]): unknown[] {
  * long, as it can be with the fields of a plugin's child logger.
  */
 function limitLine(written: string, node: string): string {
-  const line = `${escapeBare(written.trimEnd())}\n`;
+  const line = `${escapeForTerminal(written.trimEnd())}\n`;
   if (line.length <= lineBytesMax && Buffer.byteLength(line) <= lineBytesMax) {
     return line;
   }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { adminPasswordVariable } from '../../proto/node-settings.ts';
 import { isPemText } from '../../proto/text/pem-text.ts';
-import { exactTextOf, notText, textOf } from '../../proto/text/text-file.ts';
+import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import type { PeerTls } from '../replication/peer-credentials.ts';
@@ -32,7 +32,7 @@ export function readSettingFiles(settings: FileSettings) {
 /** Reads the first admin's password. A file overrides the variable. @throws SettingError */
 function readAdminPassword({ adminPasswordFile: file, adminPassword }: FileSettings) {
   const option = 'admin-password-file';
-  const given = file === undefined ? adminPassword : readSettingFile(option, file, exactTextOf);
+  const given = file === undefined ? adminPassword : readSettingFile(option, file, exactFileTextOf);
   const password = given?.trim();
 
   if (password !== undefined && !fitsPasswordLimits(password)) {
@@ -70,7 +70,7 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /** Reads the file that an option names. @throws SettingError */
-function readSettingFile(option: string, file: string, decode = textOf): string {
+function readSettingFile(option: string, file: string, decode = fileTextOf): string {
   let text: string;
   try {
     text = decode(readFileSync(file));
@@ -79,7 +79,7 @@ function readSettingFile(option: string, file: string, decode = textOf): string 
     throw new SettingError(`--${option} ${file}`, `${reasons[code] ?? message}.`);
   }
   if (text.includes('\0')) {
-    throw new SettingError(`--${option} ${file}`, notText);
+    throw new SettingError(`--${option} ${file}`, notTextMessage);
   }
   return text;
 }

@@ -1,4 +1,4 @@
-import { escapeBare } from '../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 import type { Webhook } from '../core/groups/group-options.ts';
 
 /**
@@ -21,7 +21,7 @@ export function errorBodyText(
     (text, part) => (part.length < 4 ? text : text.replaceAll(part, '***')),
     body,
   );
-  const line = escapeBare(hidden.replace(/\s+/g, ' ').trim());
+  const line = escapeForTerminal(hidden.replace(/\s+/g, ' ').trim());
   return line.length > lengthMax ? `${line.slice(0, lengthMax).toWellFormed()}…` : line;
 }
 

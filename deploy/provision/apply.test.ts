@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { apply } from './apply.ts';
+import { applyChanges } from './apply.ts';
 import type { Server } from './inspect.ts';
 import { settingIn } from './settings.ts';
 import { errorOf, withLaptop, withServerDown } from './test/fake-servers.ts';
@@ -18,7 +18,7 @@ test('a run changes nothing on servers that match the laptop, even with new comm
     const cluster = laptop.cluster(() => ({ areSettingsRecorded: false }));
     addSetting('# A comment');
 
-    await apply(cluster);
+    await applyChanges(cluster);
 
     assert.equal(laptop.changes, []);
     assert.match(laptop.printed.join('\n'), 'n3: ready at https://203.0.113.3:7470');
@@ -30,7 +30,7 @@ test('a new setting restarts one node at a time, each after the replicas are in 
     const cluster = laptop.cluster();
     addSetting('CHASQUI_NODE_LOG_LEVEL=warn');
 
-    await apply(cluster);
+    await applyChanges(cluster);
 
     const steps = laptop.steps.filter((step) => /restart|await_replicas/.test(step)).slice(0, 6);
     const expected = ['n1', 'n2', 'n3'].flatMap((name) => [
@@ -49,7 +49,7 @@ test('a server gets its settings in the syntax of systemd, with all variables', 
     addSetting('  CHASQUI_NODE_LOG_LEVEL = "warn" # Quiet');
     addSetting("NODE_OPTIONS='--a --b'");
 
-    await apply(cluster);
+    await applyChanges(cluster);
 
     const lines = ['CHASQUI_NODE_RATE_LIMIT=100', 'CHASQUI_NODE_LOG_LEVEL=warn'];
     assert.match(laptop.written.get('n1')!, `\n${lines.join('\n')}\nNODE_OPTIONS="--a --b"\n`);
@@ -64,7 +64,7 @@ test('a line that systemd has skipped on a server is rewritten', () =>
       settings: settings!.replace('CHASQUI_NODE_RATE_LIMIT=100', line),
     });
 
-    await apply(laptop.cluster(only('n2', asTyped)));
+    await applyChanges(laptop.cluster(only('n2', asTyped)));
 
     assert.equal(laptop.changes, ['n2 put_settings', 'n2 restart chasqui']);
   }));
@@ -74,11 +74,14 @@ test('the settings beside the list replace those in deploy/', () =>
     const cluster = { ...laptop.cluster(), directory: 'staging' };
     mkdirSync('staging');
     writeFileSync('staging/chasqui.env', 'CHASQUI_NODE_RATE_LIMIT=5\n');
-    assert.match(await errorOf(apply(cluster)), /in staging.chasqui.env .* a copy of deploy/);
+    assert.match(
+      await errorOf(applyChanges(cluster)),
+      /in staging.chasqui.env .* a copy of deploy/,
+    );
 
     appendFileSync('staging/chasqui.env', readFileSync('deploy/chasqui.env'));
     addSetting('CHASQUI_NODE_LOG_LEVEL=warn');
-    await apply(cluster);
+    await applyChanges(cluster);
 
     assert.match(laptop.written.get('n1')!, 'RATE_LIMIT=5');
     assert.not.match(laptop.written.get('n1')!, 'LOG_LEVEL');
@@ -90,13 +93,13 @@ test('settings that the release refuses replace nothing', () =>
     addSetting('CHASQUI_NODE_LOG_LEVEL=loud');
     laptop.failing = /check_settings/;
 
-    assert.match(await errorOf(apply(cluster)), 'stopped at n1');
+    assert.match(await errorOf(applyChanges(cluster)), 'stopped at n1');
     assert.equal(laptop.changes, []);
   }));
 
 test('edits by hand are saved before they are replaced, and named without their values', () =>
   withLaptop(async (laptop) => {
-    await apply(laptop.cluster(only('n2', addLine('CHASQUI_NODE_ADMIN_PASSWORD=hidden'))));
+    await applyChanges(laptop.cluster(only('n2', addLine('CHASQUI_NODE_ADMIN_PASSWORD=hidden'))));
 
     assert.equal(laptop.changes, ['n2 save_settings', 'n2 put_settings', 'n2 restart chasqui']);
     assert.match(laptop.printed.join('\n'), 'CHASQUI_NODE_ADMIN_PASSWORD is removed');
@@ -106,13 +109,13 @@ test('edits by hand are saved before they are replaced, and named without their 
 test('a held feature level stays, also against a higher one, and a new server holds it too', () =>
   withLaptop(async (laptop) => {
     const hold = only('n2', addLine('CHASQUI_NODE_MAX_FEATURE_LEVEL = "10"'));
-    await apply(laptop.cluster(hold));
+    await applyChanges(laptop.cluster(hold));
     assert.equal(laptop.changes, []);
 
     const fresh = only('n3', () => ({ settings: undefined, data: 'none', isReady: false }));
     const cluster = laptop.cluster((server) => ({ ...hold(server), ...fresh(server) }));
     addSetting('CHASQUI_NODE_MAX_FEATURE_LEVEL=11');
-    await apply(cluster);
+    await applyChanges(cluster);
 
     const levels = ['n1', 'n2', 'n3'].map((name) =>
       settingIn(laptop.written.get(name) ?? cluster.servers[1]!.settings, 'MAX_FEATURE_LEVEL'),
@@ -127,7 +130,7 @@ test('a node keeps a database of its own MariaDB that has another name', () =>
       settings: settings!.replace('localhost/chasqui_node', 'localhost/restored'),
     });
 
-    await apply(laptop.cluster(only('n1', restored)));
+    await applyChanges(laptop.cluster(only('n1', restored)));
 
     assert.equal(laptop.changes, []);
     assert.ok(laptop.steps.includes('n1 configure_mariadb restored'));
@@ -135,7 +138,7 @@ test('a node keeps a database of its own MariaDB that has another name', () =>
 
 test('nodes with expired certificates restart together, before anything logs in', () =>
   withLaptop(async (laptop) => {
-    await apply(laptop.cluster());
+    await applyChanges(laptop.cluster());
 
     const steps = laptop.steps.filter((step) => /restart|await_replicas/.test(step));
     assert.equal(steps.slice(0, 4), [
@@ -151,7 +154,7 @@ test('with a server down, no serving node changes, and the run fails with the re
     const cluster = withServerDown(laptop.cluster(), 'n2');
     addSetting('CHASQUI_NODE_LOG_LEVEL=warn');
 
-    const error = await errorOf(apply(cluster));
+    const error = await errorOf(applyChanges(cluster));
 
     assert.match(error, /^Failure: cannot use admin@203.0.113.2 \(n2\): No route to host/);
     assert.match(error, 'n3: update /etc/chasqui/chasqui.env, and restart chasqui');
@@ -164,7 +167,7 @@ test('with a server down, expired nodes are repaired, and keep their list of Zoo
     const cluster = withServerDown(laptop.cluster(), 'n2');
     addSetting('CHASQUI_NODE_LOG_LEVEL=warn');
 
-    assert.match(await errorOf(apply(cluster)), 'n2: everything');
+    assert.match(await errorOf(applyChanges(cluster)), 'n2: everything');
 
     const restarts = laptop.changes.filter((step) => step.includes('restart'));
     assert.equal(restarts, ['n1 restart chasqui', 'n3 restart chasqui']);
@@ -193,7 +196,7 @@ test('servers that cannot form one safe cluster are refused before any of them c
     ];
 
     for (const [edit, reason] of cases) {
-      const error = await errorOf(apply(laptop.cluster(only('n2', edit))));
+      const error = await errorOf(applyChanges(laptop.cluster(only('n2', edit))));
       assert.match(error, /^Refusal/);
       assert.match(error, reason);
     }
@@ -205,10 +208,10 @@ test('another secret is refused, and a missing one is not replaced', () =>
     const cluster = laptop.cluster();
 
     writeFileSync('cluster.secret', 'other\n');
-    assert.match(await errorOf(apply(cluster)), 'cluster.secret differs from yours');
+    assert.match(await errorOf(applyChanges(cluster)), 'cluster.secret differs from yours');
 
     writeFileSync('cluster.secret', '');
-    assert.match(await errorOf(apply(cluster)), 'cluster.secret is missing');
+    assert.match(await errorOf(applyChanges(cluster)), 'cluster.secret is missing');
     assert.is(readFileSync('cluster.secret', 'utf8'), '');
   }));
 

@@ -9,14 +9,14 @@ import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
 import { lastBackupText } from './backups/last-backup.ts';
 import { checkServersAndData } from './check-servers.ts';
 import {
-  type Cluster,
   requireAllServers,
   requireNoRestore,
+  type ServerCluster,
   unreachableText,
   zooKeepersOf,
 } from './cluster.ts';
 import { prepareCredentials } from './credentials.ts';
-import { Failure } from './errors.ts';
+import { ProvisionError } from './errors.ts';
 import type { Server } from './inspect.ts';
 import {
   haveSettingsChanged,
@@ -28,30 +28,35 @@ import {
   awaitListening,
   awaitReady,
   awaitReplicas,
-  isTrue,
   restart,
   restartChangedNodes,
+  runCheckStep,
 } from './nodes.ts';
 import {
   changedFiles,
   firewallFiles,
   heldLevelOf,
   nodeFiles,
-  settingsOf,
+  serverSettingsOf,
   settingsPath,
   zooKeeperFiles,
 } from './server-files.ts';
 import { readTemplate, settingIn } from './settings.ts';
-import { namesOf, say } from './terminal.ts';
-import { type Credentials, hasExpired, needsNoNewTrust, servesClients } from './trust.ts';
+import { namesOf, printForServer } from './terminal.ts';
+import {
+  type ClusterCredentials,
+  hasExpiredCertificate,
+  needsNoNewTrust,
+  servesClients,
+} from './trust.ts';
 
-export interface Plan {
-  readonly cluster: Cluster;
-  readonly credentials: Credentials;
+export interface ProvisionPlan {
+  readonly cluster: ServerCluster;
+  readonly credentials: ClusterCredentials;
   readonly servers: readonly ServerPlan[];
 }
 
-export async function apply(cluster: Cluster): Promise<void> {
+export async function applyChanges(cluster: ServerCluster): Promise<void> {
   requireNoRestore(cluster);
   if (cluster.servers.every(({ data }) => data === 'none')) {
     requireAllServers(cluster);
@@ -71,13 +76,13 @@ export async function apply(cluster: Cluster): Promise<void> {
   await Promise.all(cluster.servers.map((server) => awaitReplicas(server, [server])));
   mentionBackup(cluster);
   for (const { server, settings } of plan.servers) {
-    say(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
+    printForServer(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
   }
   mentionUpgrade(cluster);
 }
 
-/** Compares the laptop's files with the servers, and changes no server. @throws Refusal */
-export function planChanges(cluster: Cluster): Plan {
+/** Compares the laptop's files with the servers, and changes no server. @throws PreflightError */
+export function planChanges(cluster: ServerCluster): ProvisionPlan {
   const template = readTemplate(cluster.directory);
 
   for (const server of cluster.servers.filter(({ release }) => release === undefined)) {
@@ -89,7 +94,7 @@ export function planChanges(cluster: Cluster): Plan {
 
   const credentials = prepareCredentials(cluster.servers);
   const servers = cluster.servers.map((server) => {
-    const settings = settingsOf(cluster, server, template);
+    const settings = serverSettingsOf(cluster, server, template);
     return {
       server,
       settings,
@@ -102,24 +107,24 @@ export function planChanges(cluster: Cluster): Plan {
 }
 
 /** Installs programs and files on all servers. It starts no node. */
-export async function installServers({ cluster, servers }: Plan): Promise<void> {
+export async function installServers({ cluster, servers }: ProvisionPlan): Promise<void> {
   for (const plan of servers) {
     await installServer(cluster, plan);
   }
 }
 
-export async function startZooKeeper(cluster: Cluster): Promise<void> {
+export async function startZooKeeper(cluster: ServerCluster): Promise<void> {
   const servers = zooKeepersOf(cluster);
 
   for (const server of servers) {
-    if (!(await isTrue(server, 'zookeeper_serves', server.host))) {
+    if (!(await runCheckStep(server, 'zookeeper_serves', server.host))) {
       await restart(server, 'zookeeper');
     }
   }
 
   const advice = 'The servers must reach each other on the ports 2181, 2888 and 3888.';
   for (const server of servers) {
-    if (await isTrue(server, 'has_changed', 'zookeeper')) {
+    if (await runCheckStep(server, 'has_changed', 'zookeeper')) {
       await restart(server, 'zookeeper');
     }
     await server.remote.step('await', 'zookeeper', `zookeeper_serves ${server.host}`, advice);
@@ -149,7 +154,7 @@ async function startNodes(servers: readonly Server[]): Promise<void> {
 async function idleNodesAmong(servers: readonly Server[]): Promise<Server[]> {
   const idle: Server[] = [];
   for (const server of servers.filter((server) => !servesClients(server))) {
-    if (hasExpired(server) || !(await isTrue(server, 'node_is_ready'))) {
+    if (hasExpiredCertificate(server) || !(await runCheckStep(server, 'node_is_ready'))) {
       idle.push(server);
     }
   }
@@ -160,7 +165,7 @@ async function idleNodesAmong(servers: readonly Server[]): Promise<Server[]> {
  * The plain run while a server is unreachable. The cluster may not survive a second missing node,
  * so this only repairs nodes that serve no clients. Then it fails with the remaining work.
  */
-async function applyPartly({ cluster, credentials, servers }: Plan): Promise<never> {
+async function applyPartly({ cluster, credentials, servers }: ProvisionPlan): Promise<never> {
   const idle = await idleNodesAmong(cluster.servers);
   const remaining: string[] = [];
 
@@ -187,7 +192,7 @@ async function applyPartly({ cluster, credentials, servers }: Plan): Promise<nev
     "  all servers: any change of the firewall and of ZooKeeper's list",
     `Start ${down}, or put a fresh server into its line of the list. Then run this command again.`,
   ];
-  throw new Failure(lines.join('\n'));
+  throw new ProvisionError(lines.join('\n'));
 }
 
 /** Describes the changes that a server's node still needs. */
@@ -207,13 +212,13 @@ function workOf({ server, settings, nodeFiles }: ServerPlan): string[] {
   return server.changedServices.map((service) => `${server.name}: restart ${service}`);
 }
 
-function mentionBackup(cluster: Cluster): void {
+function mentionBackup(cluster: ServerCluster): void {
   if (cluster.servers.some(({ data }) => data !== 'none')) {
     console.log(safeLines(lastBackupText(cluster)));
   }
 }
 
-function mentionUpgrade(cluster: Cluster): void {
+function mentionUpgrade(cluster: ServerCluster): void {
   const heldLevel = heldLevelOf(cluster);
   const others = cluster.servers.filter(
     ({ release }) => release && release.version !== ownVersion(),

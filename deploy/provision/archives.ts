@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Cluster } from './cluster.ts';
-import { Refusal } from './errors.ts';
+import type { ServerCluster } from './cluster.ts';
+import { PreflightError } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { deployPath, operatorPath, readBytes, readText, sha256 } from './laptop-files.ts';
 
@@ -22,12 +22,12 @@ const pathOf = (name: string): string =>
 
 const buildCommand = ({ processor }: Server) => `npm run release -- linux-${processor}.tar`;
 
-/** Chasqui's archive for a server's processor. @throws Refusal */
+/** Chasqui's archive for a server's processor. @throws PreflightError */
 export function chasquiArchive(server: Server): Archive {
   const name = `chasqui-linux-${server.processor}.tar.gz`;
   const path = pathOf(name);
   if (!existsSync(path)) {
-    throw new Refusal(
+    throw new PreflightError(
       `${server.name} needs ${name}. Copy it to this directory, or build it: ${buildCommand(server)}`,
     );
   }
@@ -47,11 +47,16 @@ export function ownArchive(server: Server): Archive {
     return archive;
   }
   const problem = tar.status === 0 ? `has release ${version}, not ${ownVersion()}` : 'is damaged';
-  throw new Refusal(`${archive.path} ${problem}. Delete it, and build it: ${buildCommand(server)}`);
+  throw new PreflightError(
+    `${archive.path} ${problem}. Delete it, and build it: ${buildCommand(server)}`,
+  );
 }
 
-/** The ZooKeeper that zookeeper.sha512 names. It is downloaded if it is missing. @throws Refusal */
-export function zooKeeperArchive({ directory }: Cluster): Archive {
+/**
+ * The ZooKeeper that zookeeper.sha512 names. It is downloaded if it is missing. @throws
+ * PreflightError
+ */
+export function zooKeeperArchive({ directory }: ServerCluster): Archive {
   const line = readText(operatorPath(directory, 'provision/zookeeper.sha512'));
   const [checksum = '', name = ''] = line.trim().split(/\s+/);
 
@@ -61,7 +66,9 @@ export function zooKeeperArchive({ directory }: Cluster): Archive {
   }
 
   if (createHash('sha512').update(readBytes(path)).digest('hex') !== checksum) {
-    throw new Refusal(`${path} has the wrong checksum. Delete it, and run this command again.`);
+    throw new PreflightError(
+      `${path} has the wrong checksum. Delete it, and run this command again.`,
+    );
   }
   return { path, checksum };
 }
@@ -87,5 +94,5 @@ function downloadZooKeeper(name: string, path: string): void {
   }
 
   rmSync(draft, { force: true });
-  throw new Refusal(`could not download ${urls.at(-1)}. Copy that file to this directory.`);
+  throw new PreflightError(`could not download ${urls.at(-1)}. Copy that file to this directory.`);
 }

@@ -1,21 +1,24 @@
 // Refuses a list that would damage what runs on the servers.
-import { type Cluster, isSingle, zooKeeperIdOf } from './cluster.ts';
-import { Refusal } from './errors.ts';
+import { isSingle, type ServerCluster, zooKeeperIdOf } from './cluster.ts';
+import { PreflightError } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { firewallPath, installedStoreUrlOf, settingsPath, storeUrlOf } from './server-files.ts';
-import { refuseShared, withoutLogin } from './server-list.ts';
+import { refuseDuplicates, withoutLogin } from './server-list.ts';
 import { settingIn } from './settings.ts';
 
 const privateNetworks = /^(?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./;
 
-/** Checks that the servers can run the listed broker, whatever data they have. @throws Refusal */
-export function checkServers(cluster: Cluster): void {
+/**
+ * Checks that the servers can run the listed broker, whatever data they have. @throws
+ * PreflightError
+ */
+export function checkServers(cluster: ServerCluster): void {
   const { servers } = cluster;
   for (const server of servers) {
     const reason = addressProblem(cluster, server) ?? programProblem(cluster, server);
     refuse(server, reason);
   }
-  refuseShared(
+  refuseDuplicates(
     servers,
     ({ host }) => host,
     (at) => `two servers have the private address ${at}.`,
@@ -23,12 +26,12 @@ export function checkServers(cluster: Cluster): void {
 
   const member = servers.find(({ data }) => data === 'member');
   if (member !== undefined && isSingle(cluster)) {
-    throw new Refusal(`${member.name} belongs to a cluster. List all its servers.`);
+    throw new PreflightError(`${member.name} belongs to a cluster. List all its servers.`);
   }
 }
 
-/** Like `checkServers`, and also checks that each node keeps its data. @throws Refusal */
-export function checkServersAndData(cluster: Cluster): void {
+/** Like `checkServers`, and also checks that each node keeps its data. @throws PreflightError */
+export function checkServersAndData(cluster: ServerCluster): void {
   checkServers(cluster);
   checkOneBroker(cluster);
   for (const server of cluster.servers) {
@@ -38,11 +41,14 @@ export function checkServersAndData(cluster: Cluster): void {
 
 function refuse({ location, name }: Server, reason: string | undefined): void {
   if (reason !== undefined) {
-    throw new Refusal(`${location}: ${name}: ${reason}`);
+    throw new PreflightError(`${location}: ${name}: ${reason}`);
   }
 }
 
-function addressProblem(cluster: Cluster, { host, privateAddress }: Server): string | undefined {
+function addressProblem(
+  cluster: ServerCluster,
+  { host, privateAddress }: Server,
+): string | undefined {
   if (host === '') {
     return `it has no ${privateAddress ?? 'default route'} on its interfaces. Give its address with private=ADDRESS.`;
   }
@@ -52,7 +58,7 @@ function addressProblem(cluster: Cluster, { host, privateAddress }: Server): str
   return `${host} is a public address, and ZooKeeper does not encrypt. Add private=ADDRESS, in a network that you trust.`;
 }
 
-function programProblem(cluster: Cluster, server: Server): string | undefined {
+function programProblem(cluster: ServerCluster, server: Server): string | undefined {
   if (server.packages.includes('chasqui')) {
     return 'the Debian package chasqui uses the same service and directories. Take a server without it.';
   }
@@ -76,13 +82,13 @@ function programProblem(cluster: Cluster, server: Server): string | undefined {
   return undefined;
 }
 
-function checkOneBroker(cluster: Cluster): void {
+function checkOneBroker(cluster: ServerCluster): void {
   const singles = cluster.servers.filter(({ data }) => data === 'single');
   const member = cluster.servers.find(({ data }) => data === 'member');
 
   const [first, second] = member === undefined ? singles : [...singles, member];
   if (first !== undefined && second !== undefined) {
-    throw new Refusal(
+    throw new PreflightError(
       `${first.name} and ${second.name} are separate brokers, and their data cannot be merged. List only one of them.`,
     );
   }

@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
-import { Refusal } from './errors.ts';
-import { inspect, type Server, sshTest, type UnreachableServer } from './inspect.ts';
+import { PreflightError } from './errors.ts';
+import { inspect, type Server, sshCheckCommand, type UnreachableServer } from './inspect.ts';
 import { recordStopped } from './interruption.ts';
 import { readServerList } from './server-list.ts';
 import { namesOf } from './terminal.ts';
 
 /** The servers of a list. One server is a single node, without ZooKeeper. */
-export interface Cluster {
+export interface ServerCluster {
   /** The directory of the list, which also has the operator's settings. */
   readonly directory: string;
   /** The names of all listed servers, in the list's order. */
@@ -18,8 +18,11 @@ export interface Cluster {
 
 const zooKeeperServers = 3;
 
-/** Reads the list, and inspects each server. It changes nothing. @throws Refusal */
-export async function openCluster(listFile: string, inspectServer = inspect): Promise<Cluster> {
+/** Reads the list, and inspects each server. It changes nothing. @throws PreflightError */
+export async function openCluster(
+  listFile: string,
+  inspectServer = inspect,
+): Promise<ServerCluster> {
   const list = readServerList(listFile);
 
   const servers: Server[] = [];
@@ -48,46 +51,46 @@ export async function openCluster(listFile: string, inspectServer = inspect): Pr
 export const unreachableText = (server: UnreachableServer): string =>
   `cannot use ${server.login} (${server.name}): ${server.reason}`;
 
-/** @throws Refusal if a server is unreachable */
-export function requireAllServers({ unreachable }: Cluster): void {
+/** @throws PreflightError if a server is unreachable */
+export function requireAllServers({ unreachable }: ServerCluster): void {
   if (unreachable.length > 0) {
     const lines = unreachable.map(unreachableText);
-    const advice = `Start ${namesOf(unreachable)}, or correct the list. This must work: ${sshTest(unreachable[0]!)}`;
-    throw new Refusal([...lines, advice].join('\n'));
+    const advice = `Start ${namesOf(unreachable)}, or correct the list. This must work: ${sshCheckCommand(unreachable[0]!)}`;
+    throw new PreflightError([...lines, advice].join('\n'));
   }
 }
 
-/** @throws Refusal if a restore was interrupted */
-export function requireNoRestore({ servers }: Cluster): void {
+/** @throws PreflightError if a restore was interrupted */
+export function requireNoRestore({ servers }: ServerCluster): void {
   const server = servers.find(({ isRestoreUnfinished }) => isRestoreUnfinished);
   if (server !== undefined) {
-    throw new Refusal(
+    throw new PreflightError(
       `A restore was interrupted on ${server.name}. Run the command restore again.`,
     );
   }
 }
 
-/** @throws Refusal unless all servers are reachable and set up */
-export function requireInstalled(cluster: Cluster): void {
+/** @throws PreflightError unless all servers are reachable and set up */
+export function requireInstalled(cluster: ServerCluster): void {
   requireAllServers(cluster);
   requireNoRestore(cluster);
 
   const fresh = cluster.servers.filter(({ release, settings }) => !release || !settings);
   if (fresh.length > 0) {
-    throw new Refusal(
+    throw new PreflightError(
       `Chasqui is not set up on ${namesOf(fresh)}. First run this script without a command.`,
     );
   }
 }
 
-export const isSingle = ({ names }: Cluster): boolean => names.length === 1;
+export const isSingle = ({ names }: ServerCluster): boolean => names.length === 1;
 
 /** The id of the ZooKeeper on a server. Undefined if none runs there. */
-export function zooKeeperIdOf(cluster: Cluster, { name }: Server): number | undefined {
+export function zooKeeperIdOf(cluster: ServerCluster, { name }: Server): number | undefined {
   const position = cluster.names.indexOf(name) + 1;
   return isSingle(cluster) || position > zooKeeperServers ? undefined : position;
 }
 
 /** The reachable servers that run ZooKeeper. */
-export const zooKeepersOf = (cluster: Cluster): Server[] =>
+export const zooKeepersOf = (cluster: ServerCluster): Server[] =>
   cluster.servers.filter((server) => zooKeeperIdOf(cluster, server) !== undefined);

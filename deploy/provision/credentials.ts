@@ -2,16 +2,16 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { canSignCertificates, makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { Refusal } from './errors.ts';
+import { PreflightError } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { readBytes, sha256 } from './laptop-files.ts';
 import { secretPath } from './server-files.ts';
 import {
-  type Credentials,
+  type ClusterCredentials,
   checkCa,
   checkCertificates,
   type NodeCertificate,
-  replacingCa,
+  replaceCaAdvice,
 } from './trust.ts';
 
 const secretFile = 'cluster.secret';
@@ -22,9 +22,9 @@ const directoryAdvice =
 
 /**
  * Reads the credentials, and checks them against those of the servers. First it creates the missing
- * ones, and renews certificates that expire soon or lack an address. @throws Refusal
+ * ones, and renews certificates that expire soon or lack an address. @throws PreflightError
  */
-export function prepareCredentials(servers: readonly Server[]): Credentials {
+export function prepareCredentials(servers: readonly Server[]): ClusterCredentials {
   const inUse = servers.filter(({ data, settings }) => data !== 'none' && settings !== undefined);
   const secret = prepareSecret(inUse);
 
@@ -55,7 +55,7 @@ function prepareSecret(inUse: readonly Server[]): Buffer {
 
   if (!statSync(secretFile, { throwIfNoEntry: false })?.size) {
     if (withSecret.length > 0) {
-      throw new Refusal(`${secretFile} is missing. ${directoryAdvice}`);
+      throw new PreflightError(`${secretFile} is missing. ${directoryAdvice}`);
     }
     // An empty file would keep its mode.
     rmSync(secretFile, { force: true });
@@ -65,7 +65,7 @@ function prepareSecret(inUse: readonly Server[]): Buffer {
   const secret = readBytes(secretFile);
   const other = withSecret.find(({ checksums }) => checksums.get(secretPath) !== sha256(secret));
   if (other !== undefined) {
-    throw new Refusal(`${other.name}: ${secretPath} differs from yours. ${directoryAdvice}`);
+    throw new PreflightError(`${other.name}: ${secretPath} differs from yours. ${directoryAdvice}`);
   }
   return secret;
 }
@@ -81,7 +81,7 @@ function signCertificates(servers: readonly Server[]): void {
     // Signing would replace the CA, which the servers and all clients rely on.
     if (!canSignCertificates('certs', now)) {
       console.error(
-        `No certificate is renewed: ${caKeyFile} belongs to no CA in ${caFile}, or that CA expires within a month. ${replacingCa}`,
+        `No certificate is renewed: ${caKeyFile} belongs to no CA in ${caFile}, or that CA expires within a month. ${replaceCaAdvice}`,
       );
       return;
     }

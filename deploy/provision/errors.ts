@@ -1,9 +1,9 @@
 /** An error that ends the command before it has changed a server. */
-export class Refusal extends Error {
+export class PreflightError extends Error {
   readonly exitCode = 2;
 }
 
-/** An error on the way. Running the command again continues its work. */
-export class Failure extends Error {
+/** An error after the work has begun. Running the command again continues its work. */
+export class ProvisionError extends Error {
   readonly exitCode = 1;
 }

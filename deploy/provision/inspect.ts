@@ -1,5 +1,5 @@
-import { Refusal } from './errors.ts';
-import { Remote, RemoteFailure } from './remote.ts';
+import { PreflightError } from './errors.ts';
+import { RemoteCommandError, RemoteShell } from './remote.ts';
 import type { ListedServer } from './server-list.ts';
 import { settingIn } from './settings.ts';
 
@@ -11,14 +11,14 @@ export interface Release {
 }
 
 /** A node's certificate, and the CA file with which it verifies other nodes. */
-interface TlsFiles {
+interface NodeTlsFiles {
   readonly certificate: Buffer | undefined;
   readonly ca: Buffer | undefined;
 }
 
 /** A listed server, with the facts that it had when the command began. */
 export interface Server extends ListedServer {
-  readonly remote: Remote;
+  readonly remote: RemoteShell;
   readonly processor: string;
   /** The private address. */
   readonly host: string;
@@ -56,9 +56,9 @@ export interface Server extends ListedServer {
 
   /** The SHA-256 checksums of the files that the script installs, by path. */
   readonly checksums: ReadonlyMap<string, string>;
-  readonly installed: TlsFiles;
+  readonly installed: NodeTlsFiles;
   /** The copies that the running node has. They are undefined while it does not run. */
-  readonly loaded: TlsFiles;
+  readonly loaded: NodeTlsFiles;
   readonly isRunning: boolean;
   readonly isReady: boolean;
   /** The services whose files have changed since they started. */
@@ -78,26 +78,26 @@ export interface UnreachableServer extends ListedServer {
 /** Stands for the password of a server's own MariaDB. Only the server knows the password. */
 export const passwordPlaceholder = '{mariadb.password}';
 
-export const sshTest = ({ login }: ListedServer): string => `ssh ${login} sudo -n true`;
+export const sshCheckCommand = ({ login }: ListedServer): string => `ssh ${login} sudo -n true`;
 
-/** Reads the facts of a server, and changes nothing there. @throws Refusal */
+/** Reads the facts of a server, and changes nothing there. @throws PreflightError */
 export async function inspect(
   listed: ListedServer,
   signal?: AbortSignal,
 ): Promise<Server | UnreachableServer> {
-  const remote = new Remote(listed, signal);
+  const remote = new RemoteShell(listed, signal);
   try {
     const report = await remote.step('inspect', listed.privateAddress ?? '');
     return { ...listed, remote, ...readFacts(report) };
   } catch (error) {
-    if (!(error instanceof RemoteFailure)) {
+    if (!(error instanceof RemoteCommandError)) {
       throw error;
     }
     if (error.isUnreachable) {
       return { ...listed, reason: error.reason };
     }
-    throw new Refusal(
-      `${error.reason}\ncannot use ${listed.login}. It must be Debian or Ubuntu, and this must work: ${sshTest(listed)}`,
+    throw new PreflightError(
+      `${error.reason}\ncannot use ${listed.login}. It must be Debian or Ubuntu, and this must work: ${sshCheckCommand(listed)}`,
     );
   }
 }

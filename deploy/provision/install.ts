@@ -1,12 +1,12 @@
 // Installs programs and files on a server. Nothing here starts or restarts a node.
 import { chasquiArchive, zooKeeperArchive } from './archives.ts';
-import { type Cluster, isSingle, zooKeeperIdOf } from './cluster.ts';
+import { isSingle, type ServerCluster, zooKeeperIdOf } from './cluster.ts';
 import type { Server } from './inspect.ts';
-import { installedDirectory, unpack } from './releases.ts';
-import { base64, quote } from './remote.ts';
+import { installedDirectory, unpackRelease } from './releases.ts';
+import { base64, shellQuote } from './remote.ts';
 import { mariadbDatabaseOf, type ServerFile, settingsPath } from './server-files.ts';
 import { differencesBetween, nodeSettingsOnly } from './settings.ts';
-import { say } from './terminal.ts';
+import { printForServer } from './terminal.ts';
 
 /** The changes that one server needs. */
 export interface ServerPlan {
@@ -18,7 +18,7 @@ export interface ServerPlan {
   readonly zooKeeperFiles: readonly ServerFile[];
 }
 
-export async function installServer(cluster: Cluster, plan: ServerPlan): Promise<void> {
+export async function installServer(cluster: ServerCluster, plan: ServerPlan): Promise<void> {
   const { server } = plan;
   const { remote } = server;
   const zooKeeperId = zooKeeperIdOf(cluster, server);
@@ -28,8 +28,8 @@ export async function installServer(cluster: Cluster, plan: ServerPlan): Promise
   await remote.step('enable_firewall');
 
   if (server.release === undefined) {
-    say(server, `installing ${installedDirectory}`);
-    await unpack(server, chasquiArchive(server), installedDirectory);
+    printForServer(server, `installing ${installedDirectory}`);
+    await unpackRelease(server, chasquiArchive(server), installedDirectory);
   }
   await remote.step('install_libraries', installedDirectory);
 
@@ -58,19 +58,19 @@ async function installPackages(server: Server, runsZooKeeper: boolean): Promise<
 
   const missing = wanted.filter((name) => !server.packages.includes(name));
   if (missing.length > 0) {
-    say(server, `installing ${missing.join(' ')}`);
+    printForServer(server, `installing ${missing.join(' ')}`);
     await server.remote.step('install_packages', ...missing);
   }
 }
 
 async function installZooKeeper(
-  cluster: Cluster,
+  cluster: ServerCluster,
   { server, zooKeeperFiles }: ServerPlan,
   id: number,
 ): Promise<void> {
   if (!server.hasZooKeeper) {
-    say(server, 'installing /opt/zookeeper');
-    await unpack(server, zooKeeperArchive(cluster), '/opt/zookeeper');
+    printForServer(server, 'installing /opt/zookeeper');
+    await unpackRelease(server, zooKeeperArchive(cluster), '/opt/zookeeper');
   }
 
   await putFiles(server, zooKeeperFiles);
@@ -94,11 +94,11 @@ async function putFiles(server: Server, files: readonly ServerFile[]): Promise<v
 
   const replaced = files.filter(({ path }) => server.checksums.has(path));
   if (replaced.length > 0) {
-    say(server, `updating ${replaced.map(({ path }) => path).join(', ')}`);
+    printForServer(server, `updating ${replaced.map(({ path }) => path).join(', ')}`);
   }
 
   const calls = files.map(({ path, mode, content, service = '' }) =>
-    ['put_file', ...[path, mode, base64(content), service].map(quote)].join(' '),
+    ['put_file', ...[path, mode, base64(content), service].map(shellQuote)].join(' '),
   );
   await server.remote.run(calls.join('\n'));
 }
@@ -129,10 +129,13 @@ export async function replaceSettings(
   if (server.settings !== undefined) {
     if (!server.areSettingsRecorded) {
       const copy = await server.remote.step('save_settings');
-      say(server, `saved ${settingsPath} as ${copy.trim()}, because it may have edits by hand`);
+      printForServer(
+        server,
+        `saved ${settingsPath} as ${copy.trim()}, because it may have edits by hand`,
+      );
     }
     const differences = differencesBetween(server.settings, settings);
-    say(server, `updating ${settingsPath}: ${differences.join(', ')}`);
+    printForServer(server, `updating ${settingsPath}: ${differences.join(', ')}`);
   }
 
   await putSettings(server, settings, origin);

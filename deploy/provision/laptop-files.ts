@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { textOf } from '../../proto/text/text-file.ts';
-import { Refusal } from './errors.ts';
+import { fileTextOf } from '../../proto/text/text-file.ts';
+import { PreflightError } from './errors.ts';
 
 /** The path of a file in the directory of provision.sh, which sets the variable. */
 export const deployPath = (name: string): string =>
@@ -18,7 +18,7 @@ export function operatorPath(directory: string, name: string): string {
   return existsSync(copy) ? copy : deployPath(name);
 }
 
-/** Reads a file. @throws Refusal */
+/** Reads a file. @throws PreflightError */
 export function readBytes(path: string, advice = ''): Buffer {
   try {
     return readFileSync(path);
@@ -26,15 +26,15 @@ export function readBytes(path: string, advice = ''): Buffer {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason =
       code === 'ENOENT' ? `there is no file ${path}` : `cannot read ${path}: ${message}`;
-    throw new Refusal(`${reason}. ${advice}`.trim());
+    throw new PreflightError(`${reason}. ${advice}`.trim());
   }
 }
 
-/** Reads a text file, however an editor has saved it. @throws Refusal */
+/** Reads a text file, however an editor has saved it. @throws PreflightError */
 export function readText(path: string, advice?: string): string {
-  const text = textOf(readBytes(path, advice));
+  const text = fileTextOf(readBytes(path, advice));
   if (text.includes('\0')) {
-    throw new Refusal(`save ${path} as UTF-8.`);
+    throw new PreflightError(`save ${path} as UTF-8.`);
   }
   return text;
 }

@@ -2,11 +2,11 @@
 // The shell functions in server/ only report facts, install files and start services.
 import { parseArgs } from 'node:util';
 import { safeLines } from '../../tui/text/safe-text.ts';
-import { apply } from './apply.ts';
+import { applyChanges } from './apply.ts';
 import { backUp } from './backups/back-up.ts';
-import { restore } from './backups/restore.ts';
+import { restoreSet } from './backups/restore.ts';
 import { openCluster } from './cluster.ts';
-import { Failure, Refusal } from './errors.ts';
+import { PreflightError, ProvisionError } from './errors.ts';
 import { reportInterruption } from './interruption.ts';
 import { provisionMachine } from './prepared-machine.ts';
 import { closeConnections } from './ssh-options.ts';
@@ -49,7 +49,7 @@ const commands: Readonly<Record<string, Command>> = {
   restore: {
     takes: '[DIRECTORY] [--yes]',
     summary: 'Restores the newest backup in DIRECTORY, onto the same servers or fresh ones.',
-    run: ({ listFile, directory, isYes }) => restore(listFile, directory, isYes),
+    run: ({ listFile, directory, isYes }) => restoreSet(listFile, directory, isYes),
   },
 };
 
@@ -76,7 +76,7 @@ function readArguments() {
       allowPositionals: true,
     });
   } catch {
-    throw new Refusal(usage);
+    throw new PreflightError(usage);
   }
 }
 
@@ -97,21 +97,21 @@ async function main(): Promise<void> {
 
   if (listFile === undefined) {
     if (first === undefined || second === undefined || positionals.length > 3) {
-      throw new Refusal(usage);
+      throw new PreflightError(usage);
     }
     provisionMachine(first, second, third || undefined);
     return;
   }
 
   if (first === undefined) {
-    await apply(await openCluster(listFile));
+    await applyChanges(await openCluster(listFile));
     return;
   }
 
   const command = Object.hasOwn(commands, first) ? commands[first] : undefined;
   const argumentsMax = command?.takes.includes('DIRECTORY') ? 2 : 1;
   if (command === undefined || positionals.length > argumentsMax) {
-    throw new Refusal(usage);
+    throw new PreflightError(usage);
   }
   await command.run({ listFile, directory: second, isYes });
 }
@@ -121,7 +121,7 @@ process.on('exit', closeConnections);
 try {
   await main();
 } catch (error) {
-  if (!(error instanceof Refusal || error instanceof Failure)) {
+  if (!(error instanceof PreflightError || error instanceof ProvisionError)) {
     throw error;
   }
   console.error(safeLines(error.message));

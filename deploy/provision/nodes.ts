@@ -1,9 +1,9 @@
 // Stops and restarts services, and waits until the nodes are healthy.
-import { Failure } from './errors.ts';
+import { ProvisionError } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { recordStarted, recordStopped } from './interruption.ts';
-import { RemoteFailure } from './remote.ts';
-import { say } from './terminal.ts';
+import { RemoteCommandError } from './remote.ts';
+import { printForServer } from './terminal.ts';
 
 /** How long the replicas may take to catch up. */
 const replicasMs = 3_600_000;
@@ -13,20 +13,23 @@ const roundSeconds = 20;
 const timedOut = 124;
 
 /** The result of a step that tests something. */
-export async function isTrue(server: Server, ...step: [string, ...string[]]): Promise<boolean> {
+export async function runCheckStep(
+  server: Server,
+  ...step: [string, ...string[]]
+): Promise<boolean> {
   return (await server.remote.step('answer', ...step)).trim() === 'yes';
 }
 
 export async function restart(server: Server, service = 'chasqui'): Promise<void> {
-  const verb = (await isTrue(server, 'is_running', service)) ? 'restarting' : 'starting';
-  say(server, `${verb} ${service}`);
+  const verb = (await runCheckStep(server, 'is_running', service)) ? 'restarting' : 'starting';
+  printForServer(server, `${verb} ${service}`);
   await server.remote.step('restart', service);
   recordStarted(server, service);
 }
 
 /** Starts the node, unless it runs. */
 export async function start(server: Server): Promise<void> {
-  if (!(await isTrue(server, 'is_running', 'chasqui'))) {
+  if (!(await runCheckStep(server, 'is_running', 'chasqui'))) {
     await restart(server);
   }
 }
@@ -68,11 +71,11 @@ export async function awaitReplicas(server: Server, servers: readonly Server[]):
       return;
     }
     if (Date.now() > deadline) {
-      throw new Failure(
+      throw new ProvisionError(
         `${server.name}: the replicas are not in sync. chasqui why names the cause.`,
       );
     }
-    say(server, obstacle);
+    printForServer(server, obstacle);
   }
 }
 
@@ -82,7 +85,7 @@ async function awaitOneRound({ remote }: Server): Promise<string | undefined> {
     await remote.step('await_replicas', String(roundSeconds));
     return undefined;
   } catch (error) {
-    if (error instanceof RemoteFailure && error.status === timedOut) {
+    if (error instanceof RemoteCommandError && error.status === timedOut) {
       return error.reason.split('\n').at(-1)!;
     }
     throw error;
@@ -92,7 +95,7 @@ async function awaitOneRound({ remote }: Server): Promise<string | undefined> {
 /** Restarts the nodes whose files have changed, one at a time, while the others serve. */
 export async function restartChangedNodes(servers: readonly Server[]): Promise<void> {
   for (const server of servers) {
-    if (await isTrue(server, 'has_changed', 'chasqui')) {
+    if (await runCheckStep(server, 'has_changed', 'chasqui')) {
       await awaitReplicas(server, servers);
       await restart(server);
       await awaitReady(server);

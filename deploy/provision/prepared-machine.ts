@@ -1,6 +1,6 @@
 // `provision.sh NAME ADDRESS [ZONE]`, for a machine on which the operator has installed everything.
 import { spawnSync } from 'node:child_process';
-import { Failure } from './errors.ts';
+import { ProvisionError } from './errors.ts';
 import { settingsPath } from './server-files.ts';
 import { checkNode } from './server-list.ts';
 import {
@@ -11,7 +11,7 @@ import {
   withHeldLevel,
 } from './settings.ts';
 import { sshOptionsFor } from './ssh-options.ts';
-import { say } from './terminal.ts';
+import { printForServer } from './terminal.ts';
 
 /** Copies a node's files, and starts its service. A running node reads them when it restarts. */
 export function provisionMachine(name: string, address: string, zone: string | undefined): void {
@@ -36,7 +36,7 @@ export function provisionMachine(name: string, address: string, zone: string | u
   if (installed !== '' && differences.length > 0) {
     const saved = `${settingsPath}.saved-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}`;
     ssh(`cp -p ${settingsPath} ${saved}`);
-    say({ name }, `saved ${settingsPath} as ${saved}: ${differences.join(', ')}`);
+    printForServer({ name }, `saved ${settingsPath} as ${saved}: ${differences.join(', ')}`);
   }
 
   ssh(`cat > ${settingsPath}`, settings);
@@ -50,7 +50,7 @@ function run(program: string, args: readonly string[], input = ''): string {
     encoding: 'utf8',
   });
   if (status !== 0) {
-    throw new Failure(error?.message ?? `this failed: ${program} ${args.join(' ')}`);
+    throw new ProvisionError(error?.message ?? `this failed: ${program} ${args.join(' ')}`);
   }
   return stdout;
 }

@@ -2,9 +2,9 @@
 
 import { bytesText } from '../../tui/text/numbers.ts';
 import { type Archive, ownArchive, ownVersion } from './archives.ts';
-import { Failure } from './errors.ts';
+import { ProvisionError } from './errors.ts';
 import type { Release, Server } from './inspect.ts';
-import { say } from './terminal.ts';
+import { printForServer } from './terminal.ts';
 
 export const installedDirectory = '/opt/chasqui';
 export const stagedDirectory = '/opt/chasqui.staged';
@@ -43,27 +43,33 @@ export function unpackCommand(directory: string): string {
 }
 
 /** Unpacks an archive of the laptop as `directory`. */
-export async function unpack(server: Server, archive: Archive, directory: string): Promise<void> {
+export async function unpackRelease(
+  server: Server,
+  archive: Archive,
+  directory: string,
+): Promise<void> {
   await server.remote.upload(archive.path, unpackCommand(directory));
   await server.remote.step('finish_unpacking', directory, archive.checksum);
 }
 
-/** @throws Failure if a second release would bring the server's disk near the node's limit */
+/**
+ * @throws ProvisionError if a second release would bring the server's disk near the node's limit
+ */
 export function requireReleaseSpace({ name, freeBytes }: Server): void {
   const missing = releaseBytes + spareBytes - freeBytes;
   if (missing > 0) {
-    throw new Failure(
+    throw new ProvisionError(
       `${name}: /opt has no room for a second release. Free ${bytesText(missing)} there.`,
     );
   }
 }
 
 /** Unpacks an archive beside the installed release, which keeps running. */
-export async function stage(server: Server, archive: Archive): Promise<void> {
+export async function stageRelease(server: Server, archive: Archive): Promise<void> {
   if (server.stagedRelease?.checksum !== archive.checksum) {
     requireReleaseSpace(server);
-    say(server, `unpacking release ${ownVersion()} as ${stagedDirectory}`);
-    await unpack(server, archive, stagedDirectory);
+    printForServer(server, `unpacking release ${ownVersion()} as ${stagedDirectory}`);
+    await unpackRelease(server, archive, stagedDirectory);
   }
   await server.remote.step('install_libraries', stagedDirectory);
 }
@@ -73,7 +79,7 @@ export async function stage(server: Server, archive: Archive): Promise<void> {
  * release cannot, the laptop's release is unpacked beside it. For a fresh server, call it after
  * `installServers`.
  */
-export async function storageTool(server: Server): Promise<string> {
+export async function prepareStorageTool(server: Server): Promise<string> {
   const canBackUp = (release: Release | undefined) =>
     release !== undefined && !isOlder(release.version, firstWithAllBackups);
 
@@ -87,7 +93,7 @@ export async function storageTool(server: Server): Promise<string> {
   }
 
   if (!canBackUp(server.stagedRelease)) {
-    await stage(server, ownArchive(server));
+    await stageRelease(server, ownArchive(server));
   }
   return `${stagedDirectory}/chasqui`;
 }

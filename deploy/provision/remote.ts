@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { Failure, Refusal } from './errors.ts';
+import { PreflightError, ProvisionError } from './errors.ts';
 import { deployPath, readText } from './laptop-files.ts';
 import { sshOptionsFor } from './ssh-options.ts';
 
@@ -21,7 +21,7 @@ const outputMarker = 'chasqui-output\n';
 const sshFailed = 255;
 
 /** Quotes a word for the shell. */
-export const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+export const shellQuote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 export const base64 = (content: Uint8Array | string): string =>
   Buffer.from(content).toString('base64');
@@ -35,7 +35,7 @@ export function killSsh(ssh: ChildProcessWithoutNullStreams): void {
 }
 
 /** A command that has failed on a server. */
-export class RemoteFailure extends Failure {
+export class RemoteCommandError extends ProvisionError {
   /** The command's exit code. Null if a signal ended ssh. */
   readonly status: number | null;
   /** What the command wrote to stderr. */
@@ -58,7 +58,7 @@ export class RemoteFailure extends Failure {
  * A server on which root runs commands through ssh. A script travels as the input of ssh, so no
  * secret in it is ever an argument of a process, or stays in a file.
  */
-export class Remote {
+export class RemoteShell {
   readonly #name: string;
   readonly #login: string;
   readonly #signal: AbortSignal | undefined;
@@ -72,10 +72,10 @@ export class Remote {
 
   /** Calls a function of the scripts in server/, and resolves to its output. */
   step(name: string, ...args: readonly string[]): Promise<string> {
-    return this.run([name, ...args.map(quote)].join(' '));
+    return this.run([name, ...args.map(shellQuote)].join(' '));
   }
 
-  /** Runs a script that may call those functions. Rejects with `RemoteFailure`. */
+  /** Runs a script that may call those functions. Rejects with `RemoteCommandError`. */
   async run(script: string): Promise<string> {
     const steps = stepFiles.map((file) => readText(deployPath(`provision/server/${file}`)));
     // The braces make the shell read the whole script first, and keep its commands from reading it.
@@ -85,12 +85,14 @@ export class Remote {
     return output.slice(output.indexOf(outputMarker) + outputMarker.length);
   }
 
-  /** Runs a command with a file of the laptop as its input. Rejects with `RemoteFailure`. */
+  /** Runs a command with a file of the laptop as its input. Rejects with `RemoteCommandError`. */
   async upload(file: string, command: string): Promise<void> {
     await this.feed(command, createReadStream(file));
   }
 
-  /** Runs a command with this input, and resolves to its output. Rejects with `RemoteFailure`. */
+  /**
+   * Runs a command with this input, and resolves to its output. Rejects with `RemoteCommandError`.
+   */
   async feed(command: string, input: Readable): Promise<string> {
     const child = this.spawn(command);
     // If the command ends before its input does, its exit code tells why.
@@ -104,20 +106,20 @@ export class Remote {
   spawn(command: string): ChildProcessWithoutNullStreams {
     const sudo = this.#login.startsWith('root@') ? '' : 'sudo -n ';
     const options = sshOptionsFor(this.#login);
-    return spawn('ssh', [...options, this.#login, `${sudo}sh -c ${quote(command)}`]);
+    return spawn('ssh', [...options, this.#login, `${sudo}sh -c ${shellQuote(command)}`]);
   }
 
-  /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteFailure`. */
+  /** Waits for a command of `spawn`, and reads its stderr. Rejects with `RemoteCommandError`. */
   async untilDone(child: ChildProcessWithoutNullStreams): Promise<void> {
     const exit = new Promise<number | null>((resolve, reject) => {
       child.once('close', resolve);
-      child.on('error', ({ message }) => reject(new Refusal(`cannot run ssh: ${message}`)));
+      child.on('error', ({ message }) => reject(new PreflightError(`cannot run ssh: ${message}`)));
     });
     using _abort = this.#signal && addAbortListener(this.#signal, () => killSsh(child));
 
     const [status, errors] = await Promise.all([exit, text(child.stderr)]);
     if (status !== 0) {
-      throw new RemoteFailure(this.#name, status, errors.trim() || `exit code ${status}`);
+      throw new RemoteCommandError(this.#name, status, errors.trim() || `exit code ${status}`);
     }
   }
 }

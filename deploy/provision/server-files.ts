@@ -1,6 +1,6 @@
 // The files that each server should have, as they follow from the laptop's files.
-import { type Cluster, isSingle, zooKeeperIdOf, zooKeepersOf } from './cluster.ts';
-import { Refusal } from './errors.ts';
+import { isSingle, type ServerCluster, zooKeeperIdOf, zooKeepersOf } from './cluster.ts';
+import { PreflightError } from './errors.ts';
 import { passwordPlaceholder, type Server } from './inspect.ts';
 import { deployPath, readText, sha256 } from './laptop-files.ts';
 import { sqliteUrl } from './server-list.ts';
@@ -13,7 +13,7 @@ import {
   withHeldLevel,
   withSetting,
 } from './settings.ts';
-import type { Credentials } from './trust.ts';
+import type { ClusterCredentials } from './trust.ts';
 
 export interface ServerFile {
   readonly path: string;
@@ -54,16 +54,18 @@ export const installedStoreUrlOf = ({ settings }: Server): string =>
   settingIn(settings, 'STORE') ?? sqliteUrl;
 
 /** The lowest feature level that a reachable server holds. */
-export const heldLevelOf = ({ servers }: Cluster): number | undefined =>
+export const heldLevelOf = ({ servers }: ServerCluster): number | undefined =>
   lowestLevel(servers.map(({ settings }) => heldLevelIn(settings)));
 
-/** The settings of a server's node. `template` is the operator's chasqui.env. @throws Refusal */
-export function settingsOf(cluster: Cluster, server: Server, template: string): string {
+/**
+ * The settings of a server's node. `template` is the operator's chasqui.env. @throws PreflightError
+ */
+export function serverSettingsOf(cluster: ServerCluster, server: Server, template: string): string {
   let text = settingsForNode(template, server);
 
   const port = /^https:\/\/[^:,]+:(\d+)/.exec(settingIn(text, 'LISTEN') ?? '')?.[1];
   if (port === undefined) {
-    throw new Refusal(
+    throw new PreflightError(
       `CHASQUI_NODE_LISTEN in ${templatePath(cluster.directory)} must start with https://HOST:PORT. Begin with a copy of deploy/chasqui.env.`,
     );
   }
@@ -80,7 +82,7 @@ export function settingsOf(cluster: Cluster, server: Server, template: string): 
   return withHeldLevel(text, isNew ? heldLevelOf(cluster) : heldLevelIn(server.settings));
 }
 
-function coordinatorOf(cluster: Cluster, { settings }: Server): string | undefined {
+function coordinatorOf(cluster: ServerCluster, { settings }: Server): string | undefined {
   // The private address of an unreachable server is unknown.
   if (cluster.unreachable.length > 0) {
     return settingIn(settings, 'COORDINATOR');
@@ -91,7 +93,10 @@ function coordinatorOf(cluster: Cluster, { settings }: Server): string | undefin
 }
 
 /** The files that the node reads at its start, apart from its settings. */
-export function nodeFiles({ name, storeCa }: Server, credentials: Credentials): ServerFile[] {
+export function nodeFiles(
+  { name, storeCa }: Server,
+  credentials: ClusterCredentials,
+): ServerFile[] {
   const { certificate, key } = credentials.nodes.get(name)!;
   const secrets = Object.entries({
     [secretPath]: credentials.secret,
@@ -116,7 +121,7 @@ export function nodeFiles({ name, storeCa }: Server, credentials: Credentials): 
  * The firewall, which lets only the listed servers reach ZooKeeper and the peer port. Listening on
  * the private address is not enough, because the provider forwards the public address to it.
  */
-export function firewallFiles({ servers }: Cluster, settings: string): ServerFile[] {
+export function firewallFiles({ servers }: ServerCluster, settings: string): ServerFile[] {
   const peerPort = /:(\d+)$/.exec(settingIn(settings, 'PEER_LISTEN') ?? '')?.[1] ?? '7471';
   const rules = `table inet chasqui
 delete table inet chasqui
@@ -137,7 +142,7 @@ table inet chasqui {
   ];
 }
 
-export function zooKeeperFiles(cluster: Cluster, server: Server): ServerFile[] {
+export function zooKeeperFiles(cluster: ServerCluster, server: Server): ServerFile[] {
   if (zooKeeperIdOf(cluster, server) === undefined) {
     return [];
   }

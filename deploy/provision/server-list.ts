@@ -1,6 +1,6 @@
 // Reads and checks the list of servers, usually servers.txt.
 import { existsSync } from 'node:fs';
-import { Refusal } from './errors.ts';
+import { PreflightError } from './errors.ts';
 import { readBytes, readText } from './laptop-files.ts';
 
 /** One line of the list. */
@@ -25,7 +25,7 @@ export const sqliteUrl = 'sqlite:/var/lib/chasqui/chasqui.db';
 const plainWord = /^[\w.-]+$/;
 const plainLetters = 'may contain only letters, digits and . _ -';
 
-/** Reads the list. @throws Refusal */
+/** Reads the list. @throws PreflightError */
 export function readServerList(file: string): ListedServer[] {
   const text = readText(file, 'provision.sh --help shows the format of the list.');
   const servers = text.split('\n').flatMap((line, index) => {
@@ -33,24 +33,24 @@ export function readServerList(file: string): ListedServer[] {
     return words === null ? [] : [readLine(words, `${file}, line ${index + 1}`)];
   });
 
-  refuseShared(
+  refuseDuplicates(
     servers,
     ({ name }) => name,
     (name) => `two servers have the name ${name}.`,
   );
-  refuseShared(
+  refuseDuplicates(
     servers,
     ({ address }) => address,
     (at) => `two servers have the address ${at}.`,
   );
-  refuseShared(
+  refuseDuplicates(
     servers,
     ({ storeUrl }) => remoteDatabaseOf(storeUrl),
     () => "each node needs its own database. Write {node} into the database's name in the URL.",
   );
 
   if (servers.length !== 1 && servers.length < 3) {
-    throw new Refusal(
+    throw new PreflightError(
       `${file} has ${servers.length} servers. List one, or at least three for a cluster.`,
     );
   }
@@ -58,7 +58,7 @@ export function readServerList(file: string): ListedServer[] {
 }
 
 /** Refuses the first server that has the same value as an earlier one. */
-export function refuseShared<Server extends { readonly location: string }>(
+export function refuseDuplicates<Server extends { readonly location: string }>(
   servers: readonly Server[],
   valueIn: (server: Server) => string | undefined,
   reason: (value: string) => string,
@@ -66,21 +66,21 @@ export function refuseShared<Server extends { readonly location: string }>(
   const values = servers.map(valueIn);
   for (const [index, value] of values.entries()) {
     if (value !== undefined && values.indexOf(value) < index) {
-      throw new Refusal(`${servers[index]!.location}: ${reason(value)}`);
+      throw new PreflightError(`${servers[index]!.location}: ${reason(value)}`);
     }
   }
 }
 
-/** Checks the words that become part of settings and of ssh's arguments. @throws Refusal */
+/** Checks the words that become part of settings and of ssh's arguments. @throws PreflightError */
 export function checkNode(name: string, address: string, zone: string | undefined): void {
   if (!plainWord.test(name)) {
-    throw new Refusal(`NAME ${plainLetters}`);
+    throw new PreflightError(`NAME ${plainLetters}`);
   }
   if (!plainWord.test(address) || address.startsWith('-')) {
-    throw new Refusal('ADDRESS must be a host name or an IPv4 address');
+    throw new PreflightError('ADDRESS must be a host name or an IPv4 address');
   }
   if (zone !== undefined && !plainWord.test(zone)) {
-    throw new Refusal(`ZONE ${plainLetters}`);
+    throw new PreflightError(`ZONE ${plainLetters}`);
   }
 }
 
@@ -88,7 +88,9 @@ function readLine(words: readonly string[], location: string): ListedServer {
   try {
     return { ...readWords(words), location };
   } catch (error) {
-    throw error instanceof Refusal ? new Refusal(`${location}: ${error.message}`) : error;
+    throw error instanceof PreflightError
+      ? new PreflightError(`${location}: ${error.message}`)
+      : error;
   }
 }
 
@@ -97,7 +99,9 @@ function readWords([name, login, store, ...rest]: readonly string[]): Omit<
   'location'
 > {
   if (name === undefined || login === undefined || store === undefined) {
-    throw new Refusal('write a name, a login and a store, such as: n1 admin@203.0.113.1 mariadb');
+    throw new PreflightError(
+      'write a name, a login and a store, such as: n1 admin@203.0.113.1 mariadb',
+    );
   }
 
   const options = readOptions(rest);
@@ -105,10 +109,10 @@ function readWords([name, login, store, ...rest]: readonly string[]): Omit<
   const user = login.split('@')[0]!;
   checkNode(name, address, options.zone);
   if (!plainWord.test(user) || user.startsWith('-')) {
-    throw new Refusal(`USER ${plainLetters}`);
+    throw new PreflightError(`USER ${plainLetters}`);
   }
   if (/[^\d.]/.test(options.private ?? '')) {
-    throw new Refusal('private= takes an IPv4 address.');
+    throw new PreflightError('private= takes an IPv4 address.');
   }
 
   return {
@@ -126,7 +130,9 @@ function readOptions(words: readonly string[]): Record<string, string | undefine
   const options = words.map((word) => {
     const [, name, value] = /^(zone|private|store-ca)=(.+)$/.exec(word) ?? [];
     if (name === undefined) {
-      throw new Refusal('only zone=ZONE, private=ADDRESS and store-ca=FILE may follow the store.');
+      throw new PreflightError(
+        'only zone=ZONE, private=ADDRESS and store-ca=FILE may follow the store.',
+      );
     }
     return [name, value];
   });
@@ -141,24 +147,24 @@ function readStoreUrl(store: string, name: string): string | undefined {
     return sqliteUrl;
   }
   if (store.includes('://')) {
-    throw new Refusal(
+    throw new PreflightError(
       "put the store's URL into a file that only you can read, and name that file here.",
     );
   }
   if (!existsSync(store)) {
-    throw new Refusal(
+    throw new PreflightError(
       `the store must be mariadb, sqlite or a file with a URL. There is no file ${store}.`,
     );
   }
 
   const url = readText(store).trim().replaceAll('{node}', name);
   if (/[\s"'\\]/.test(url)) {
-    throw new Refusal(
+    throw new PreflightError(
       `${store} must contain one URL. Write a space as %20, " as %22, ' as %27 and \\ as %5C.`,
     );
   }
   if (!/^[a-z].*:\//.test(url)) {
-    throw new Refusal(
+    throw new PreflightError(
       `${store} must contain a URL such as mysql://USER:PASSWORD@HOST/chasqui_{node}.`,
     );
   }

@@ -1,6 +1,6 @@
 // The text of a node's settings file, in the syntax of systemd's EnvironmentFile.
 import { parseSettings, type Setting } from '../../tui/commands/serve/parse-settings.ts';
-import { Refusal } from './errors.ts';
+import { PreflightError } from './errors.ts';
 import { operatorPath, readText } from './laptop-files.ts';
 
 const prefix = 'CHASQUI_NODE_';
@@ -12,14 +12,17 @@ const shellSyntax = /^[ \t]*export[ \t]|^[^#;\n]*["'][ \t]*#|^[ \t]*[#;].*\\$/m;
 /** The path of the operator's settings. `directory` is that of the list. */
 export const templatePath = (directory: string): string => operatorPath(directory, 'chasqui.env');
 
-/** Reads the operator's settings, and returns them in a syntax that systemd shares. @throws Refusal */
+/**
+ * Reads the operator's settings, and returns them in a syntax that systemd shares. @throws
+ * PreflightError
+ */
 export function readTemplate(directory: string): string {
   const path = templatePath(directory);
   const text = readText(path);
   try {
     parseSettings(text, path);
   } catch (error) {
-    throw new Refusal((error as Error).message);
+    throw new PreflightError((error as Error).message);
   }
   return [...valuesOf(text)].map(settingLine).join('');
 }

@@ -1,9 +1,9 @@
 import { createInterface } from 'node:readline/promises';
 import { safeLines } from '../../tui/text/safe-text.ts';
-import { Refusal } from './errors.ts';
+import { PreflightError } from './errors.ts';
 
 /** Prints a line about one server. */
-export function say({ name }: { readonly name: string }, text: string): void {
+export function printForServer({ name }: { readonly name: string }, text: string): void {
   console.log(safeLines(`${name}: ${text}`));
 }
 
@@ -13,14 +13,14 @@ export const namesOf = (servers: readonly { readonly name: string }[]): string =
 
 /**
  * Asks a question, unless `isYes`. With `word`, only that word counts as yes.
- * @throws Refusal if the answer is not yes
+ * @throws PreflightError if the answer is not yes
  */
 export async function confirm(question: string, isYes: boolean, word?: string): Promise<void> {
   if (isYes) {
     return;
   }
   if (!process.stdin.isTTY) {
-    throw new Refusal(`${question}\nWithout a terminal, this needs --yes.`);
+    throw new PreflightError(`${question}\nWithout a terminal, this needs --yes.`);
   }
 
   const prompt = createInterface({ input: process.stdin, output: process.stderr });
@@ -30,6 +30,6 @@ export async function confirm(question: string, isYes: boolean, word?: string): 
 
   const isAgreed = word === undefined ? /^y(es)?$/i.test(answer.trim()) : answer.trim() === word;
   if (!isAgreed) {
-    throw new Refusal('Nothing was changed.');
+    throw new PreflightError('Nothing was changed.');
   }
 }

@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { rootOf } from '../../broker/offline/certificate-chains.ts';
-import { apply } from './apply.ts';
+import { applyChanges } from './apply.ts';
 import { errorOf, signAt, withLaptop, withServerDown } from './test/fake-servers.ts';
 
 const read = (name: string) => readFileSync(name, 'utf8');
@@ -23,7 +23,7 @@ for (const position of ['first', 'last'] as const) {
       const filesAfter = async (step: () => void) => {
         const cluster = laptop.cluster();
         step();
-        await apply(cluster);
+        await applyChanges(cluster);
         return laptop.changes.splice(0).filter((change) => change.startsWith('n3 put_file'));
       };
 
@@ -45,11 +45,14 @@ test('a CA file that does not verify an installed certificate is refused, and si
     signWithNewCa();
     removeOldCa();
 
-    assert.match(await errorOf(apply(cluster)), 'does not verify the certificate that n1 has');
+    assert.match(
+      await errorOf(applyChanges(cluster)),
+      'does not verify the certificate that n1 has',
+    );
     assert.is(read('certs/node-n1.pem'), before);
 
     rmSync('certs', { recursive: true });
-    assert.match(await errorOf(apply(cluster)), 'there is no file certs/ca.pem');
+    assert.match(await errorOf(applyChanges(cluster)), 'there is no file certs/ca.pem');
   }));
 
 test('a CA file from Windows is accepted, and one that OpenSSL would misread is refused', () =>
@@ -60,11 +63,11 @@ test('a CA file from Windows is accepted, and one that OpenSSL would misread is 
 
     for (const joined of [old.trimEnd(), `${old}\uFEFF`]) {
       writeFileSync('certs/ca.pem', `${joined}${read('new/ca.pem')}`);
-      assert.match(await errorOf(apply(cluster)), 'Refusal: certs/ca.pem must be PEM');
+      assert.match(await errorOf(applyChanges(cluster)), 'Refusal: certs/ca.pem must be PEM');
     }
 
     writeFileSync('certs/ca.pem', `\uFEFF${old}${read('new/ca.pem')}`.replaceAll('\n', '\r\n'));
-    await apply(cluster);
+    await applyChanges(cluster);
     assert.ok(laptop.changes.includes('n1 put_file /etc/chasqui/ca.pem'));
   }));
 
@@ -77,7 +80,10 @@ test('the old CA stays while a node still runs with its old certificate', () =>
     const cluster = laptop.cluster(({ name }) => (name === 'n3' ? { loaded } : {}));
     removeOldCa();
 
-    assert.match(await errorOf(apply(cluster)), 'does not verify the certificate that n3 has');
+    assert.match(
+      await errorOf(applyChanges(cluster)),
+      'does not verify the certificate that n3 has',
+    );
   }));
 
 test('a certificate is refused while one running node lacks its CA', () =>
@@ -87,7 +93,7 @@ test('a certificate is refused while one running node lacks its CA', () =>
     const cluster = laptop.cluster(({ name }) => (name === 'n3' ? { loaded } : {}));
     signWithNewCa();
 
-    assert.match(await errorOf(apply(cluster)), 'n3 does not trust certs/node-n1.pem yet');
+    assert.match(await errorOf(applyChanges(cluster)), 'n3 does not trust certs/node-n1.pem yet');
     assert.equal(laptop.changes, []);
   }));
 
@@ -95,13 +101,13 @@ test('nodes whose CA has expired get a new CA and new certificates in one run', 
   withLaptop(async (laptop) => {
     const cluster = laptop.cluster();
     const expiredCa = read('certs/ca.pem');
-    assert.match(await errorOf(apply(cluster)), 'is valid only from');
+    assert.match(await errorOf(applyChanges(cluster)), 'is valid only from');
     assert.match(laptop.printed.join(), 'No certificate is renewed');
     assert.is(read('certs/ca.pem'), expiredCa);
 
     addNewCa();
     signWithNewCa();
-    await apply(cluster);
+    await applyChanges(cluster);
 
     assert.is(laptop.changes.filter((change) => change.includes('restart')).length, 3);
   }, 4_000));
@@ -112,7 +118,7 @@ test('with a server down, not even an expired node gets a new CA', () =>
     addNewCa();
     signWithNewCa();
 
-    assert.match(await errorOf(apply(cluster)), 'n1: update /etc/chasqui/ca.pem');
+    assert.match(await errorOf(applyChanges(cluster)), 'n1: update /etc/chasqui/ca.pem');
     assert.equal(laptop.changes, []);
   }, 400));
 
@@ -130,7 +136,7 @@ test("a certificate of the operator's own CA is refused with the reason why it c
     ] as const) {
       const before = read(`certs/${file}`);
       writeFileSync(`certs/${file}`, text);
-      assert.match(await errorOf(apply(cluster)), `Refusal: certs/node-n2.pem ${reason}`);
+      assert.match(await errorOf(applyChanges(cluster)), `Refusal: certs/node-n2.pem ${reason}`);
       writeFileSync(`certs/${file}`, before);
     }
   }));

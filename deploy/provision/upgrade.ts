@@ -7,8 +7,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
 import { checkServersAndData } from './check-servers.ts';
-import { type Cluster, requireInstalled } from './cluster.ts';
-import { Failure, Refusal } from './errors.ts';
+import { requireInstalled, type ServerCluster } from './cluster.ts';
+import { PreflightError, ProvisionError } from './errors.ts';
 import type { Server } from './inspect.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
 import { recordStarted } from './interruption.ts';
@@ -26,8 +26,8 @@ import {
   isSameRelease,
   oldDirectory,
   requireReleaseSpace,
-  stage,
   stagedDirectory,
+  stageRelease,
   unpackCommand,
 } from './releases.ts';
 import { base64 } from './remote.ts';
@@ -43,8 +43,8 @@ import {
   withHeldLevel,
   withSetting,
 } from './settings.ts';
-import { confirm, namesOf, say } from './terminal.ts';
-import { hasExpired, servesClients } from './trust.ts';
+import { confirm, namesOf, printForServer } from './terminal.ts';
+import { hasExpiredCertificate, servesClients } from './trust.ts';
 
 /** The settings that say where a node and its data are. They may have changed since the upgrade. */
 const locationKeys = [
@@ -64,14 +64,14 @@ const restoring = 'To go back with a backup, see docs/upgrading.md#going-back.';
 /** How long the feature level may take to rise. */
 const risingMs = 60_000;
 
-export async function upgrade(cluster: Cluster): Promise<void> {
+export async function upgrade(cluster: ServerCluster): Promise<void> {
   requireInstalled(cluster);
   checkServersAndData(cluster);
   const { servers } = cluster;
 
   const newer = servers.find(({ release }) => isOlder(ownVersion(), release!.version));
   if (newer !== undefined) {
-    throw new Refusal(
+    throw new PreflightError(
       `${newer.name} runs release ${newer.release!.version}, which is newer than ${ownVersion()}. To go back, use the command rollback.`,
     );
   }
@@ -79,20 +79,22 @@ export async function upgrade(cluster: Cluster): Promise<void> {
   const archives = new Map(servers.map((server) => [server, ownArchive(server)]));
   const outdated = servers.filter((one) => one.release!.checksum !== archives.get(one)!.checksum);
   // An upgrade that has failed or was interrupted may have left a node stopped.
-  requireServing(servers.filter((one) => one.oldSettings === undefined || hasExpired(one)));
+  requireServing(
+    servers.filter((one) => one.oldSettings === undefined || hasExpiredCertificate(one)),
+  );
   if (outdated.length === 0 && servers.every(servesClients)) {
     console.log(`All servers have this build of release ${ownVersion()}.`);
     return;
   }
 
   for (const server of outdated) {
-    await stage(server, archives.get(server)!);
+    await stageRelease(server, archives.get(server)!);
     await checkSettings(server, server.settings!, stagedDirectory);
   }
 
   const level = await holdLevel(cluster);
   await replaceReleases(servers, outdated, async (server) => {
-    say(server, `upgrading from ${server.release!.version} to ${ownVersion()}`);
+    printForServer(server, `upgrading from ${server.release!.version} to ${ownVersion()}`);
     await server.remote.step('install_staged_release');
   }).catch(withAdvice('The command rollback goes back to the old release.'));
 
@@ -100,7 +102,7 @@ export async function upgrade(cluster: Cluster): Promise<void> {
   console.log('When you trust it, run the command finalize. Until then, rollback goes back.');
 }
 
-export async function rollBack(cluster: Cluster): Promise<void> {
+export async function rollBack(cluster: ServerCluster): Promise<void> {
   requireInstalled(cluster);
   checkServersAndData(cluster);
   await requireWayBack(cluster);
@@ -121,7 +123,7 @@ export async function rollBack(cluster: Cluster): Promise<void> {
   }
 
   await replaceReleases(servers, [...oldSettings.keys()], async (server) => {
-    say(server, 'going back to the old release');
+    printForServer(server, 'going back to the old release');
     await server.remote.step('install_old_release');
     // The hold ends only now, when the node can no longer start with the new release.
     await restoreSettings(server, oldSettings.get(server)!);
@@ -134,7 +136,7 @@ export async function rollBack(cluster: Cluster): Promise<void> {
   console.log('All servers have the release and the settings from before the upgrade.');
 }
 
-export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> {
+export async function finalize(cluster: ServerCluster, isYes: boolean): Promise<void> {
   requireInstalled(cluster);
   checkServersAndData(cluster);
   const { servers, directory } = cluster;
@@ -146,7 +148,9 @@ export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> 
   }
   requireOneRelease(servers);
   if (heldLevelIn(readTemplate(directory)) !== undefined) {
-    throw new Refusal(`first remove CHASQUI_NODE_${holdKey} from ${templatePath(directory)}.`);
+    throw new PreflightError(
+      `first remove CHASQUI_NODE_${holdKey} from ${templatePath(directory)}.`,
+    );
   }
 
   if (holding.length > 0) {
@@ -168,10 +172,10 @@ export async function finalize(cluster: Cluster, isYes: boolean): Promise<void> 
   );
 }
 
-async function requireWayBack(cluster: Cluster): Promise<void> {
+async function requireWayBack(cluster: ServerCluster): Promise<void> {
   const oldLevel = lowestLevel(cluster.servers.map((server) => server.oldLevel));
   if (oldLevel === undefined) {
-    throw new Refusal(`There is no upgrade to undo, or it is final. ${restoring}`);
+    throw new PreflightError(`There is no upgrade to undo, or it is final. ${restoring}`);
   }
   if (cluster.servers.every(({ oldRelease }) => oldRelease === undefined)) {
     return;
@@ -179,14 +183,14 @@ async function requireWayBack(cluster: Cluster): Promise<void> {
 
   const level = await currentLevelOf(cluster);
   if (level === undefined || level > oldLevel) {
-    throw new Refusal(
+    throw new PreflightError(
       `The feature level was not held at ${oldLevel}, so the old release may refuse the data. ${restoring}`,
     );
   }
 }
 
 /** The cluster's feature level. If no node serves, it is at most the held one. */
-async function currentLevelOf(cluster: Cluster): Promise<number | undefined> {
+async function currentLevelOf(cluster: ServerCluster): Promise<number | undefined> {
   const serving = cluster.servers.find(servesClients);
   return serving === undefined ? heldLevelOf(cluster) : (await readLevels(serving)).current;
 }
@@ -194,7 +198,7 @@ async function currentLevelOf(cluster: Cluster): Promise<number | undefined> {
 function requireServing(servers: readonly Server[]): void {
   const unhealthy = servers.filter((server) => !servesClients(server));
   if (unhealthy.length > 0) {
-    throw new Refusal(
+    throw new PreflightError(
       `No node serves on ${namesOf(unhealthy)}. First run this script without a command, or undo a failed upgrade with rollback.`,
     );
   }
@@ -204,21 +208,23 @@ function requireOneRelease(servers: readonly Server[]): void {
   const versions = servers.map(({ release }) => release!.version);
   if (new Set(versions).size > 1) {
     const releases = servers.map(({ name }, at) => `${name} runs ${versions[at]}`);
-    throw new Refusal(
+    throw new PreflightError(
       `${releases.join(', ')}. First finish with upgrade, or go back with rollback.`,
     );
   }
 }
 
 const withAdvice = (advice: string) => (error: unknown) => {
-  throw error instanceof Failure ? new Failure(`${error.message}\n${advice}`) : error;
+  throw error instanceof ProvisionError ? new ProvisionError(`${error.message}\n${advice}`) : error;
 };
 
 /** Saves each server's settings for a rollback, and holds the level. Resolves to that level. */
-async function holdLevel(cluster: Cluster): Promise<number> {
+async function holdLevel(cluster: ServerCluster): Promise<number> {
   const level = await currentLevelOf(cluster);
   if (level === undefined) {
-    throw new Refusal('No node serves, so the feature level is unknown. First start the nodes.');
+    throw new PreflightError(
+      'No node serves, so the feature level is unknown. First start the nodes.',
+    );
   }
 
   for (const server of cluster.servers) {
@@ -226,7 +232,7 @@ async function holdLevel(cluster: Cluster): Promise<number> {
 
     const settings = withHeldLevel(server.settings!, level);
     if (haveSettingsChanged(server, settings)) {
-      say(server, `holding the feature level at ${level}`);
+      printForServer(server, `holding the feature level at ${level}`);
       await editSettings(server, settings);
     }
   }
@@ -304,13 +310,13 @@ async function lendOldRelease(
 
   const lender = upgraded.find(({ processor }) => processor === server.processor);
   if (lender === undefined) {
-    throw new Refusal(
+    throw new PreflightError(
       `${server.name} was set up after the upgrade, and no server has the old release for its processor. Remove it from the cluster first.`,
     );
   }
 
   requireReleaseSpace(server);
-  say(server, `copying the old release from ${lender.name}`);
+  printForServer(server, `copying the old release from ${lender.name}`);
   const packing = lender.remote.spawn(`tar -czf - -C ${oldDirectory} .`);
   await Promise.all([
     lender.remote.untilDone(packing),
@@ -340,7 +346,7 @@ async function awaitHighestLevel(server: Server): Promise<number> {
       return current;
     }
     if (Date.now() > deadline) {
-      throw new Failure(
+      throw new ProvisionError(
         `The hold has ended, but the feature level stays at ${current}. chasqui cluster status names the nodes that it waits for.`,
       );
     }

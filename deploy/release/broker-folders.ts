@@ -1,7 +1,7 @@
 import { cpSync, globSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import { manifest, readCompiled, run, toJson, writeFile } from './files.ts';
+import { manifest, readCompiled, runProgram, toJson, writeFile } from './files.ts';
 import { copyGccLibraries } from './gcc-libraries.ts';
 import { linksOf } from './markdown-links.ts';
 
@@ -76,7 +76,7 @@ export class BrokerDirectories {
       copyGccLibraries(join(directory, 'lib'), platform);
     }
     // The service's user must be able to read the files, whatever the umask of the build was.
-    await run('chmod', '-R', 'go+rX,go-w', directory);
+    await runProgram('chmod', '-R', 'go+rX,go-w', directory);
     return directory;
   }
 }

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { manifest, packDirectory, readCompiled, run, toJson, writeFile } from './files.ts';
+import { manifest, packDirectory, readCompiled, runProgram, toJson, writeFile } from './files.ts';
 
 /** The package's entry points, each with its name in the repository's own `exports`. */
 const entryNames = { '.': './client', './browser': './browser' };
@@ -21,7 +21,7 @@ const relativeImport = /(?:\bfrom |\bimport[ (])(["'])(\.[^"']*)\.[jt]s\1/g;
 export async function packClient(work: string, file: string): Promise<void> {
   const directory = join(work, 'client', 'package');
   const commonJs = join(work, 'commonjs');
-  await run(
+  await runProgram(
     process.execPath,
     'node_modules/typescript/bin/tsc',
     '-p',

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { manifest, run, writeFile } from './files.ts';
+import { manifest, runProgram, writeFile } from './files.ts';
 
 const settingsFile = '/etc/chasqui/chasqui.env';
 const readTemplate = (name: string) => readFileSync(`deploy/release/debian/${name}`, 'utf8');
@@ -16,7 +16,7 @@ export async function packDebian(
   const root = join(dirname(directory), 'debian');
   process.umask(0o022);
   mkdirSync(join(root, 'opt'), { recursive: true });
-  await run('cp', '-R', '-P', '-p', directory, join(root, 'opt'));
+  await runProgram('cp', '-R', '-P', '-p', directory, join(root, 'opt'));
   // The package depends on the system's libraries.
   rmSync(join(root, 'opt/chasqui/lib'), { recursive: true });
   mkdirSync(join(root, 'usr/bin'), { recursive: true });
@@ -44,7 +44,7 @@ export async function packDebian(
     writeFile(join(root, 'DEBIAN', name), readTemplate(name), 0o755);
   }
   const level = process.env.DPKG_DEB_COMPRESSOR_LEVEL ?? '7';
-  await run('dpkg-deb', '--root-owner-group', '-Zzstd', `-z${level}`, '--build', root, file);
+  await runProgram('dpkg-deb', '--root-owner-group', '-Zzstd', `-z${level}`, '--build', root, file);
 }
 
 /**

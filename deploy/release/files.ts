@@ -18,7 +18,7 @@ interface Manifest {
 export const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
 /** Runs a program. If it fails, the error contains its output. */
-export async function run(program: string, ...args: readonly string[]): Promise<void> {
+export async function runProgram(program: string, ...args: readonly string[]): Promise<void> {
   await promisify(execFile)(program, args).catch((error: Error & { stdout?: string }) => {
     throw new Error(`${error.message}${error.stdout ?? ''}`);
   });
@@ -44,7 +44,7 @@ export function packDirectory(directory: string, file: string): Promise<void> {
     process.platform === 'darwin'
       ? ['--uid=0', '--gid=0', '--no-xattrs', '--no-mac-metadata']
       : ['--owner=0', '--group=0'];
-  return run(
+  return runProgram(
     'tar',
     '-czf',
     file,

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../../broker/test/rig/with-node.ts';
-import { register } from '../../storage-adapters/conformance/conformance.ts';
+import { registerStoreTests } from '../../storage-adapters/conformance/conformance.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
 import { connect } from '../../tui/client/client.ts';
 
@@ -86,7 +86,7 @@ export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void 
 }
 
 function testStore(title: string, LogStore: Plugins['LogStore']): void {
-  register({
+  registerStoreTests({
     name: `${title}: custom store`,
     findsDamage: 'at the start',
     open: (body) =>

@@ -1,12 +1,23 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodeFrame, encodeFrame, type Frame, frameKinds } from './call-frames.ts';
-import { FrameError, frameOf, MessageReader, opcodes, type Sender } from './call-socket.ts';
+import {
+  type DecodedCallFrame,
+  decodeCallFrame,
+  encodeCallFrame,
+  frameKinds,
+} from './call-frames.ts';
+import {
+  buildWebSocketFrame,
+  FrameError,
+  type FrameSender,
+  opcodes,
+  WebSocketReader,
+} from './call-socket.ts';
 
 /** Reads bytes in chunks of `step`, through one buffer that is overwritten after each chunk. */
-function readAll(sender: Sender, bytes: Buffer, step = bytes.length, bytesMax = 100_000) {
+function readAll(sender: FrameSender, bytes: Buffer, step = bytes.length, bytesMax = 100_000) {
   const messages: [opcode: number, payload: Buffer][] = [];
-  const reader = new MessageReader(sender, bytesMax, (opcode, payload) => {
+  const reader = new WebSocketReader(sender, bytesMax, (opcode, payload) => {
     messages.push([opcode, Buffer.from(payload)]);
   });
   const reused = Buffer.alloc(step);
@@ -19,12 +30,12 @@ function readAll(sender: Sender, bytes: Buffer, step = bytes.length, bytesMax = 
 
 /** A node's frame with the given first byte. */
 const withFirstByte = (first: number, text: string) =>
-  frameOf('node', 0, text, '').fill(first, 0, 1);
+  buildWebSocketFrame('node', 0, text, '').fill(first, 0, 1);
 
 const isFrameError = (error: unknown) => error instanceof FrameError;
 
 test('frames of every size arrive as they were sent, however the bytes are cut', () => {
-  const frames: Frame[] = [0, 1, 2, 3, 116, 117, 118, 65_526, 65_527, 70_001].map(
+  const frames: DecodedCallFrame[] = [0, 1, 2, 3, 116, 117, 118, 65_526, 65_527, 70_001].map(
     (size, index) => ({
       kind: frameKinds.answer,
       id: 2 ** 32 - 1 - index,
@@ -35,11 +46,11 @@ test('frames of every size arrive as they were sent, however the bytes are cut',
   );
   for (const sender of ['client', 'node'] as const) {
     const encoded = frames.map(({ kind, id, head, body, status }) =>
-      encodeFrame(sender, kind, id, head.queue && JSON.stringify(head), body, status),
+      encodeCallFrame(sender, kind, id, head.queue && JSON.stringify(head), body, status),
     );
     for (const step of [1, 3, 11, 1000, 300_000]) {
       const decoded = readAll(sender, Buffer.concat(encoded), step).map(([, payload]) =>
-        decodeFrame(payload),
+        decodeCallFrame(payload),
       );
       assert.equal(decoded, frames);
     }
@@ -48,7 +59,7 @@ test('frames of every size arrive as they were sent, however the bytes are cut',
 
 test('a client masks each frame anew', () => {
   const masks = Array.from({ length: 3_000 }, () =>
-    encodeFrame('client', frameKinds.cancel, 1).readUInt32BE(2),
+    encodeCallFrame('client', frameKinds.cancel, 1).readUInt32BE(2),
   );
   assert.ok(new Set(masks).size > 2_990);
 });
@@ -68,9 +79,9 @@ test('fragments are joined, also with a ping between them', () => {
 });
 
 test('frames that RFC 6455 forbids are refused, and so are large messages before their bytes arrive', () => {
-  const refused: [Sender, Buffer[], number][] = [
-    ['client', [frameOf('node', opcodes.binary, 'no mask', '')], 1002],
-    ['node', [frameOf('client', opcodes.binary, 'a mask', '')], 1002],
+  const refused: [FrameSender, Buffer[], number][] = [
+    ['client', [buildWebSocketFrame('node', opcodes.binary, 'no mask', '')], 1002],
+    ['node', [buildWebSocketFrame('client', opcodes.binary, 'a mask', '')], 1002],
     ['node', [withFirstByte(128 + 64 + 2, 'a reserved bit')], 1002],
     ['node', [withFirstByte(128 + 3, 'an unknown opcode')], 1002],
     ['node', [withFirstByte(9, 'a fragment of a ping')], 1002],
@@ -91,11 +102,14 @@ test('frames that RFC 6455 forbids are refused, and so are large messages before
 
 test('a message without a whole head of strings is refused', () => {
   for (const head of ['[]', 'null', '"a"', '{"queue":1}', '{']) {
-    assert.throws(() => decodeFrame(encodeFrame('node', 1, 1, head).subarray(2)), isFrameError);
+    assert.throws(
+      () => decodeCallFrame(encodeCallFrame('node', 1, 1, head).subarray(2)),
+      isFrameError,
+    );
   }
-  const whole = encodeFrame('node', 1, 1, '{}').subarray(2);
+  const whole = encodeCallFrame('node', 1, 1, '{}').subarray(2);
   for (let size = 0; size < whole.length; size++) {
-    assert.throws(() => decodeFrame(whole.subarray(0, size)), isFrameError);
+    assert.throws(() => decodeCallFrame(whole.subarray(0, size)), isFrameError);
   }
 });
 

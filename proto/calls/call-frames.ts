@@ -15,7 +15,7 @@
  * a `Problem`.
  */
 
-import { allocateFrame, FrameError, opcodes, type Sender, sealFrame } from './call-socket.ts';
+import { allocateFrame, FrameError, type FrameSender, maskFrame, opcodes } from './call-socket.ts';
 
 export const frameKinds = {
   /** `POST /v1/messages` with a packed batch. The response's `results` have runs. */
@@ -70,7 +70,7 @@ export interface FrameHead {
   readonly baggage?: string | undefined;
 }
 
-export interface Frame {
+export interface DecodedCallFrame {
   readonly kind: number;
   readonly id: number;
   readonly status: number;
@@ -85,8 +85,8 @@ const noHead: FrameHead = {};
  * Builds a message as a whole WebSocket frame. `head` is the JSON text of a `FrameHead`, or empty.
  * @throws RangeError if the head has more than 65,535 bytes.
  */
-export function encodeFrame(
-  sender: Sender,
+export function encodeCallFrame(
+  sender: FrameSender,
   kind: number,
   id: number,
   head = '',
@@ -114,14 +114,14 @@ export function encodeFrame(
   } else {
     frame.set(body, bodyStart);
   }
-  return sealFrame(frame, start);
+  return maskFrame(frame, start);
 }
 
 /**
  * Reads the payload of a WebSocket message. The body shares its memory.
  * @throws FrameError
  */
-export function decodeFrame(message: Buffer): Frame {
+export function decodeCallFrame(message: Buffer): DecodedCallFrame {
   const headBytes = message.length < fixedBytes ? 0 : message.readUInt16BE(7);
   const headEnd = fixedBytes + headBytes;
   if (headEnd > message.length) {

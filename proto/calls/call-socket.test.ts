@@ -3,7 +3,7 @@ import type { Writable } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as ws from 'ws';
-import { frameOf, opcodes } from './call-socket.ts';
+import { buildWebSocketFrame, opcodes } from './call-socket.ts';
 
 /** The library's parser, which its types leave out. */
 const { Receiver } = ws as unknown as { Receiver: new (options: object) => Writable };
@@ -15,7 +15,7 @@ test('a WebSocket library reads the frames of both sides, at each boundary of th
       const text = `é${'x'.repeat(length - 3)}`;
       for (const body of [text, Buffer.from(text)]) {
         const received = once(receiver, 'message');
-        receiver.write(frameOf(sender, opcodes.binary, '\n', body));
+        receiver.write(buildWebSocketFrame(sender, opcodes.binary, '\n', body));
         assert.is(String((await received)[0]), `\n${text}`, `${length} bytes of the ${sender}`);
       }
     }

@@ -39,7 +39,7 @@ export function acceptKeyOf(key: string, createHash: (algorithm: string) => Hash
 }
 
 /** The end of a socket that writes a frame. A client masks its frames, and a node does not. */
-export type Sender = 'client' | 'node';
+export type FrameSender = 'client' | 'node';
 
 const finalBit = 128;
 const maskBit = 128;
@@ -72,9 +72,9 @@ function lengthBytesOf(lengthCode: number): number {
 
 /**
  * Allocates a WebSocket frame and writes its header. The caller fills the last `length` bytes, and
- * calls `sealFrame`.
+ * calls `maskFrame`.
  */
-export function allocateFrame(sender: Sender, opcode: number, length: number): Buffer {
+export function allocateFrame(sender: FrameSender, opcode: number, length: number): Buffer {
   const lengthCode = lengthCodeOf(length);
   const lengthBytes = lengthBytesOf(lengthCode);
   const isMasked = sender === 'client';
@@ -92,7 +92,7 @@ export function allocateFrame(sender: Sender, opcode: number, length: number): B
 }
 
 /** Masks a client's frame, whose payload begins at `start`. */
-export function sealFrame(frame: Buffer, start: number): Buffer {
+export function maskFrame(frame: Buffer, start: number): Buffer {
   if (frame[1]! < maskBit) {
     return frame;
   }
@@ -122,8 +122,8 @@ function applyMask(bytes: Buffer, start: number, end: number): void {
 }
 
 /** Builds a WebSocket frame in one buffer. Its payload is `head`, then `body`. */
-export function frameOf(
-  sender: Sender,
+export function buildWebSocketFrame(
+  sender: FrameSender,
   opcode: number,
   head: string,
   body: string | Uint8Array,
@@ -138,7 +138,7 @@ export function frameOf(
   } else {
     frame.set(body, bodyStart);
   }
-  return sealFrame(frame, start);
+  return maskFrame(frame, start);
 }
 
 /** The other end broke the protocol. `status` belongs in the close frame. */
@@ -152,7 +152,7 @@ export class FrameError extends Error {
 }
 
 /** Cuts the bytes of a socket into WebSocket messages and control frames. */
-export class MessageReader {
+export class WebSocketReader {
   readonly #maskBytes: number;
   readonly #bytesMax: number;
   readonly #onMessage: (opcode: number, payload: Buffer) => void;
@@ -164,7 +164,7 @@ export class MessageReader {
 
   /** `sender` is the other end. A payload may share the memory of the chunk that completed it. */
   constructor(
-    sender: Sender,
+    sender: FrameSender,
     bytesMax: number,
     onMessage: (opcode: number, payload: Buffer) => void,
   ) {

@@ -1,13 +1,13 @@
 // Turns a finding into the lines and the advice that commands and screen show.
 
 import { allowedWait } from './allowances.ts';
-import { type Advice, type Command, type Reason, wholeText } from './cause-row.ts';
+import { type Advice, type AdvisedCommand, fullAdviceText, type Reason } from './cause-row.ts';
 import { inLocalTime } from './change-lines.ts';
 import type { FailureCause } from './failure-causes.ts';
-import { rowOf } from './verdict.ts';
+import { queueRowOf } from './verdict.ts';
 
 /** A queue or subscription, as a command names it. */
-export interface Named {
+export interface NamedGroup {
   readonly noun: string;
   readonly name: string;
 }
@@ -18,16 +18,16 @@ export interface Named {
  */
 export function adviceOf(
   reason: Reason,
-  { noun, name }: Named,
+  { noun, name }: NamedGroup,
   failure?: FailureCause,
   verdict: readonly Reason[] = [reason],
 ): Advice {
-  const own = (verb: string, ...rest: string[]): Command => [noun, verb, name, ...rest];
-  const asked = { facts: reason.facts, reason, verdict, failure, own };
+  const own = (verb: string, ...rest: string[]): AdvisedCommand => [noun, verb, name, ...rest];
+  const input = { facts: reason.facts, reason, verdict, failure, own };
   const option = reason.allowWith?.split(' ');
   const hidesHang = option?.[0] === allowedWait.flag && verdict.some(showsHang);
   const allow = option && { allow: own('update', ...option), hidesHang };
-  const advice = { text: '', ...rowOf(reason.cause)?.advise(asked), ...allow };
+  const advice = { text: '', ...queueRowOf(reason.cause)?.advise(input), ...allow };
 
   // The messages that a comparison has counted are the first thing to look at.
   const [look, alsoLook] = (reason.findings ?? []).flatMap(({ state, search }) =>
@@ -43,16 +43,16 @@ function showsHang({ facts, findings = [] }: Reason): boolean {
 }
 
 /** Stands in for the queue where the advice's commands are not shown. */
-export const anyQueue: Named = { noun: 'queue', name: 'NAME' };
+export const anyQueue: NamedGroup = { noun: 'queue', name: 'NAME' };
 
 /** The advice of a cause where no queue is meant, such as on the reference page. */
 export function generalAdvice(cause: string, facts: Reason['facts'] = {}): Advice {
   const advice = adviceOf({ cause, since: null, facts, sentence: '' }, anyQueue);
-  return { ...advice, text: wholeText(advice), more: undefined };
+  return { ...advice, text: fullAdviceText(advice), more: undefined };
 }
 
 /** The lines below the sentence of a finding, or of one of its errors. */
-export function findingsOf(reason: Reason, failure?: FailureCause): string[] {
+export function findingLinesOf(reason: Reason, failure?: FailureCause): string[] {
   if (failure === undefined) {
     const details = (reason.details ?? []).map((line) => inLocalTime(line, reason.facts));
     return [...details, ...(reason.findings ?? []).map(({ sentence }) => sentence)];
@@ -67,7 +67,7 @@ export function comparedLines(failure: FailureCause): string[] {
 }
 
 /** The step for which a repair must wait: `first stop mailer-3`. Undefined for a safe repair. */
-export function firstStep({ text, repair }: Advice): string | undefined {
+export function prerequisiteOf({ text, repair }: Advice): string | undefined {
   const step = text.charAt(0).toLowerCase() + text.slice(1).replace(/\.$/, '');
   return repair && !repair.isSafe ? `first ${step}` : undefined;
 }
@@ -77,7 +77,7 @@ export function firstStep({ text, repair }: Advice): string | undefined {
  * alone in its line. The parentheses keep a shell from running any other line that is pasted whole.
  */
 export function commandLines(advice: Advice, command: string | undefined): string[] {
-  const step = command && firstStep(advice);
+  const step = command && prerequisiteOf(advice);
   const lines = step ? [`${command}  (${step})`] : [command, advice.text];
   return [...lines, advice.more].filter((line): line is string => Boolean(line));
 }

@@ -5,7 +5,7 @@ import { sumOf } from '../sum.ts';
 import type { Severity } from './cause-row.ts';
 
 /** A cause without its totals. `severity` is the least one that it has without any queue. */
-export type CauseWords = Pick<
+export type CauseDescription = Pick<
   BrokerCause,
   'id' | 'kind' | 'title' | 'details' | 'advice' | 'facts'
 > & { readonly severity?: Severity };
@@ -39,8 +39,8 @@ export function countByKind(groups: readonly AffectedGroup[]) {
   return { queues, subscriptions: groups.length - queues };
 }
 
-/** Makes a cause of its words and all its queues and subscriptions. */
-export function withTotals(words: CauseWords, affected: AffectedGroup[]): BrokerCause {
+/** Makes a cause of its description and all its queues and subscriptions. */
+export function withTotals(words: CauseDescription, affected: AffectedGroup[]): BrokerCause {
   const hasSeverity = (severity: Severity) =>
     words.severity === severity || affected.some((group) => group.severity === severity);
   const cause: BrokerCause = {

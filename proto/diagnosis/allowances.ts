@@ -3,25 +3,30 @@
 // that covers its findings.
 
 import { groupOptions } from '../options.ts';
-import type { Allowance } from './cause-row.ts';
+import type { CauseAllowance } from './cause-row.ts';
 import { areFailuresAllowed, failedOrLostPercent } from './failed-attempts.ts';
-import type { Health } from './health.ts';
-import { deliverable, lateness, unservedWait, waitingCount } from './waiting-messages.ts';
+import type { GroupHealth } from './health.ts';
+import {
+  deliverableCounts,
+  groupLatenessOf,
+  unservedWait,
+  waitingCount,
+} from './waiting-messages.ts';
 
 const hourMs = 3_600_000;
 /** The values that the advice offers. They are few, so that the advice rarely changes. */
 const offeredHours = [1, 6, 24, 168];
 const offeredPercents = [5, 10, 25, 50, 75, 90];
 
-const heldMs = ({ symptoms: { held }, now }: Health): number => now - (held?.since ?? now);
+const heldMs = ({ symptoms: { held }, now }: GroupHealth): number => now - (held?.since ?? now);
 
-export const allowedWait: Allowance = {
+export const allowedWait: CauseAllowance = {
   flag: '--late-after',
   isChosen: ({ options }) => options.lateAfterMs !== undefined,
   covers(health) {
     // A leader before release 0.5.0 reports no waiting time.
-    const isUnknown = waitingCount(deliverable(health)) > 0 && !unservedWait(health);
-    return health.options.lateAfterMs === 0 || (!isUnknown && !lateness(health));
+    const isUnknown = waitingCount(deliverableCounts(health)) > 0 && !unservedWait(health);
+    return health.options.lateAfterMs === 0 || (!isUnknown && !groupLatenessOf(health));
   },
   offer(health) {
     const { since = health.now, newWaitMs = 0 } = unservedWait(health) ?? {};
@@ -32,7 +37,7 @@ export const allowedWait: Allowance = {
 };
 
 /** The allowed wait without its default. It covers the time in a worker's hands too. */
-export const chosenWait: Allowance = {
+export const chosenWait: CauseAllowance = {
   ...allowedWait,
   covers(health) {
     const { lateAfterMs } = health.options;
@@ -47,7 +52,9 @@ export const chosenWait: Allowance = {
 const failuresLevel = groupOptions.allowFailuresPercent.level;
 
 /** `atRisk` counts the messages that have not been lost yet, but soon will be. */
-export const allowedFailures = (atRisk: (health: Health) => number = () => 0): Allowance => ({
+export const allowedFailures = (
+  atRisk: (health: GroupHealth) => number = () => 0,
+): CauseAllowance => ({
   flag: '--allow-failures',
   isChosen: ({ options }) => Boolean(options.allowFailuresPercent),
   covers: (health) => areFailuresAllowed(health, atRisk(health)),

@@ -7,11 +7,11 @@
 // queue-failures.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
 
 import type { ReplicaCatchUp } from '../catch-up.ts';
-import type { Effect, Harm } from './effects.ts';
+import type { CauseEffect, HarmClass } from './effects.ts';
 import type { FailureCause } from './failure-causes.ts';
-import type { Health } from './health.ts';
+import type { GroupHealth } from './health.ts';
 import type { Incident } from './incidents.ts';
-import type { Expiry, HealthProblem, NodeProblem } from './node-problems.ts';
+import type { CredentialExpiry, HealthProblem, NodeProblem } from './node-problems.ts';
 import type { WaitFinding } from './wait-findings.ts';
 
 /** One finding about a queue or subscription. */
@@ -76,7 +76,7 @@ export type Severity = 'failure' | 'warning' | 'fine';
  * The facts that a rule has found. Their names are part of the contract. An undefined fact is left
  * out.
  */
-export type Facts = Readonly<Record<string, string | number | undefined>>;
+export type CauseFacts = Readonly<Record<string, string | number | undefined>>;
 
 /**
  * Says who may see each fact. Everyone who sees the cause sees a public fact. Every other fact is
@@ -93,10 +93,10 @@ type Shown<Found, Visible> = Partial<Found> & {
 };
 
 /** The words of a command line, without `chasqui`. */
-export type Command = readonly string[];
+export type AdvisedCommand = readonly string[];
 
 /** A key of the screen, by its name in the table of keys. 4 opens the view of the cluster. */
-export type CauseKey =
+export type AdviceKeyName =
   | 'options'
   | 'resume'
   | 'retry'
@@ -107,14 +107,14 @@ export type CauseKey =
   | 4;
 
 /** The key that helps, its effect, and for `options` the field at which the form opens. */
-export type AdvisedKey = readonly [key: CauseKey, effect: string, field?: string];
+export type AdvisedKey = readonly [key: AdviceKeyName, effect: string, field?: string];
 
-/** The way out of a cause. */
+/** The advice on how to fix a cause. */
 export interface Advice {
   /** The first command. It changes nothing. */
-  readonly look?: Command | undefined;
+  readonly look?: AdvisedCommand | undefined;
   /** A second command that changes nothing. */
-  readonly alsoLook?: Command;
+  readonly alsoLook?: AdvisedCommand;
   /**
    * The next step for a person, as an imperative sentence. A repair that is not safe must wait for
    * that step.
@@ -124,7 +124,7 @@ export interface Advice {
   readonly more?: string | undefined;
   readonly repair?: Repair | undefined;
   /** The command that declares the state normal. */
-  readonly allow?: Command | undefined;
+  readonly allow?: AdvisedCommand | undefined;
   /** Whether `allow` would hide a job that seems to hang. It is then not offered to a person. */
   readonly hidesHang?: boolean;
   readonly key?: AdvisedKey | undefined;
@@ -133,11 +133,11 @@ export interface Advice {
 }
 
 /** The next step of an advice with its further sentences. */
-export const wholeText = ({ text, more }: Advice): string => (more ? `${text} ${more}` : text);
+export const fullAdviceText = ({ text, more }: Advice): string => (more ? `${text} ${more}` : text);
 
 /** A command that changes something. */
 interface Repair {
-  readonly command: Command;
+  readonly command: AdvisedCommand;
   /**
    * True only with evidence that the command makes nothing worse, even if nobody has mended
    * anything.
@@ -151,7 +151,7 @@ interface Repair {
 }
 
 /** The input of a row's advice. */
-export interface Asked<Known = Facts> {
+export interface AdviceInput<Known = CauseFacts> {
   readonly facts: Known;
   /** The whole finding, with the results of a comparison. */
   readonly reason: Reason;
@@ -160,12 +160,12 @@ export interface Asked<Known = Facts> {
   /** The error among `reason.causes` that the advice is for. */
   readonly failure: FailureCause | undefined;
   /** Builds a command for the queue or subscription. */
-  own(verb: string, ...rest: string[]): Command;
+  own(verb: string, ...rest: string[]): AdvisedCommand;
 }
 
 /** The stats of a queue that every caller sees, so that a sentence may use them. */
 export interface PublicQueueStats
-  extends Pick<Health, 'now' | 'counts' | 'rates' | 'options' | 'paused'> {
+  extends Pick<GroupHealth, 'now' | 'counts' | 'rates' | 'options' | 'paused'> {
   /** The time since the cause began, if that is known. */
   readonly ageMs: number | undefined;
 }
@@ -174,39 +174,45 @@ export interface PublicQueueStats
  * A cause's heading in the list of the broker's causes. Queues with the same `kind` and `names`
  * share one.
  */
-interface Heading {
+interface CauseHeading {
   readonly title: string;
   readonly kind?: string;
   readonly names?: Reason['facts'];
 }
 
 /** An option by which an owner declares a state normal. */
-export interface Allowance {
+export interface CauseAllowance {
   readonly flag: string;
   /** Whether the owner has set the option. */
-  isChosen(health: Health): boolean;
+  isChosen(health: GroupHealth): boolean;
   /** Whether the present state is within the option, or within its default. */
-  covers(health: Health): boolean;
+  covers(health: GroupHealth): boolean;
   /** A value that would cover the present state. Undefined if the option cannot be set yet. */
-  offer(health: Health): string | undefined;
+  offer(health: GroupHealth): string | undefined;
 }
 
 /** A cause of a queue or subscription. */
-export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = string> {
+export interface QueueCauseRow<
+  Found = CauseFacts,
+  Visible = Visibility<CauseFacts>,
+  Cause = string,
+> {
   readonly cause: Cause;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
   /** The event whose time is `since`, for the reference page. */
   readonly since?: string;
   /** The rule. It returns the facts if the cause applies. */
-  find(health: Health): { readonly since?: number | undefined; readonly facts: Found } | undefined;
+  find(
+    health: GroupHealth,
+  ): { readonly since?: number | undefined; readonly facts: Found } | undefined;
   readonly facts: Visible;
   /** Whether the finding needs no attention. It is then listed last. */
   isHarmless?(facts: Shown<Found, Visible>): boolean;
   /** The allowance within which the finding is no trouble. */
-  allowance?(facts: Found): Allowance | undefined;
+  allowance?(facts: Found): CauseAllowance | undefined;
   /** Whether the finding concerns only some keys, while a backlog waits for another reason. */
-  isAside?(health: Health): boolean;
+  isAside?(health: GroupHealth): boolean;
   /** The fact that counts the messages which the cause concerns. */
   readonly countedBy?: keyof Found & string;
   sentence(facts: Shown<Found, Visible>, queue: PublicQueueStats): string;
@@ -219,7 +225,7 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   short?(facts: Shown<Found, Visible>): string;
   /** The cause in the row of an incident, after "Late:". Default: the title. */
   summary?(facts: Partial<Found>): string | undefined;
-  readonly effect: Effect | ((facts: Partial<Found>) => Effect);
+  readonly effect: CauseEffect | ((facts: Partial<Found>) => CauseEffect);
   /**
    * The finding's relation to others, for incident-grouping.ts:
    * - `shared`: all queues with this heading are one incident.
@@ -229,8 +235,8 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
    */
   readonly role?: 'shared' | 'overflow' | 'afterFailures' | 'longJob';
   /** The heading, if it depends on the facts. */
-  heading?(facts: Shown<Found, Visible>): Heading | undefined;
-  advise(asked: Asked<Shown<Found, Visible>>): Advice;
+  heading?(facts: Shown<Found, Visible>): CauseHeading | undefined;
+  advise(input: AdviceInput<Shown<Found, Visible>>): Advice;
   /** The edge of the map on which the cause is drawn. Default: `out`, towards the consumers. */
   readonly edge?: 'in' | 'dead';
   /** The state of the message that home shows as an example. Default: `ready`. */
@@ -248,13 +254,13 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
 }
 
 /** Checks a row's words and advice against the facts that its rule finds. */
-export const queueRow = <
+export const defineQueueCause = <
   const Cause extends string,
-  Found extends Facts,
+  Found extends CauseFacts,
   const Visible extends Visibility<Found>,
 >(
-  row: QueueRow<Found, Visible, Cause>,
-) => row as unknown as QueueRow<Facts, Visibility<Facts>, Cause>;
+  row: QueueCauseRow<Found, Visible, Cause>,
+) => row as unknown as QueueCauseRow<CauseFacts, Visibility<CauseFacts>, Cause>;
 
 /** The disk of a node's store. `Cluster` in proto/http/cluster.ts explains the fields. */
 interface Disk {
@@ -295,7 +301,7 @@ export interface ClusterHealth {
     readonly unreachable?: readonly string[] | undefined;
     readonly lacksCoordinator?: boolean;
     readonly overloaded?: boolean;
-    readonly expiries?: readonly Expiry[];
+    readonly expiries?: readonly CredentialExpiry[];
     readonly freeBytes?: number | undefined;
     readonly disk?: Disk | undefined;
     readonly usedUpBudgets?: readonly string[];
@@ -319,11 +325,11 @@ export interface ClusterHealth {
 }
 
 /** A cause of the broker. Its facts `node` and `peer` name the nodes in which it lies. */
-export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
+export interface NodeCauseRow<Found = CauseFacts, Visible = Visibility<CauseFacts>> {
   readonly cause: string;
   readonly severity: Exclude<Severity, 'fine'>;
   /** The rank of a warning among the incidents, while it lists no queue. Default: `risk`. */
-  readonly harm?: Harm;
+  readonly harm?: HarmClass;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
   /** The rule. It returns the facts of each location where the cause applies. */
@@ -344,14 +350,14 @@ export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
 }
 
 /** Checks a row's words and advice against the facts that its rule finds. */
-export const nodeRow = <Found extends Facts, const Visible extends Visibility<Found>>(
-  row: NodeRow<Found, Visible>,
-) => row as unknown as NodeRow;
+export const defineNodeCause = <Found extends CauseFacts, const Visible extends Visibility<Found>>(
+  row: NodeCauseRow<Found, Visible>,
+) => row as unknown as NodeCauseRow;
 
 /** Returns the facts that a caller may see. */
 export function shownFacts(
-  row: QueueRow | NodeRow,
-  found: Facts,
+  row: QueueCauseRow | NodeCauseRow,
+  found: CauseFacts,
   maySeePrivate: boolean,
 ): Reason['facts'] {
   const shown: Record<string, string | number> = {};

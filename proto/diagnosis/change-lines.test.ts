@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { adviceOf, anyQueue, findingsOf } from './advice.ts';
+import { adviceOf, anyQueue, findingLinesOf } from './advice.ts';
 import { changeLines } from './change-lines.ts';
-import type { Changes } from './changes.ts';
+import type { LoadChanges } from './changes.ts';
 
 const now = Date.parse('2030-01-01T03:10:00Z');
 const at = '2030-01-01T03:02:10.000Z';
-const same: Changes = {
+const same: LoadChanges = {
   arrivalsBefore: 1.2,
   arrivalsAfter: 1.3,
   runMsBefore: 400,
@@ -16,9 +16,9 @@ const same: Changes = {
   workersAfter: 4,
 };
 
-const lineFor = (changes: Partial<Changes>) => changeLines({ ...same, ...changes }, now).join();
+const lineFor = (changes: Partial<LoadChanges>) => changeLines({ ...same, ...changes }, now).join();
 
-function reasonWith(changes: Partial<Changes>) {
+function reasonWith(changes: Partial<LoadChanges>) {
   const facts = { ...same, ...changes } as Record<string, string | number>;
   return { cause: 'falling_behind', since: null, sentence: '', facts, details: [lineFor(changes)] };
 }
@@ -38,7 +38,7 @@ test('a metric is as before only if its two values agree', () => {
 });
 
 test('more consumers are advised outright only if the jobs take no longer than usual', () => {
-  const isOutright = (changes: Partial<Changes>) =>
+  const isOutright = (changes: Partial<LoadChanges>) =>
     adviceOf(reasonWith(changes), anyQueue).text.startsWith('Add consumers');
   assert.equal(
     [{}, { runMsAfter: 100 }, { runMsAfter: 800 }, { jobsAfter: 0 }, { backlogBefore: 50 }].map(
@@ -59,7 +59,7 @@ test("a burst is described by its size, at the time of the reader's zone", () =>
 
   const { TZ = 'UTC' } = process.env;
   process.env.TZ = 'Asia/Kolkata';
-  const [line] = findingsOf(reason);
+  const [line] = findingLinesOf(reason);
   process.env.TZ = TZ;
   assert.match(line!, /^1,200 messages came within 5s, at 08:32\. Run time/);
 });

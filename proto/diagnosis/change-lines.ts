@@ -1,7 +1,13 @@
 // Says what changed in a queue that is late. A metric is "as before" only if its two values agree.
-import { listWords } from '../text/list-words.ts';
-import { type Changes, changesIn, isRunTimeKnown, ratesAgree, runTimesAgree } from './changes.ts';
-import { ageWords, countWords, msOf, rateWords, runTimeWords } from './words.ts';
+import { joinWords } from '../text/list-words.ts';
+import {
+  changesIn,
+  isRunTimeKnown,
+  type LoadChanges,
+  ratesAgree,
+  runTimesAgree,
+} from './changes.ts';
+import { formatAge, formatCount, formatRate, formatRunTime, msOf } from './words.ts';
 
 type Facts = Readonly<Record<string, unknown>>;
 
@@ -24,7 +30,7 @@ export function changeLines(facts: Facts, now: number, isOverdue = false): strin
     return [];
   }
 
-  const ago = (at: string) => `${ageWords(now - msOf(at))} ago`;
+  const ago = (at: string) => `${formatAge(now - msOf(at))} ago`;
   const metrics = [
     arrivalsOf(changes, ago),
     runTimeOf(changes, ago, isOverdue),
@@ -35,14 +41,14 @@ export function changeLines(facts: Facts, now: number, isOverdue = false): strin
   return [[...changed, ...othersText(others, changes)].join(' ')];
 }
 
-function othersText(others: readonly MetricText[], { backlogBefore }: Changes): string[] {
+function othersText(others: readonly MetricText[], { backlogBefore }: LoadChanges): string[] {
   if (backlogBefore !== undefined) {
-    const backlog = `${countWords(backlogBefore)} messages were waiting before that`;
+    const backlog = `${formatCount(backlogBefore)} messages were waiting before that`;
     return [`${backlog}, so the usual numbers are not known.`];
   }
 
   const differing = others.filter(({ agrees }) => !agrees).map(({ both }) => both);
-  const same = listWords(others.filter(({ agrees }) => agrees).map(({ name }) => name));
+  const same = joinWords(others.filter(({ agrees }) => agrees).map(({ name }) => name));
   if (same === '') {
     return differing;
   }
@@ -52,7 +58,7 @@ function othersText(others: readonly MetricText[], { backlogBefore }: Changes): 
 
 type Ago = (at: string) => string;
 
-function arrivalsOf(changes: Changes, ago: Ago): MetricText {
+function arrivalsOf(changes: LoadChanges, ago: Ago): MetricText {
   const { arrivalsBefore, arrivalsAfter, arrivalsRoseAt: at } = changes;
   const before = slowRateWords(arrivalsBefore);
   const after = slowRateWords(arrivalsAfter);
@@ -64,18 +70,18 @@ function arrivalsOf(changes: Changes, ago: Ago): MetricText {
   };
 }
 
-function burstText({ burstMessages = 0, burstMs = 0, burstAt }: Changes): string | undefined {
-  const length = runTimeWords(1_000 * Math.ceil(burstMs / 1_000));
+function burstText({ burstMessages = 0, burstMs = 0, burstAt }: LoadChanges): string | undefined {
+  const length = formatRunTime(1_000 * Math.ceil(burstMs / 1_000));
   return (
     burstAt &&
-    `${countWords(burstMessages)} messages came within ${length}, at ${utcWords(burstAt)}.`
+    `${formatCount(burstMessages)} messages came within ${length}, at ${utcWords(burstAt)}.`
   );
 }
 
-function runTimeOf(changes: Changes, ago: Ago, isOverdue: boolean): MetricText {
+function runTimeOf(changes: LoadChanges, ago: Ago, isOverdue: boolean): MetricText {
   const { runMsBefore, runMsAfter, runTimeRoseAt: at } = changes;
-  const before = runTimeWords(runMsBefore);
-  const after = runTimeWords(runMsAfter);
+  const before = formatRunTime(runMsBefore);
+  const after = formatRunTime(runMsAfter);
   const isKnown = isRunTimeKnown(changes);
   const agrees = isKnown && runTimesAgree(runMsBefore, runMsAfter);
   const present = isKnown ? `is now ${after}` : 'is not known now';
@@ -88,7 +94,7 @@ function runTimeOf(changes: Changes, ago: Ago, isOverdue: boolean): MetricText {
 }
 
 function workersOf(
-  { workersBefore, workersAfter, workersFellAt: at }: Changes,
+  { workersBefore, workersAfter, workersFellAt: at }: LoadChanges,
   ago: Ago,
 ): MetricText {
   if (workersAfter === undefined) {
@@ -99,7 +105,7 @@ function workersOf(
       both: 'The number of workers is not known.',
     };
   }
-  const fromTo = `from ${countWords(workersBefore)} to ${countWords(workersAfter)}`;
+  const fromTo = `from ${formatCount(workersBefore)} to ${formatCount(workersAfter)}`;
   return {
     name: 'workers',
     change: at && `Workers fell ${fromTo}, ${ago(at)}.`,
@@ -120,7 +126,7 @@ export function inLocalTime(line: string, { burstAt }: Facts): string {
 /** A rate in a unit in which a slow queue does not look stopped. */
 function slowRateWords(perSecond: number): string {
   if (perSecond === 0 || perSecond >= 0.1) {
-    return rateWords(perSecond);
+    return formatRate(perSecond);
   }
   const perMinute = 60 * perSecond;
   return perMinute >= 1

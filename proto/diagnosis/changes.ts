@@ -4,7 +4,7 @@
  * Arrivals, run time and workers, before and after the trouble began. The date (RFC 3339) of a
  * metric is set only for a change.
  */
-export type Changes = {
+export type LoadChanges = {
   /** The start of the trouble. Release 0.5.0 does not report it. */
   readonly troubleSince?: string | undefined;
   /** Messages per second. */
@@ -36,8 +36,8 @@ export const changeDates = ['arrivalsRoseAt', 'runTimeRoseAt', 'workersFellAt'] 
  * The changes among the facts of a finding. Undefined if its leader knows no earlier time to
  * compare with.
  */
-export function changesIn(facts: Readonly<Record<string, unknown>>): Changes | undefined {
-  return facts.arrivalsBefore === undefined ? undefined : (facts as Changes);
+export function changesIn(facts: Readonly<Record<string, unknown>>): LoadChanges | undefined {
+  return facts.arrivalsBefore === undefined ? undefined : (facts as LoadChanges);
 }
 
 /** Two metrics agree if they differ by less than this factor. */
@@ -52,16 +52,16 @@ export const runTimesAgree = (oneMs: number, otherMs: number): boolean =>
   ratesAgree(oneMs + noiseMs, otherMs + noiseMs);
 
 /** Whether a job has ended since the trouble began. Otherwise `runMsAfter` is only a guess. */
-export const isRunTimeKnown = ({ jobsAfter }: Changes): boolean => jobsAfter !== 0;
+export const isRunTimeKnown = ({ jobsAfter }: LoadChanges): boolean => jobsAfter !== 0;
 
 /** Whether the jobs are known to take no longer than is usual. */
-export function isRunTimeUsual(changes: Changes): boolean {
+export function isRunTimeUsual(changes: LoadChanges): boolean {
   const { runMsBefore, runMsAfter, backlogBefore } = changes;
   const isNoLonger = runMsAfter < runMsBefore || runTimesAgree(runMsBefore, runMsAfter);
   return isNoLonger && isRunTimeKnown(changes) && backlogBefore === undefined;
 }
 
-/** The facts of `Changes` for a row of causes. Everyone who sees the queue may see them. */
+/** The facts of `LoadChanges` for a row of causes. Everyone who sees the queue may see them. */
 export const changeFacts = {
   troubleSince: 'public',
   arrivalsBefore: 'public',

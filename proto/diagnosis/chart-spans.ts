@@ -11,7 +11,7 @@ export const spanNames = Object.keys(chartSpans) as ChartSpan[];
 
 /** The metrics of each step of chart data. */
 export const measures = ['backlog', 'in', 'done', 'failed'] as const;
-export type Measure = (typeof measures)[number];
+export type ChartMeasure = (typeof measures)[number];
 
 /** The mean times of each step. Only the chart data of one queue or subscription has them. */
 export const timeMeasures = ['waitMs', 'runMs'] as const;

@@ -6,10 +6,10 @@
 
 import type { Permission } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
-import type { Advice, Command, Reason } from './cause-row.ts';
+import type { Advice, AdvisedCommand, Reason } from './cause-row.ts';
 import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
-import type { Harm } from './effects.ts';
-import { countWords, instantOf } from './words.ts';
+import type { HarmClass } from './effects.ts';
+import { formatCount, instantOf } from './words.ts';
 
 export type ClientCause =
   | 'device_logins_fail'
@@ -59,9 +59,9 @@ export interface RefusedProgram {
 }
 
 /** A cause that lies in clients. Only their user and admins see all of it. */
-export interface ClientRow {
+export interface ClientCauseRow {
   readonly cause: ClientCause;
-  readonly harm: Harm;
+  readonly harm: HarmClass;
   /** The rule in words, for the reference page. It is Markdown. */
   readonly meaning: string;
   /** The rule. It returns the symptoms of one user that are trouble. Default: all of them. */
@@ -77,7 +77,7 @@ export interface ClientRow {
 
 /** A row with the clients to which it applies, the latest symptom first. */
 export interface ClientFinding {
-  readonly row: ClientRow;
+  readonly row: ClientCauseRow;
   readonly symptoms: readonly ClientSymptom[];
 }
 
@@ -88,7 +88,7 @@ export const missedKeepAlivesMin = 3;
 /** The number of takeovers in a row from which a client id counts as shared. */
 export const takeoversMin = 5;
 /** The least time for which a subscriber may ack nothing. */
-export const ackPatienceMs = 60_000;
+export const ackSilenceMinMs = 60_000;
 /** The most symptoms of one cause that a node reports. */
 export const symptomsMax = 500;
 /** The most clients that the details name. */
@@ -98,14 +98,14 @@ const totalOf = (symptoms: readonly ClientSymptom[]): number =>
   sumOf(symptoms, ({ count }) => count);
 
 const counted = (count: number, noun: string): string =>
-  `${countWords(count)} ${noun}${count === 1 ? '' : 's'}`;
+  `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 const times = (count: number): string => (count === 1 ? 'once' : counted(count, 'time'));
 
-function clientList({ clientUser }: Reason['facts']): Command {
+function clientList({ clientUser }: Reason['facts']): AdvisedCommand {
   return clientUser ? ['client', 'ls', '--user', `${clientUser}`] : ['client', 'ls'];
 }
 
-function clientInfo({ client, clientUser }: Reason['facts']): Command {
+function clientInfo({ client, clientUser }: Reason['facts']): AdvisedCommand {
   return clientUser ? ['client', 'info', `${client}`, '--user', `${clientUser}`] : clientList({});
 }
 
@@ -113,18 +113,18 @@ function clientInfo({ client, clientUser }: Reason['facts']): Command {
 const atLeast = (min: number) => (symptoms: readonly ClientSymptom[]) =>
   symptoms.filter(({ count }) => count >= min);
 
-function tokenList({ clientUser, isOwn }: Reason['facts']): Command {
+function tokenList({ clientUser, isOwn }: Reason['facts']): AdvisedCommand {
   return clientUser && !isOwn ? ['token', 'ls', '--user', `${clientUser}`] : ['token', 'ls'];
 }
 
-function accessCheck({ clientUser, permission, name }: Reason['facts']): Command {
+function accessCheck({ clientUser, permission, name }: Reason['facts']): AdvisedCommand {
   if (name === undefined) {
     return clientUser ? ['grant', 'ls', `${clientUser}`] : ['grant', 'ls'];
   }
   return ['access', 'explain', `${clientUser}`, `${permission}`, `${name}`];
 }
 
-export const clientRows: readonly ClientRow[] = [
+export const clientRows: readonly ClientCauseRow[] = [
   {
     cause: 'device_logins_fail',
     harm: 'failed',
@@ -153,7 +153,7 @@ export const clientRows: readonly ClientRow[] = [
   {
     cause: 'subscriber_not_acking',
     harm: 'late',
-    meaning: `A connected subscriber has unacknowledged messages, and has acked none for ${ackPatienceMs / 1000} s and for twice its previous wait.`,
+    meaning: `A connected subscriber has unacknowledged messages, and has acked none for ${ackSilenceMinMs / 1000} s and for twice its previous wait.`,
     title: 'MQTT subscribers do not ack',
     happened: (count) => `has not acked ${counted(count, 'message')}`,
     advise: (facts) => ({
@@ -203,7 +203,7 @@ export const clientRows: readonly ClientRow[] = [
   },
 ];
 
-export const clientRowOf = (cause: string): ClientRow | undefined =>
+export const clientRowOf = (cause: string): ClientCauseRow | undefined =>
   clientRows.find((row) => row.cause === cause);
 
 /** Judges the symptoms that one or more nodes have reported. */
@@ -285,7 +285,7 @@ function namedClients({ row, symptoms }: ClientFinding): ClientSymptom[] {
 }
 
 /** One sentence that names a client, and says what has happened to it. */
-function clientSentence(row: ClientRow, symptom: ClientSymptom): string {
+function clientSentence(row: ClientCauseRow, symptom: ClientSymptom): string {
   const { user, client, count, problem } = symptom;
   if (row.happened === undefined) {
     return `${problem.replace(/\.$/, '')} (${counted(count, 'attempt')}).`;
@@ -333,5 +333,5 @@ export function devicesText({ client, clients }: Reason['facts']): string | unde
   }
 
   const first = `${client || '(no id)'}`;
-  return Number(clients) > 1 ? `${first} and ${countWords(Number(clients) - 1)} more` : first;
+  return Number(clients) > 1 ? `${first} and ${formatCount(Number(clients) - 1)} more` : first;
 }

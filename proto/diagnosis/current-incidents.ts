@@ -3,8 +3,8 @@
 
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../http/broker-causes.ts';
 import { limits } from '../limits.ts';
-import { finishAtOnce, type Steps } from '../steps.ts';
-import { listWords } from '../text/list-words.ts';
+import { runAllSteps, type Steps } from '../steps.ts';
+import { joinWords } from '../text/list-words.ts';
 import {
   byMessages,
   countByKind,
@@ -15,10 +15,10 @@ import {
   worstGroupFirst,
 } from './affected-groups.ts';
 import { clientIncidentFields, clientRowOf } from './client-causes.ts';
-import { byHarm, type Effect, effectNames, effects, type Harm } from './effects.ts';
-import { type Finding, type FindingMetadata, groupFindings } from './incident-grouping.ts';
-import { idOf, nodeRowOf } from './node-causes.ts';
-import { effectOf, summaryOf } from './verdict.ts';
+import { byHarm, type CauseEffect, effectNames, effects, type HarmClass } from './effects.ts';
+import { type FindingMetadata, type GroupFinding, groupFindings } from './incident-grouping.ts';
+import { causeIdOfName, nodeRowOf } from './node-causes.ts';
+import { effectOf, findingSummaryOf } from './verdict.ts';
 import { capitalized, instantOf } from './words.ts';
 
 export type FindingAnnotationsOf = (group: AffectedGroup, cause: BrokerCause) => FindingMetadata;
@@ -30,7 +30,7 @@ function guessMetadata(
 ): FindingMetadata {
   const reason = { cause: problem, facts };
   const effect = facts.state === 'late' ? 'late' : effectOf(reason);
-  return { effect, summary: kind === 'error' ? title : summaryOf(reason) };
+  return { effect, summary: kind === 'error' ? title : findingSummaryOf(reason) };
 }
 
 /** Lists the incidents, the worst first. Each finding of the causes is in exactly one. */
@@ -38,7 +38,7 @@ export function* incidentSteps(
   causes: readonly BrokerCause[],
   metadataOf: FindingAnnotationsOf = guessMetadata,
 ): Steps<CurrentIncident[]> {
-  const findings: Finding[] = [];
+  const findings: GroupFinding[] = [];
   for (const cause of causes) {
     for (const group of cause.affected) {
       findings.push({ cause, group, ...metadataOf(group, cause) });
@@ -63,20 +63,28 @@ export function* incidentSteps(
 export const incidentsOf = (
   causes: readonly BrokerCause[],
   metadataOf?: FindingAnnotationsOf,
-): CurrentIncident[] => finishAtOnce(incidentSteps(causes, metadataOf));
+): CurrentIncident[] => runAllSteps(incidentSteps(causes, metadataOf));
 
 /** The listed queues and subscriptions of an incident, the worst first. */
-export const groupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedGroup[] =>
+export const incidentGroupsOf = ({ causes }: Pick<CurrentIncident, 'causes'>): AffectedGroup[] =>
   distinctGroups(causes.flatMap(({ affected }) => affected));
 
 function incidentWithoutQueues(cause: BrokerCause): CurrentIncident {
   const { id, kind, title, facts } = cause;
   const harm = harmWithoutQueues(cause);
   const ofClients = clientRowOf(kind) && clientIncidentFields(facts);
-  return { id: idOf(id), harm, title, ...ofClients, queues: 0, subscriptions: 0, causes: [cause] };
+  return {
+    id: causeIdOfName(id),
+    harm,
+    title,
+    ...ofClients,
+    queues: 0,
+    subscriptions: 0,
+    causes: [cause],
+  };
 }
 
-function harmWithoutQueues({ kind, severity, facts }: BrokerCause): Harm {
+function harmWithoutQueues({ kind, severity, facts }: BrokerCause): HarmClass {
   const ofNode = nodeRowOf(kind);
   if (ofNode) {
     return severity === 'failure' ? 'broker' : (ofNode.harm ?? 'risk');
@@ -84,10 +92,10 @@ function harmWithoutQueues({ kind, severity, facts }: BrokerCause): Harm {
   return clientRowOf(kind)?.harm ?? effects[effectOf({ cause: kind, facts })].harm;
 }
 
-function incidentOf(key: string, findings: readonly Finding[]): CurrentIncident {
+function incidentOf(key: string, findings: readonly GroupFinding[]): CurrentIncident {
   const byCause = Map.groupBy(findings, ({ cause }) => cause);
   const causes = Array.from(byCause, ([cause, own]) => narrowed(cause, own));
-  const groups = groupsOf({ causes });
+  const groups = incidentGroupsOf({ causes });
   const isCut = groupCount(causes[0]!) > groups.length;
   const { queues, subscriptions } = isCut ? causes[0]! : countByKind(groups);
 
@@ -98,7 +106,7 @@ function incidentOf(key: string, findings: readonly Finding[]): CurrentIncident 
   const listed = new Set(groups.slice(0, limits.affectedListed).map(groupKey));
   const isListed = (group: AffectedGroup) => listed.has(groupKey(group));
   return {
-    id: idOf(key),
+    id: causeIdOfName(key),
     harm: effects[present[0] ?? 'none'].harm,
     ...wordsOf(byCause.get(findings[0]!.cause)!, present),
     ...(start < Infinity && { since: instantOf(start) }),
@@ -109,7 +117,7 @@ function incidentOf(key: string, findings: readonly Finding[]): CurrentIncident 
 }
 
 /** The part of a cause that these findings make up. */
-function narrowed(cause: BrokerCause, findings: readonly Finding[]): BrokerCause {
+function narrowed(cause: BrokerCause, findings: readonly GroupFinding[]): BrokerCause {
   const groups = findings.map(({ group, short }) => (short ? { ...group, short } : group));
   const affected = groups.sort(worstGroupFirst);
   if (affected.length === cause.affected.length) {
@@ -122,7 +130,7 @@ function narrowed(cause: BrokerCause, findings: readonly Finding[]): BrokerCause
 }
 
 /** The title and the summary. `leads` are the findings of the incident's first cause. */
-function wordsOf(leads: readonly Finding[], present: readonly Effect[]) {
+function wordsOf(leads: readonly GroupFinding[], present: readonly CauseEffect[]) {
   const lead = leads[0]!;
   const states = present
     .filter((effect) => effect !== 'behind' || !present.includes('late'))
@@ -135,5 +143,5 @@ function wordsOf(leads: readonly Finding[], present: readonly Effect[]) {
   const isAgreed = leads.every(({ summary }) => summary === lead.summary);
   const summary =
     isAgreed || lead.culprit ? lead.summary : guessMetadata(lead.group, lead.cause).summary;
-  return { title: capitalized(listWords(states)), ...(summary && { summary }) };
+  return { title: capitalized(joinWords(states)), ...(summary && { summary }) };
 }

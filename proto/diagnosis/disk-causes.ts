@@ -1,14 +1,14 @@
 // The causes for a disk that fills up. cause-row.ts explains a row.
 
-import { replacedAfterMs, stoppedOn } from '../catch-up.ts';
+import { partitionsStoppedOn, replacedAfterMs } from '../catch-up.ts';
 import { isLowOnSpace, lacksDiskSpace, limits } from '../limits.ts';
 import { pausedReplicasFeatureLevel } from '../log/feature-level.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
 import { listText } from '../text/list-words.ts';
-import { type Advice, type ClusterHealth, nodeRow } from './cause-row.ts';
-import { checkNodes } from './sick-nodes.ts';
-import { partitionsWords } from './stalled-replicas.ts';
-import { countWords } from './words.ts';
+import { type Advice, type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
+import { partitionListText } from './stalled-replicas.ts';
+import { formatCount } from './words.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];
@@ -51,7 +51,7 @@ function fillersOf({ disk }: ClusterNode): Fillers {
   };
 }
 
-const sizeWords = (bytes: number): string => `${countWords(Math.round(bytes / 2 ** 20))} MiB`;
+const sizeWords = (bytes: number): string => `${formatCount(Math.round(bytes / 2 ** 20))} MiB`;
 
 function fillerWords({ binaryLog, binaryLogBytes, otherBytes }: Fillers): string[] {
   const logSize = binaryLogBytes === undefined ? 'is on it' : `takes ${sizeWords(binaryLogBytes)}`;
@@ -101,10 +101,12 @@ function canBeDrained({ name, draining }: ClusterNode, cluster: ClusterHealth): 
 const isFull = ({ freeBytes = Infinity }: ClusterNode): boolean => lacksDiskSpace(freeBytes);
 
 const countPaused = ({ name }: ClusterNode, { partitions }: ClusterHealth): number =>
-  stoppedOn(name, 'paused', partitions).length;
+  partitionsStoppedOn(name, 'paused', partitions).length;
 
 function blockedBy({ name }: ClusterNode, { partitions }: ClusterHealth): string | undefined {
-  const blocked = stoppedOn(name, 'paused', partitions).filter(({ tooFewCopies }) => tooFewCopies);
+  const blocked = partitionsStoppedOn(name, 'paused', partitions).filter(
+    ({ tooFewCopies }) => tooFewCopies,
+  );
   return listText(blocked.map(({ partition }) => partition)) || undefined;
 }
 
@@ -141,7 +143,7 @@ function pausedWords(paused: number | undefined, afterMs: number | undefined): s
     return [];
   }
 
-  const count = paused === 1 ? '1 replica is' : `${countWords(paused)} replicas are`;
+  const count = paused === 1 ? '1 replica is' : `${formatCount(paused)} replicas are`;
   const words = `${count} paused, and will catch up when the backlog is gone or fits.`;
   if (afterMs === undefined) {
     return [words];
@@ -150,7 +152,7 @@ function pausedWords(paused: number | undefined, afterMs: number | undefined): s
   return [`${words} After ${minutes} minutes, a paused replica moves to a node with room, if any.`];
 }
 
-export const diskFullRow = nodeRow({
+export const diskFullRow = defineNodeCause({
   cause: 'disk_full',
   severity: 'failure',
   meaning:
@@ -174,7 +176,7 @@ export const diskFullRow = nodeRow({
   details: ({ paused, replacedAfterMs, blocked, ...fillers }) => [
     ...fillerWords(fillers),
     ...pausedWords(paused, replacedAfterMs),
-    ...(blocked ? [`Meanwhile, acks and purges fail in ${partitionsWords(blocked)}.`] : []),
+    ...(blocked ? [`Meanwhile, acks and purges fail in ${partitionListText(blocked)}.`] : []),
   ],
   advise(facts): Advice {
     // That event exists only for a disk below the minimum.
@@ -184,12 +186,12 @@ export const diskFullRow = nodeRow({
     const drain = facts.spare
       ? ` Other nodes have room, so an admin can also run: chasqui cluster drain ${facts.spare}`
       : '';
-    return { ...checkNodes(spaceAdvice + drain), alsoLook: ['cluster', 'events'] };
+    return { ...checkNodesAdvice(spaceAdvice + drain), alsoLook: ['cluster', 'events'] };
   },
   breaks: 'disk',
 });
 
-export const diskLowRow = nodeRow({
+export const diskLowRow = defineNodeCause({
   cause: 'disk_low',
   severity: 'warning',
   meaning: `A node's disk has less than ${lowDiskBytes / 1e9} GB free.`,
@@ -203,5 +205,5 @@ export const diskLowRow = nodeRow({
   title: ({ node }) => `${node} is low on disk space`,
   state: 'low on disk',
   details: (facts) => [`Only ${sizeWords(facts.freeBytes)} are free.`, ...fillerWords(facts)],
-  advise: (facts) => checkNodes(freeSpaceAdvice(facts)),
+  advise: (facts) => checkNodesAdvice(freeSpaceAdvice(facts)),
 });

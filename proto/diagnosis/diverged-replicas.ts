@@ -1,16 +1,18 @@
 // The cause for replicas that have confirmed messages which their leaders lack
 // (docs/internals/replication.md, rule 70). cause-row.ts explains a row.
 
-import { stoppedOn } from '../catch-up.ts';
+import { partitionsStoppedOn } from '../catch-up.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
 import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, nodeRow } from './cause-row.ts';
-import { checkNodes } from './sick-nodes.ts';
-import { partitionsWords } from './stalled-replicas.ts';
+import { type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
+import { partitionListText } from './stalled-replicas.ts';
 
 /** Whether a node's replica of the catalog has diverged. The node then counts as cut off. */
 export const hasDivergedCatalog = (name: string, { partitions }: ClusterHealth): boolean =>
-  stoppedOn(name, 'diverged', partitions).some(({ partition }) => partition === catalogPartition);
+  partitionsStoppedOn(name, 'diverged', partitions).some(
+    ({ partition }) => partition === catalogPartition,
+  );
 
 type Partition = ClusterHealth['partitions'][number];
 
@@ -34,7 +36,7 @@ const listOf = (items: readonly (string | number)[]): string | undefined =>
 
 function findDiverged(cluster: ClusterHealth): Divergence[] {
   return cluster.nodes.flatMap(({ name }) => {
-    const diverged = stoppedOn(name, 'diverged', cluster.partitions);
+    const diverged = partitionsStoppedOn(name, 'diverged', cluster.partitions);
     if (diverged.length === 0) {
       return [];
     }
@@ -60,7 +62,8 @@ function findDiverged(cluster: ClusterHealth): Divergence[] {
 function nodesWithLeaderLog(partition: Partition, { nodes }: ClusterHealth): string[] {
   const follows = (name: string) =>
     partition.partition === catalogPartition || partition.replicas.includes(name);
-  const hasDiverged = (name: string) => stoppedOn(name, 'diverged', [partition]).length > 0;
+  const hasDiverged = (name: string) =>
+    partitionsStoppedOn(name, 'diverged', [partition]).length > 0;
 
   const running = nodes.filter(({ live }) => live).map(({ name }) => name);
   return running.filter((name) => follows(name) && !hasDiverged(name));
@@ -88,7 +91,7 @@ function choiceWords(facts: Partial<Divergence>): string {
   const { node = 'the node', leaders = 'the leader', others = 'the other nodes' } = facts;
   const { dataPartitions, catalog, drainFirst } = facts;
   const losses = [
-    dataPartitions && `the confirmed messages of ${partitionsWords(dataPartitions)}`,
+    dataPartitions && `the confirmed messages of ${partitionListText(dataPartitions)}`,
     catalog && 'the users, permissions and queues',
   ];
   const lost = losses.filter(Boolean).join(', and ') || 'the confirmed messages';
@@ -105,7 +108,7 @@ function choiceWords(facts: Partial<Divergence>): string {
     .join(' ');
 }
 
-export const divergedReplicaRow = nodeRow({
+export const divergedReplicaRow = defineNodeCause({
   cause: 'replica_diverged',
   severity: 'failure',
   meaning:
@@ -124,12 +127,12 @@ export const divergedReplicaRow = nodeRow({
   title: ({ node, leaders }) => `${node} has confirmed messages that are missing on ${leaders}`,
   state: 'diverged',
   details: ({ node, partitions, catalog }) => [
-    `Another node's store has gone back, as after restoring a disk image. Both logs of ${partitionsWords(partitions)} are kept.`,
+    `Another node's store has gone back, as after restoring a disk image. Both logs of ${partitionListText(partitions)} are kept.`,
     ...(catalog ? [`The catalog differs too, so ${node} serves no clients.`] : []),
   ],
   advise(facts) {
     const next = facts.startFirst ? waitWords(facts) : choiceWords(facts);
-    return checkNodes(`Delete nothing on ${facts.node ?? 'the node'}. ${next}`);
+    return checkNodesAdvice(`Delete nothing on ${facts.node ?? 'the node'}. ${next}`);
   },
   breaks: 'node',
 });

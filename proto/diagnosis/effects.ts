@@ -3,10 +3,10 @@
 
 /** The classes of incidents, the worst first. */
 export const harms = ['broker', 'lost', 'late', 'failed', 'risk', 'dropped', 'none'] as const;
-export type Harm = (typeof harms)[number];
+export type HarmClass = (typeof harms)[number];
 
 interface EffectRow {
-  readonly harm: Harm;
+  readonly harm: HarmClass;
   /**
    * The findings of one queue that have the same scope are one incident. A finding without a scope
    * lies outside its queue.
@@ -33,13 +33,13 @@ const rows = {
   none: { harm: 'none' },
 } as const satisfies Record<string, EffectRow>;
 
-export type Effect = keyof typeof rows;
+export type CauseEffect = keyof typeof rows;
 
-export const effects: Readonly<Record<Effect, EffectRow>> = rows;
+export const effects: Readonly<Record<CauseEffect, EffectRow>> = rows;
 
 /** The names of all effects, the worst first. */
-export const effectNames = Object.keys(rows) as readonly Effect[];
+export const effectNames = Object.keys(rows) as readonly CauseEffect[];
 
 /** Sorts the worst harm first. */
-export const byHarm = (a: { readonly harm: Harm }, b: { readonly harm: Harm }): number =>
+export const byHarm = (a: { readonly harm: HarmClass }, b: { readonly harm: HarmClass }): number =>
   harms.indexOf(a.harm) - harms.indexOf(b.harm);

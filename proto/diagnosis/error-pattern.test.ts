@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causeIdOf, commonestError, errorLine, isRemote } from './error-pattern.ts';
+import { causeIdOf, commonestError, errorLine, isRemoteError } from './error-pattern.ts';
 
 test('errors of one pattern count together, and have # only where they differ', () => {
   const hosts = [2, 4, 2].map((host) => `no route to 10.0.3.${host}:5432 for order #7`);
@@ -104,7 +104,7 @@ test('an error with a status, a URL or a network failure comes from another serv
     'no answer in time',
   ];
   const own = ['exit code 1', 'unknown currency JPY', 'took 450 ms', 'amount 1.404 is not valid'];
-  assert.equal([...remote, ...own].filter(isRemote), remote);
+  assert.equal([...remote, ...own].filter(isRemoteError), remote);
 });
 
 test.run();

@@ -43,7 +43,7 @@ const remote = new RegExp(
 );
 
 /** Whether an error has a sign of another service: a status, a URL or a network failure. */
-export const isRemote = (error: string): boolean => remote.test(error);
+export const isRemoteError = (error: string): boolean => remote.test(error);
 
 const throttling = /\b429\b|too.?many.?requests|rate.?(?:limit|exceeded)|throttl|slow.?down/i;
 
@@ -79,7 +79,7 @@ export function exceptionIn(text: string): string | undefined {
  * Skips the frames of a Python traceback, up to the last exception that the limit of an error has
  * not cut off. If there is none, the last frame stands for it. Other errors stay as they are.
  */
-export function withoutFrames(error: string): string {
+export function withoutStackFrames(error: string): string {
   if (!error.trimStart().startsWith(traceback)) {
     return error;
   }
@@ -95,14 +95,14 @@ export function firstLine(text: string): string {
 }
 
 /** The line that describes an error, shortened for a sentence. */
-export const errorLine = (error: string): string => firstLine(withoutFrames(error));
+export const errorLine = (error: string): string => firstLine(withoutStackFrames(error));
 
 /**
  * The line that describes an error, with `#` for each id, number and address. It is equal for
  * errors of one cause.
  */
 export function errorPattern(error: string): string {
-  const line = lineOf(withoutFrames(error), lengthMax.examined);
+  const line = lineOf(withoutStackFrames(error), lengthMax.examined);
   return line
     .replace(statusOrVariable, (all, variable) => (variable ? '#' : all))
     .slice(0, lengthMax.pattern);

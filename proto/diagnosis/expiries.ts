@@ -1,16 +1,16 @@
 // The causes for certificates and tokens that expire soon. Each node's `CredentialExpiryMonitor`
 // decides what is soon, for events and metrics too. cause-row.ts explains a row.
 
-import { type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
-import { checkNodes } from './sick-nodes.ts';
+import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from './cause-row.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
 
 const expiriesOf = (wanted: string, { expiries = [] }: ClusterHealth['nodes'][number]) =>
   expiries.filter(({ kind }) => kind === wanted).map(({ kind: _, ...facts }) => facts);
 
 const validWords = (validTo = ''): string => `is valid only until ${validTo.slice(0, 10)}`;
 
-export const expiryRows: readonly NodeRow[] = [
-  nodeRow({
+export const expiryRows: readonly NodeCauseRow[] = [
+  defineNodeCause({
     cause: 'certificate_expires',
     severity: 'warning',
     meaning:
@@ -29,11 +29,11 @@ export const expiryRows: readonly NodeRow[] = [
       `A certificate in ${usedBy} of ${node} ${validWords(validTo)}`,
     short: () => 'certificate expires',
     advise: () =>
-      checkNodes(
+      checkNodesAdvice(
         'Replace the certificate and its key, and restart the node unless it reports certificate_renewed. If provision.sh set the node up, run that script instead.',
       ),
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'token_expires',
     severity: 'warning',
     meaning:

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Health } from './health.ts';
-import type { Tries } from './tries.ts';
-import { verdict } from './verdict.ts';
+import type { GroupHealth } from './health.ts';
+import type { AttemptStats } from './tries.ts';
+import { verdictOf } from './verdict.ts';
 
 const now = 86_400_000;
 
 /** The severity of six late acks in an empty queue, half of whose recent attempts have failed. */
-function severityOfLateAcks(tries: Partial<Tries>) {
-  const health: Health = {
+function severityOfLateAcks(tries: Partial<AttemptStats>) {
+  const health: GroupHealth = {
     now,
     counts: { ready: 0, dead: 0 },
     rates: { inPerSecond: 0, outPerSecond: 0 },
@@ -20,7 +20,7 @@ function severityOfLateAcks(tries: Partial<Tries>) {
       lateAcks: [{ count: 6, runMs: 240_000, leaseMs: 60_000 }],
     },
   };
-  return verdict(health, true).find(({ cause }) => cause === 'lease_too_short')?.severity;
+  return verdictOf(health, true).find(({ cause }) => cause === 'lease_too_short')?.severity;
 }
 
 test('a burst of late acks is a failure for a minute, and then a harmless fact', () => {

@@ -7,7 +7,7 @@
 // begins no such minute, because dead letters are a cause of their own.
 import { sumOf } from '../sum.ts';
 import { causeIdOf, groupByCause } from './error-pattern.ts';
-import type { Health, Symptoms } from './health.ts';
+import type { GroupHealth, Symptoms } from './health.ts';
 import { expiryErrorOf, sqsConsumerPrefix } from './sqs-workers.ts';
 
 /** Older dead letters are no failure. */
@@ -15,12 +15,12 @@ export const recentDeadMs = 3_600_000;
 /** Fewer failures are normal: this share of the recent attempts, and so many of them. */
 export const failingMin = { failures: 5, percent: 10 };
 /** Failures, dead letters and losses have stopped coming after this time without any. */
-export const dyingMs = 60_000;
+export const failuresQuietMs = 60_000;
 /** A single late ack may follow from a stall of its worker. */
 const lateAcksMin = 2;
 
 /** Whether an error only says that a lease ran out. */
-export const isExpiry = (error: string | undefined): boolean =>
+export const isLeaseExpiryError = (error: string | undefined): boolean =>
   error === 'lease_expired' || error === expiryErrorOf(sqsConsumerPrefix);
 
 /**
@@ -70,14 +70,14 @@ function areEnough(failures: number, symptoms: Symptoms): boolean {
  * The share of failures by the stored counts, for a leader that has seen no attempt. Old acks say
  * nothing about many waiting retries, so these count as 100 %.
  */
-function storedFailedPercent({ counts, retrying = 0, symptoms }: Health): number {
+function storedFailedPercent({ counts, retrying = 0, symptoms }: GroupHealth): number {
   const acked = sumOf(symptoms.tries ?? [], ({ ackedEver = 0 }) => ackedEver);
   const failed = counts.dead + retrying;
   return retrying >= failingMin.failures ? 100 : (100 * failed) / Math.max(1, failed + acked);
 }
 
 /** Whether `allowFailuresPercent` covers the recent failures. */
-export function areFailuresAllowed(health: Health, atRisk = 0): boolean {
+export function areFailuresAllowed(health: GroupHealth, atRisk = 0): boolean {
   const { options, symptoms } = health;
   const allowed = options.allowFailuresPercent;
   if (!allowed) {
@@ -92,18 +92,18 @@ export function areFailuresAllowed(health: Health, atRisk = 0): boolean {
 }
 
 /** The messages that wait for a retry, except those whose nacks have asked for a hold. */
-const failedRetrying = ({ retrying = 0, symptoms }: Health): number =>
+const failedRetrying = ({ retrying = 0, symptoms }: GroupHealth): number =>
   retrying - (symptoms.hold?.retrying ?? 0);
 
 /** Whether a failed message waits, or an attempt failed within a minute. */
-export function hasRetries(health: Health): boolean {
+export function hasRetries(health: GroupHealth): boolean {
   const { symptoms } = health;
   const isReturned = (symptoms.tries ?? []).some((one) => one.isReturned);
   return failedRetrying(health) > 0 || (isReturned && failedPercent(symptoms) >= 0);
 }
 
 /** Whether a queue has retries, and enough attempts fail to mention it. */
-export function hasFailures(health: Health): boolean {
+export function hasFailures(health: GroupHealth): boolean {
   const { symptoms, options } = health;
   const percentMin = Math.min(failingMin.percent, options.allowFailuresPercent || 100);
   if (!hasRetries(health) || failedPercent(symptoms) < percentMin) {
@@ -114,26 +114,28 @@ export function hasFailures(health: Health): boolean {
   return areEnough(Math.max(failedRetrying(health), failed), symptoms);
 }
 
-export const isFailing = (health: Health): boolean =>
+export const isFailing = (health: GroupHealth): boolean =>
   hasFailures(health) && !areFailuresAllowed(health);
 
 /**
  * Whether many recent attempts failed, and dead letters still come. With one attempt or a reject,
  * no message waits for a retry.
  */
-export function isDying(health: Health): boolean {
+export function isDeadLettering(health: GroupHealth): boolean {
   const { symptoms, now } = health;
   const diedAt = symptoms.lastDead?.since ?? Number.NEGATIVE_INFINITY;
   const failures = Math.round(recentCount(symptoms, 'failed'));
-  return now - diedAt < dyingMs && failures >= failingMin.failures && !areFailuresAllowed(health);
+  return (
+    now - diedAt < failuresQuietMs && failures >= failingMin.failures && !areFailuresAllowed(health)
+  );
 }
 
 /** Whether waiting messages still expire, or are dropped. */
-export const isLosing = ({ symptoms: { lastLoss }, now }: Health): boolean =>
-  lastLoss !== undefined && now - lastLoss.since < dyingMs;
+export const isLosingMessages = ({ symptoms: { lastLoss }, now }: GroupHealth): boolean =>
+  lastLoss !== undefined && now - lastLoss.since < failuresQuietMs;
 
 /** The late acks of all partitions with the times of the slowest job, if they are a problem. */
-export function lateAcksOf({ symptoms }: Health) {
+export function lateAcksOf({ symptoms }: GroupHealth) {
   const { lateAcks = [] } = symptoms;
   const count = sumOf(lateAcks, (one) => one.count);
   if (count < lateAcksMin || failedPercent(symptoms) < failingMin.percent) {
@@ -146,14 +148,14 @@ export function lateAcksOf({ symptoms }: Health) {
 }
 
 /** The age of the latest late ack, if it is over a minute old and the queue has no retries. */
-export function lateAcksEndedMs(health: Health): number | undefined {
+export function lateAcksEndedMs(health: GroupHealth): number | undefined {
   const times = (health.symptoms.tries ?? []).flatMap(({ lateAckAt }) => lateAckAt ?? []);
   if (times.length === 0 || hasRetries(health)) {
     return undefined;
   }
 
   const ageMs = health.now - Math.max(...times);
-  return ageMs >= dyingMs ? ageMs : undefined;
+  return ageMs >= failuresQuietMs ? ageMs : undefined;
 }
 
 /** The dead letters that have left by `deadTo`. */

@@ -1,14 +1,14 @@
 // The advice for messages that have failed. A retry or a redrive costs each message an attempt, and
 // may crash a worker again. It is the next step only with evidence that it will work now.
-// Otherwise the advice names what to mend first.
+// Otherwise the advice names what to fix first.
 
 import { deadHeaderPrefix } from '../options.ts';
 import { searchTerm, termsOf } from '../text/search-term.ts';
-import type { Advice, Asked, Command } from './cause-row.ts';
-import { isRemote, isThrottling } from './error-pattern.ts';
-import { isExpiry } from './failed-attempts.ts';
+import type { Advice, AdviceInput, AdvisedCommand } from './cause-row.ts';
+import { isRemoteError, isThrottling } from './error-pattern.ts';
+import { isLeaseExpiryError } from './failed-attempts.ts';
 import type { FailureCause } from './failure-causes.ts';
-import { countWords } from './words.ts';
+import { formatCount } from './words.ts';
 
 const states = {
   retrying: { verb: 'retry', key: 'retry', does: 'retries', noun: 'failed message' },
@@ -26,41 +26,42 @@ export const throttlingAdvice: Advice = {
 };
 
 /** The key that repairs `count` messages, such as "redrives the 15 dead letters". */
-export function failureKey(state: State, count: number, isEstimate = false): Advice['key'] {
+export function repairKeyOf(state: State, count: number, isEstimate = false): Advice['key'] {
   const { key, does, noun } = states[state];
-  const amount = `${isEstimate ? 'about' : 'the'} ${countWords(count)} ${noun}s`;
+  const amount = `${isEstimate ? 'about' : 'the'} ${formatCount(count)} ${noun}s`;
   return [key, `${does} ${count === 1 ? `the ${noun}` : amount}`];
 }
 
-const errorOf = ({ facts, failure }: Asked): string => failure?.error ?? String(facts.error ?? '');
+const errorOf = ({ facts, failure }: AdviceInput): string =>
+  failure?.error ?? String(facts.error ?? '');
 
 /**
  * Advises on the messages that wait for a retry or on the dead letters: on those of one error, if
  * it is given.
  */
-export function adviseOnFailures(state: State, asked: Asked): Advice {
-  const { facts, failure, own } = asked;
+export function adviseOnFailures(state: State, input: AdviceInput): Advice {
+  const { facts, failure, own } = input;
   const count = failure?.count ?? Number(facts[state]);
-  const isThrottled = isThrottling(errorOf(asked));
-  const mend = isThrottled ? throttlingAdvice : { text: toMend(asked) };
+  const isThrottled = isThrottling(errorOf(input));
+  const mend = isThrottled ? throttlingAdvice : { text: toMend(input) };
 
   // The failed messages may be ready again, or acked. Then none can be shown or retried.
   if (count === 0) {
     return { ...mend, look: own('consumers', '--workers') };
   }
   if (typeof facts.deadTo === 'string') {
-    return { ...mend, ...adviseOnMoved(facts.deadTo, asked) };
+    return { ...mend, ...adviseOnMoved(facts.deadTo, input) };
   }
 
-  const look = inspectionCommand(state, asked);
-  const command = own(states[state].verb, ...searchOfError(asked));
+  const look = inspectionCommand(state, input);
+  const command = own(states[state].verb, ...searchOfError(input));
   // One success says nothing about a burst. Retries come by themselves, each at its own time.
   if (isThrottled) {
     const slowly = { command: [...command, '--rate', '1/s'], isSafe: false };
     return { ...mend, look, repair: state === 'dead' ? slowly : undefined };
   }
 
-  const key = failureKey(state, count, failure?.isEstimate);
+  const key = repairKeyOf(state, count, failure?.isEstimate);
   if (!failure?.succeedsAgain || unhealthyWorkers(failure).length > 0) {
     return { ...mend, look, repair: { command, isSafe: false }, key };
   }
@@ -72,8 +73,8 @@ const unhealthyWorkers = (failure: FailureCause | undefined): string[] =>
   failure?.workers.filter(({ isFailing }) => isFailing).map(({ name }) => name) ?? [];
 
 /** Advises on dead letters that have moved to the queue `target`. */
-function adviseOnMoved(target: string, asked: Asked): Pick<Advice, 'look' | 'repair'> {
-  const { failure, own } = asked;
+function adviseOnMoved(target: string, input: AdviceInput): Pick<Advice, 'look' | 'repair'> {
+  const { failure, own } = input;
   const [noun, , name = ''] = own('info');
   const source = searchTerm(
     { header: deadHeaderPrefix + (noun === 'queue' ? 'queue' : 'subscription') },
@@ -83,7 +84,7 @@ function adviseOnMoved(target: string, asked: Asked): Pick<Advice, 'look' | 'rep
   const isKept = (search: string) =>
     !termsOf(search).some(({ field }) => /^(exact\.)?(sender|address)$/.test(field ?? ''));
   const shared = failure?.shared.find(({ search }) => isKept(search));
-  const search = [source, shared?.search ?? searchOfError(asked)[1]].filter(Boolean).join(' ');
+  const search = [source, shared?.search ?? searchOfError(input)[1]].filter(Boolean).join(' ');
   const look = ['queue', 'browse', target, '--search', search];
   // The command moves all messages of the target, whatever their source and their error.
   return {
@@ -93,8 +94,8 @@ function adviseOnMoved(target: string, asked: Asked): Pick<Advice, 'look' | 'rep
   };
 }
 
-function toMend(asked: Asked): string {
-  const { facts, failure } = asked;
+function toMend(input: AdviceInput): string {
+  const { facts, failure } = input;
   const unhealthy = unhealthyWorkers(failure);
   if (unhealthy.length > 0) {
     return `Stop or repair ${unhealthy.join(' and ')}.`;
@@ -102,7 +103,7 @@ function toMend(asked: Asked): string {
   if (failure?.workers.length) {
     return 'Check that the remaining workers can run such messages.';
   }
-  if (isExpiry(errorOf(asked))) {
+  if (isLeaseExpiryError(errorOf(input))) {
     if (facts.lateAcks) {
       return 'Raise the lease.';
     }
@@ -111,13 +112,13 @@ function toMend(asked: Asked): string {
   if (!failure?.shared.length) {
     return 'Fix the cause of the error.';
   }
-  return isRemote(failure.error)
+  return isRemoteError(failure.error)
     ? 'Check the service that these jobs call, and the values that they give it.'
     : 'Make the workers accept such messages.';
 }
 
-function inspectionCommand(state: State, asked: Asked): Command {
-  const { failure, own } = asked;
+function inspectionCommand(state: State, input: AdviceInput): AdvisedCommand {
+  const { failure, own } = input;
   const shared = failure?.shared[0];
   if (shared) {
     return own('browse', '--state', state, '--search', shared.search);
@@ -125,14 +126,14 @@ function inspectionCommand(state: State, asked: Asked): Command {
   if (unhealthyWorkers(failure).length > 0) {
     return own('consumers', '--workers');
   }
-  return own('browse', '--state', state, ...searchOfError(asked));
+  return own('browse', '--state', state, ...searchOfError(input));
 }
 
 /**
  * The options that select the messages of one error. None are needed if all messages have that
  * error.
  */
-function searchOfError({ reason, failure }: Asked): string[] {
+function searchOfError({ reason, failure }: AdviceInput): string[] {
   if (failure === undefined || (reason.causes?.length === 1 && !failure.isEstimate)) {
     return [];
   }

@@ -1,15 +1,20 @@
 // The facts by which a queue or subscription is judged. Its leaders report them, and `healthOf`
 // puts them together.
 
-import { mergeRules, type RulePart } from '../postponement.ts';
+import { mergePartitionRules, type PartitionRule } from '../postponement.ts';
 import type { Filler } from '../quotas.ts';
 import { sumOf } from '../sum.ts';
-import type { Changes } from './changes.ts';
-import { type Contact, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
+import type { LoadChanges } from './changes.ts';
+import {
+  type BacklogWait,
+  type ConsumerContact,
+  mergeBacklogWaits,
+  mergeContacts,
+} from './lateness.ts';
 import type { LeaseTrend } from './lease-growth.ts';
 import { type LimitSymptoms, mergeLimits } from './limits-reached.ts';
 import type { HealthProblem } from './node-problems.ts';
-import type { Tries } from './tries.ts';
+import type { AttemptStats } from './tries.ts';
 
 /**
  * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms
@@ -64,7 +69,7 @@ export interface Symptoms extends LimitSymptoms {
   /** The number of ready jobs that wait for their own cancelled runs. */
   awaitingCancelled?: number;
   /** The attempts in each partition. */
-  tries?: readonly Tries[];
+  tries?: readonly AttemptStats[];
   /**
    * For each partition: the acks that came after their leases had run out, and the times of the
    * slowest such job.
@@ -80,7 +85,7 @@ export interface Symptoms extends LimitSymptoms {
   lastLoss?: { readonly since: number };
   /** The next expiry of a message that has its own time to live. `since` lies in the future. */
   nextExpiry?: { readonly since: number };
-  postponeRule?: RulePart & {
+  postponeRule?: PartitionRule & {
     readonly search: string;
     readonly or?: readonly string[];
     readonly whenIdle?: true;
@@ -115,16 +120,16 @@ export interface Symptoms extends LimitSymptoms {
   lastSend?: { readonly since: number };
   lastAck?: { readonly since: number };
   /** Set if messages are ready. Releases before 0.5.0 omit it, so their queues are never late. */
-  waiting?: Waiting | undefined;
+  waiting?: BacklogWait | undefined;
   /** The oldest postponed message that lacks only a worker. Releases before 0.7.0 omit it. */
   oldestRunnable?: { readonly since: number };
-  contact?: Contact | undefined;
+  contact?: ConsumerContact | undefined;
   /**
    * What changed when the backlog piled up, and since the oldest lease began. The asked node adds
    * both.
    */
-  changes?: Changes | undefined;
-  changesSinceHeld?: Changes | undefined;
+  changes?: LoadChanges | undefined;
+  changesSinceHeld?: LoadChanges | undefined;
 }
 
 /** The numbers of messages that expired or that a size limit dropped, and the time of the last. */
@@ -196,7 +201,7 @@ export interface HealthReport {
 }
 
 /** Everything that the rules know about a queue or subscription. */
-export interface Health {
+export interface GroupHealth {
   readonly now: number;
   readonly counts: { readonly ready: number; readonly leased?: number; readonly dead: number };
   readonly retrying?: number | undefined;
@@ -223,8 +228,8 @@ export function healthOf(
   { options, isSubscription }: Judged,
   reports: readonly HealthReport[],
   now: number,
-): Health {
-  const rate = (name: keyof Health['rates']) =>
+): GroupHealth {
+  const rate = (name: keyof GroupHealth['rates']) =>
     Math.round(100 * sumOf(reports, (report) => report[name])) / 100;
   const retrying = sumOf(reports, (report) => report.retrying ?? Number.NaN);
   const oldestAt = reports.reduce(
@@ -275,12 +280,12 @@ function mergeSymptoms(options: Settings, reports: readonly HealthReport[]): Sym
   }
   symptoms.limit = mergeLimits(reports);
   symptoms.hotKey = all.find((one) => one.hotKey)?.hotKey;
-  symptoms.waiting = mergeWaiting(all.flatMap((one) => one.waiting ?? []));
+  symptoms.waiting = mergeBacklogWaits(all.flatMap((one) => one.waiting ?? []));
   symptoms.contact = mergeContacts(all.flatMap((one) => one.contact ?? []));
   symptoms.holders = Object.assign({}, ...all.map((one) => one.holders));
   symptoms.keys = Object.assign({}, ...all.map((one) => one.keys));
 
-  const postponeRule = mergeRules(all.flatMap((one) => one.postponeRule ?? []));
+  const postponeRule = mergePartitionRules(all.flatMap((one) => one.postponeRule ?? []));
   return postponeRule ? { ...symptoms, postponeRule } : symptoms;
 }
 
@@ -289,7 +294,7 @@ function mergeSymptoms(options: Settings, reports: readonly HealthReport[]): Sym
  * symptoms.
  */
 function guessSymptoms(options: Settings, { counts, bytes }: HealthReport): Symptoms {
-  const full = fullness(options, counts.ready + counts.leased + counts.scheduled, bytes);
+  const full = reachedSizeLimitOf(options, counts.ready + counts.leased + counts.scheduled, bytes);
   return full ? { full } : {};
 }
 
@@ -297,7 +302,7 @@ function guessSymptoms(options: Settings, { counts, bytes }: HealthReport): Symp
  * The limit that one more message of average size would exceed. `count` and `bytes` are those of
  * one partition.
  */
-export function fullness(
+export function reachedSizeLimitOf(
   { maxLength, maxBytes }: Record<Fullness['limit'], number>,
   count: number,
   bytes: number,
@@ -312,7 +317,7 @@ export function fullness(
 }
 
 /** The age of the oldest lease, if that is far more than the recent jobs have taken. */
-export function overdueMs({ symptoms: { held, contact }, now }: Health): number | undefined {
+export function overdueMs({ symptoms: { held, contact }, now }: GroupHealth): number | undefined {
   return held && contact && now - held.since >= contact.silentMs ? now - held.since : undefined;
 }
 
@@ -322,10 +327,14 @@ export function overdueMs({ symptoms: { held, contact }, now }: Health): number 
  */
 export const consumerGraceMs = 5_000;
 
-export function hasConsumers({ consumers, symptoms: { lastAck, isPolled }, now }: Health): boolean {
+export function hasConsumers({
+  consumers,
+  symptoms: { lastAck, isPolled },
+  now,
+}: GroupHealth): boolean {
   const hasJustAcked = lastAck !== undefined && now - lastAck.since < consumerGraceMs;
   return consumers > 0 || hasJustAcked || isPolled === true;
 }
 
-export const isConsumed = (health: Health): boolean =>
+export const isConsumed = (health: GroupHealth): boolean =>
   hasConsumers(health) || health.options.webhook !== undefined;

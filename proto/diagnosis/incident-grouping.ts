@@ -10,14 +10,14 @@
 import type { AffectedGroup, BrokerCause } from '../http/broker-causes.ts';
 import type { Steps } from '../steps.ts';
 import { groupCount, groupKey } from './affected-groups.ts';
-import { type Effect, effects } from './effects.ts';
-import { isExpiry } from './failed-attempts.ts';
-import { causes, rowOf } from './verdict.ts';
-import { errorWords } from './words.ts';
+import { type CauseEffect, effects } from './effects.ts';
+import { isLeaseExpiryError } from './failed-attempts.ts';
+import { causes, queueRowOf } from './verdict.ts';
+import { errorPhrase } from './words.ts';
 
 /** The facts about a finding that its entry in the list of causes lacks. */
 export interface FindingMetadata {
-  readonly effect: Effect;
+  readonly effect: CauseEffect;
   readonly since?: number | undefined;
   /** The cause in a few words that fit after a colon. */
   readonly summary?: string | undefined;
@@ -28,15 +28,17 @@ export interface FindingMetadata {
 }
 
 /** One cause in one queue or subscription. */
-export interface Finding extends FindingMetadata {
+export interface GroupFinding extends FindingMetadata {
   readonly cause: BrokerCause;
   readonly group: AffectedGroup;
 }
 
 /** Returns the findings of each incident by a key. The leads come first. */
-export function* groupFindings(findings: readonly Finding[]): Steps<Map<string, Finding[]>> {
-  const leads = new Map<Finding, string>();
-  const others = new Map<Finding, string>();
+export function* groupFindings(
+  findings: readonly GroupFinding[],
+): Steps<Map<string, GroupFinding[]>> {
+  const leads = new Map<GroupFinding, string>();
+  const others = new Map<GroupFinding, string>();
 
   for (const ofQueue of Map.groupBy(findings, ({ group }) => groupKey(group)).values()) {
     for (const [lead, led] of groupByLead(ofQueue)) {
@@ -53,23 +55,23 @@ export function* groupFindings(findings: readonly Finding[]): Steps<Map<string, 
 }
 
 /** The scope of a finding in its queue. Undefined if its cause is one incident in all queues. */
-function scopeOf({ cause, group, effect }: Finding) {
+function scopeOf({ cause, group, effect }: GroupFinding) {
   // An older node lists only the worst queues of a cause, so the rest could not be placed.
   const isCut = cause.affected.length < groupCount(cause);
   const isOwn = cause.kind === group.problem && group.severity !== 'fine';
   return isOwn && !isCut ? effects[effect].scope : undefined;
 }
 
-const roleOf = ({ group }: Finding) => rowOf(group.problem)?.role;
-const isLoss = ({ effect }: Finding): boolean => effects[effect].harm === 'lost';
+const roleOf = ({ group }: GroupFinding) => queueRowOf(group.problem)?.role;
+const isLoss = ({ effect }: GroupFinding): boolean => effects[effect].harm === 'lost';
 
 /** Groups the findings of one queue or subscription by their lead. */
-function groupByLead(findings: readonly Finding[]): Map<Finding, Finding[]> {
+function groupByLead(findings: readonly GroupFinding[]): Map<GroupFinding, GroupFinding[]> {
   const scopes = Map.groupBy(findings.filter(scopeOf), scopeOf);
   const leads = new Map(Array.from(scopes, ([scope, same]) => [scope, leadAmong(same)]));
 
   const longJob = [...leads.values()].find((lead) => roleOf(lead) === 'longJob');
-  const leadOf = (finding: Finding): Finding =>
+  const leadOf = (finding: GroupFinding): GroupFinding =>
     longJob && isOwnExpiry(finding) ? longJob : (leads.get(scopeOf(finding)) ?? finding);
 
   // Otherwise one error in 120 queues would be buried under 120 late queues.
@@ -84,8 +86,8 @@ function groupByLead(findings: readonly Finding[]): Map<Finding, Finding[]> {
 }
 
 /** The finding that explains the others of its scope. That is usually the first of the verdict. */
-function leadAmong(findings: readonly Finding[]): Finding {
-  const rankOf = ({ group }: Finding) => causes.indexOf(group.problem);
+function leadAmong(findings: readonly GroupFinding[]): GroupFinding {
+  const rankOf = ({ group }: GroupFinding) => causes.indexOf(group.problem);
   const sorted = findings.toSorted((a, b) => rankOf(a) - rankOf(b));
   const first = sorted.find((finding) => roleOf(finding) !== 'overflow') ?? sorted[0]!;
 
@@ -94,17 +96,18 @@ function leadAmong(findings: readonly Finding[]): Finding {
   return hung && first.group.problem === 'no_consumers' ? hung : first;
 }
 
-const isRetried = ({ group: { problem, severity } }: Finding): boolean =>
+const isRetried = ({ group: { problem, severity } }: GroupFinding): boolean =>
   severity !== 'fine' && (problem === 'failing' || problem === 'lease_too_short');
 
 /** Whether a finding is the error of expired leases, and no other queue has it. */
-function isOwnExpiry({ cause }: Finding): boolean {
-  const isOfLeases = isExpiry(cause.title) || cause.title === errorWords('lease_expired');
+function isOwnExpiry({ cause }: GroupFinding): boolean {
+  const isOfLeases =
+    isLeaseExpiryError(cause.title) || cause.title === errorPhrase('lease_expired');
   return isOfLeases && groupCount(cause) === 1;
 }
 
 /** The key of the incident that a lead belongs to. `led` has the lead and its followers. */
-function incidentKey(lead: Finding, led: readonly Finding[]): string {
+function incidentKey(lead: GroupFinding, led: readonly GroupFinding[]): string {
   const scope = scopeOf(lead);
   if (scope === undefined) {
     return lead.cause.id;

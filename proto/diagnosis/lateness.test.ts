@@ -1,17 +1,24 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isSilent, latenessOf, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
+import {
+  type BacklogWait,
+  isSilent,
+  latenessOf,
+  mergeBacklogWaits,
+  mergeContacts,
+} from './lateness.ts';
 
 const now = 1_000_000;
-const fresh: Waiting = { since: now - 1_000, isArriving: false, isDraining: true };
-const judge = (...parts: Waiting[]) => latenessOf(mergeWaiting(parts), undefined, true, now);
+const fresh: BacklogWait = { since: now - 1_000, isArriving: false, isDraining: true };
+const judge = (...parts: BacklogWait[]) =>
+  latenessOf(mergeBacklogWaits(parts), undefined, true, now);
 
 test('the longest waits of all partitions count, and a partition that knows no rate hides none', () => {
   const slow = { ...fresh, newWaitMs: 90_000, isArriving: true };
   const older = { ...fresh, since: now - 5_000 };
   const expected = { lateAfterMs: 60_000, waitedMs: 5_000, newWaitMs: 90_000 };
   assert.equal(judge(older, slow, { ...fresh, newWaitMs: 10 }), expected);
-  assert.is(mergeWaiting([fresh, older])!.newWaitMs, undefined);
+  assert.is(mergeBacklogWaits([fresh, older])!.newWaitMs, undefined);
   assert.is(judge(), undefined);
 });
 

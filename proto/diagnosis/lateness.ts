@@ -2,7 +2,7 @@
 import { limits } from '../limits.ts';
 
 /** How long the ready messages of a group wait. Times are ms since 1970. */
-export interface Waiting {
+export interface BacklogWait {
   /**
    * When the oldest ready message became ready. If the leader does not know, it is the latest
    * possible time.
@@ -20,7 +20,7 @@ export interface Waiting {
 }
 
 /** What a leader knows of a group's consumers. */
-export interface Contact {
+export interface ConsumerContact {
   /** When a consumer last polled, settled or extended. */
   readonly since: number;
   /** After this time without a call, the holders of leases count as gone. */
@@ -37,7 +37,7 @@ export const isBacklog = (ready: number, outPerSecond: number): boolean =>
   ready >= backlogMin.messages && ready > backlogMin.seconds * outPerSecond;
 
 /** The waits of several partitions as one. */
-export function mergeWaiting(parts: readonly Waiting[]): Waiting | undefined {
+export function mergeBacklogWaits(parts: readonly BacklogWait[]): BacklogWait | undefined {
   if (parts.length <= 1) {
     return parts[0];
   }
@@ -50,11 +50,11 @@ export function mergeWaiting(parts: readonly Waiting[]): Waiting | undefined {
   };
 }
 
-export function mergeContacts(parts: readonly Contact[]): Contact | undefined {
+export function mergeContacts(parts: readonly ConsumerContact[]): ConsumerContact | undefined {
   if (parts.length <= 1) {
     return parts[0];
   }
-  const largest = (field: keyof Contact) => Math.max(...parts.map((part) => part[field]));
+  const largest = (field: keyof ConsumerContact) => Math.max(...parts.map((part) => part[field]));
   return {
     since: largest('since'),
     silentMs: largest('silentMs'),
@@ -62,7 +62,7 @@ export function mergeContacts(parts: readonly Contact[]): Contact | undefined {
   };
 }
 
-export const isSilent = (contact: Contact | undefined, now: number): boolean =>
+export const isSilent = (contact: ConsumerContact | undefined, now: number): boolean =>
   contact !== undefined && now - contact.since >= contact.silentMs;
 
 /** The facts of a group that is late. At least one of the waits is longer than `lateAfterMs`. */
@@ -78,7 +78,7 @@ export type Lateness = {
  * rate, so only its oldest message counts.
  */
 export function latenessOf(
-  waiting: Waiting | undefined,
+  waiting: BacklogWait | undefined,
   chosenMs: number | undefined,
   isMoving: boolean,
   now: number,

@@ -5,7 +5,7 @@ import { sumOf } from '../sum.ts';
 import { isBacklog } from './lateness.ts';
 
 /** A limit of delivery. It is `workers` if delivery would serve a further consumer. */
-export type Limit =
+export type DeliveryLimit =
   | 'pause'
   | 'hold'
   | 'rate'
@@ -17,7 +17,7 @@ export type Limit =
 /** The symptoms of a group's limit, and of holds and failed messages that keep back single keys. */
 export interface LimitSymptoms {
   /** The limit that keeps the ready messages back. Releases before 0.8.0 omit it. */
-  limit?: Limit | undefined;
+  limit?: DeliveryLimit | undefined;
   /** A limit has just turned a polling consumer away. */
   isPolled?: true;
   /** The most leases of the group, if that is the limit. */
@@ -74,10 +74,16 @@ interface Part {
 }
 
 /** The limit of a group. Undefined if a leader before release 0.8.0 shows no sign of any. */
-export const limitOf = ({ paused, symptoms }: Judged): Limit | undefined =>
+export const deliveryLimitOf = ({ paused, symptoms }: Judged): DeliveryLimit | undefined =>
   paused ? 'pause' : limitIn(symptoms);
 
-function limitIn({ limit, hold, rateUsedUp, fullKey, hotKey }: LimitSymptoms): Limit | undefined {
+function limitIn({
+  limit,
+  hold,
+  rateUsedUp,
+  fullKey,
+  hotKey,
+}: LimitSymptoms): DeliveryLimit | undefined {
   if (limit !== undefined) {
     return limit;
   }
@@ -95,7 +101,7 @@ function limitIn({ limit, hold, rateUsedUp, fullKey, hotKey }: LimitSymptoms): L
  * The limit of a subscription with several partitions. The workers go from one to the next, so they
  * are the limit if any backlog waits for them.
  */
-export function mergeLimits(reports: readonly Part[]): Limit | undefined {
+export function mergeLimits(reports: readonly Part[]): DeliveryLimit | undefined {
   const limitOfPart = ({ symptoms = {} }: Part) => limitIn(symptoms) ?? 'workers';
   const free = reports.filter((report) => limitOfPart(report) === 'workers');
   const limited = reports.find((report) => !free.includes(report));
@@ -105,7 +111,7 @@ export function mergeLimits(reports: readonly Part[]): Limit | undefined {
 }
 
 /** Whether delivery has stopped until a person or a worker's hold allows it again. */
-export function isStopped(health: Judged): boolean {
-  const limit = limitOf(health);
+export function isDeliveryStopped(health: Judged): boolean {
+  const limit = deliveryLimitOf(health);
   return limit === 'pause' || limit === 'hold';
 }

@@ -2,32 +2,32 @@
 
 import { sumOf } from '../sum.ts';
 import { allowedFailures } from './allowances.ts';
-import { queueRow } from './cause-row.ts';
-import { isLosing } from './failed-attempts.ts';
+import { defineQueueCause } from './cause-row.ts';
+import { isLosingMessages } from './failed-attempts.ts';
 import {
   isMoving,
-  unserved,
+  unservedCounts,
   unservedWait,
   waitingCount,
   waitingFacts,
   waitingText,
 } from './waiting-messages.ts';
-import { ageWords, countWords } from './words.ts';
+import { formatAge, formatCount } from './words.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */
 export const lossRememberedMs = 3_600_000;
 
-const messages = (count: number) => `${countWords(count)} message${count === 1 ? '' : 's'}`;
+const messages = (count: number) => `${formatCount(count)} message${count === 1 ? '' : 's'}`;
 
 /** A message is about to expire once it has waited for this share of its time. */
 const expiringShare = 0.8;
 
 /** While no worker takes messages, all waiting ones are at risk. */
 export const allowedLosses = allowedFailures((health) =>
-  isMoving(health) ? 0 : waitingCount(unserved(health)),
+  isMoving(health) ? 0 : waitingCount(unservedCounts(health)),
 );
 
-export const expiringRow = queueRow({
+export const expiringRow = defineQueueCause({
   cause: 'expiring',
   meaning: 'The oldest ready message has waited 80 % of the time until the next expiry.',
   since: 'the oldest ready message',
@@ -43,15 +43,18 @@ export const expiringRow = queueRow({
     if (now - since < expiringShare * (expiresAt - since)) {
       return undefined;
     }
-    return { since, facts: { ...unserved(health), expiresInMs: Math.max(0, expiresAt - now) } };
+    return {
+      since,
+      facts: { ...unservedCounts(health), expiresInMs: Math.max(0, expiresAt - now) },
+    };
   },
   facts: { ...waitingFacts, expiresInMs: 'public' },
   allowance: () => allowedLosses,
   countedBy: 'ready',
   sentence: (facts) =>
-    `About to expire: ${waitingText(facts)}, the first expires in ${ageWords(facts.expiresInMs)}.`,
+    `About to expire: ${waitingText(facts)}, the first expires in ${formatAge(facts.expiresInMs)}.`,
   title: 'About to expire',
-  short: (facts) => `${waitingText(facts)}, the first expires in ${ageWords(facts.expiresInMs)}.`,
+  short: (facts) => `${waitingText(facts)}, the first expires in ${formatAge(facts.expiresInMs)}.`,
   summary: () => 'messages reach their time to live',
   effect: 'expiring',
   role: 'overflow',
@@ -64,7 +67,7 @@ export const expiringRow = queueRow({
 
 const isMostlyDropped = ({ expired = 0, dropped = 0 }): boolean => dropped > expired;
 
-export const lostMessagesRow = queueRow({
+export const lostMessagesRow = defineQueueCause({
   cause: 'messages_lost',
   meaning:
     'Messages or dead letters expired, or a size limit dropped them, within the last hour. The counts begin after an hour without such a loss, or with a new leader. It warns (`ongoing` is 1) for a minute after a waiting message was lost, unless `full` or `expiring` says so.',
@@ -76,7 +79,7 @@ export const lostMessagesRow = queueRow({
     }
     const sum = (name: 'expired' | 'dropped') => sumOf(lost, (one) => one[name]);
     const since = Math.max(...lost.map(({ lastAt }) => lastAt));
-    const ongoing = isLosing(health) && !full && !expiringRow.find(health) ? 1 : undefined;
+    const ongoing = isLosingMessages(health) && !full && !expiringRow.find(health) ? 1 : undefined;
     return { since, facts: { expired: sum('expired'), dropped: sum('dropped'), ongoing } };
   },
   facts: { expired: 'public', dropped: 'public', ongoing: 'public' },
@@ -87,7 +90,7 @@ export const lostMessagesRow = queueRow({
       expired > 0 && `${messages(expired)} expired`,
       dropped > 0 && `${messages(dropped)} dropped at a size limit`,
     ];
-    return `Deleted: ${parts.filter(Boolean).join(' and ')}, the last ${ageWords(ageMs)} ago.`;
+    return `Deleted: ${parts.filter(Boolean).join(' and ')}, the last ${formatAge(ageMs)} ago.`;
   },
   title: 'Messages expired or were dropped',
   summary: (facts) =>

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Reason } from './cause-row.ts';
-import { isWait, withWaitFindings } from './missing-comparison.ts';
+import { isWaitReason, withWaitFindings } from './missing-comparison.ts';
 import type { WaitFinding } from './wait-findings.ts';
 import { webhookTimeoutText } from './words.ts';
 
@@ -16,7 +16,7 @@ const alike: WaitFinding = { kind: 'alike', state: 'leased', of: 4, isSample: fa
 const flood: WaitFinding = { ...alike, kind: 'flood', search: 'key:acme' };
 
 test('the messages of a webhook that is down are compared only if its requests hang', () => {
-  const isCompared = (error: string) => isWait(reasonOf('webhook_down', { error }));
+  const isCompared = (error: string) => isWaitReason(reasonOf('webhook_down', { error }));
   for (const error of ['HTTP 307', 'HTTP 401', 'HTTP 503', 'connection refused']) {
     assert.not.ok(isCompared(error), error);
   }

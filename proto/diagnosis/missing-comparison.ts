@@ -29,7 +29,7 @@ const hidesHungJobs = ({ cause, facts }: Pick<Reason, 'cause' | 'facts'>): boole
   (cause === 'webhook_down' && hangErrors.includes(facts.error));
 
 /** Whether a comparison of the waiting and running messages can explain a reason. */
-export const isWait = (reason: Pick<Reason, 'cause' | 'facts'>): boolean =>
+export const isWaitReason = (reason: Pick<Reason, 'cause' | 'facts'>): boolean =>
   waitCauses.includes(reason.cause) || hidesHungJobs(reason);
 
 /**
@@ -47,7 +47,7 @@ export const failureCauses: readonly string[] = ['failing', 'dead_letters'];
 
 /** Whether a comparison can add something to a reason. */
 export const isComparable = (reason: Reason): boolean =>
-  isWait(reason) || failureCauses.includes(reason.cause);
+  isWaitReason(reason) || failureCauses.includes(reason.cause);
 
 /** The sentence about the missing comparison of a reason. Undefined if none is missing. */
 export const missingComparisonText = ({ missingComparison, details }: Reason): string | undefined =>

@@ -4,22 +4,28 @@
 import { isStalled, plannedReplicas } from '../catch-up.ts';
 import { hashText } from '../log/partition-hash.ts';
 import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, type Facts, type NodeRow, nodeRow, shownFacts } from './cause-row.ts';
+import {
+  type CauseFacts,
+  type ClusterHealth,
+  defineNodeCause,
+  type NodeCauseRow,
+  shownFacts,
+} from './cause-row.ts';
 import { diskFullRow, diskLowRow } from './disk-causes.ts';
 import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiries.ts';
-import { byCommonNode, unhealthyNodesOf, unsteadyNodes } from './node-problems.ts';
+import { flappingNodes, mergeByCommonNode, unhealthyNodesOf } from './node-problems.ts';
 import {
-  lackOf,
   noLeaderRow,
+  partitionProblemOf,
   refusesWrites,
   replicasMissingRow,
   tooFewReplicasRow,
 } from './replica-causes.ts';
-import { checkNodes, healthProblemRows } from './sick-nodes.ts';
-import { partitionsWords, stalledReplicaRow } from './stalled-replicas.ts';
-import { wayOutOf } from './ways-out.ts';
-import { countWords } from './words.ts';
+import { checkNodesAdvice, healthProblemRows } from './sick-nodes.ts';
+import { partitionListText, stalledReplicaRow } from './stalled-replicas.ts';
+import { budgetAdviceOf } from './ways-out.ts';
+import { formatCount } from './words.ts';
 import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
@@ -38,7 +44,7 @@ function servingNodes({
   const running = nodes.filter(
     ({ name, live, intermittent }) => live || intermittent || bridged.includes(name),
   );
-  const unsteady = unsteadyNodes(nodes);
+  const unsteady = flappingNodes(nodes);
   // A node whose peers have all died is cut off too. Its network is not at fault while it reaches
   // ZooKeeper.
   const isSurvivor = running.length === 1 && running[0]!.name === node && coordinatorReachable;
@@ -87,7 +93,7 @@ function brokenLinks(cluster: ClusterHealth) {
   const stranded = cluster.partitions.filter(
     ({ inSync }) => !reached.some(({ name }) => inSync.includes(name)),
   );
-  return byCommonNode(links).map((link) => {
+  return mergeByCommonNode(links).map((link) => {
     const led = stranded.filter(({ leader }) => unhealthyNodesOf(link).includes(leader));
     return { ...link, stranded: listText(led.map(({ partition }) => partition)) || undefined };
   });
@@ -104,7 +110,7 @@ type CoordinatorFacts = {
 /** Finds the nodes without ZooKeeper, and its lost servers. A node that drops out is no witness. */
 function coordinatorTrouble(cluster: ClusterHealth): CoordinatorFacts[] {
   const { node = '', nodes, coordinatorReachable, coordinatorServers: servers = [] } = cluster;
-  const unsteady = unsteadyNodes(nodes);
+  const unsteady = flappingNodes(nodes);
   const reporting = servingNodes(cluster).filter(({ lacksCoordinator }) => lacksCoordinator);
   const names = [...reporting.map(({ name }) => name), ...(coordinatorReachable ? [] : [node])];
   const lost = [...new Set(names)].filter((name) => !unsteady.includes(name)).sort();
@@ -118,8 +124,8 @@ function coordinatorTrouble(cluster: ClusterHealth): CoordinatorFacts[] {
   return [...found, { down: down.length, servers: servers.length, addresses }];
 }
 
-export const nodeRows: readonly NodeRow[] = [
-  nodeRow({
+export const nodeRows: readonly NodeCauseRow[] = [
+  defineNodeCause({
     cause: 'node_down',
     severity: 'failure',
     meaning: 'A node does not respond.',
@@ -132,11 +138,11 @@ export const nodeRows: readonly NodeRow[] = [
     state: 'down',
     advise({ waiting, viewer }) {
       const cure = viewer ? `${viewer} may be cut off` : 'repair the network of its machine';
-      return checkNodes(waiting ?? `Start the node. If it runs, ${cure}.`);
+      return checkNodesAdvice(waiting ?? `Start the node. If it runs, ${cure}.`);
     },
     breaks: 'node',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'node_cut_off',
     severity: 'failure',
     meaning: 'A running node cannot reach the others.',
@@ -146,10 +152,11 @@ export const nodeRows: readonly NodeRow[] = [
     identity: absenceOf,
     title: ({ node }) => `${node} is cut off`,
     state: 'cut off',
-    advise: () => checkNodes('Repair the network of its machine. Do not restart the other nodes.'),
+    advise: () =>
+      checkNodesAdvice('Repair the network of its machine. Do not restart the other nodes.'),
     breaks: 'node',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'node_stopped',
     severity: 'warning',
     meaning: 'A node was shut down on purpose.',
@@ -158,12 +165,12 @@ export const nodeRows: readonly NodeRow[] = [
     identity: absenceOf,
     title: ({ node }) => `${node} is stopped`,
     state: 'stopped',
-    advise: () => checkNodes('Start the node, or drain it if it will not return.'),
+    advise: () => checkNodesAdvice('Start the node, or drain it if it will not return.'),
     breaks: 'node',
   }),
   divergedReplicaRow,
   diskFullRow,
-  nodeRow({
+  defineNodeCause({
     cause: 'link_broken',
     severity: 'failure',
     meaning: 'One running node cannot reach another.',
@@ -177,19 +184,19 @@ export const nodeRows: readonly NodeRow[] = [
     details: ({ stranded }) =>
       stranded
         ? [
-            `Some nodes cannot serve ${partitionsWords(stranded)}, and no other leader can take over.`,
+            `Some nodes cannot serve ${partitionListText(stranded)}, and no other leader can take over.`,
           ]
         : [],
     advise({ peers }) {
       const broken = peers ? 'the network of its machine' : 'the route between the two nodes';
-      return checkNodes(`Repair ${broken}, and check that no firewall closes the peer port.`);
+      return checkNodesAdvice(`Repair ${broken}, and check that no firewall closes the peer port.`);
     },
     breaks: 'network',
   }),
   noLeaderRow,
   tooFewReplicasRow,
   ...healthProblemRows,
-  nodeRow({
+  defineNodeCause({
     cause: 'node_overloaded',
     harm: 'lost',
     severity: 'warning',
@@ -201,9 +208,9 @@ export const nodeRows: readonly NodeRow[] = [
     title: ({ node }) => `${node} is overloaded, and refuses some sends`,
     state: 'overloaded',
     advise: () =>
-      checkNodes('Send less, send in batches, or give the node more CPU. Do not restart it.'),
+      checkNodesAdvice('Send less, send in batches, or give the node more CPU. Do not restart it.'),
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'coordinator',
     severity: 'warning',
     meaning: 'A node cannot reach ZooKeeper, or some of its servers are down.',
@@ -229,10 +236,10 @@ export const nodeRows: readonly NodeRow[] = [
       return addresses ? [`No response from ${addresses}.`, ...risk] : risk;
     },
     advise: () =>
-      checkNodes('Start the ZooKeeper servers that are down, and check the network to them.'),
+      checkNodesAdvice('Start the ZooKeeper servers that are down, and check the network to them.'),
     breaks: 'network',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'memory_used_up',
     harm: 'lost',
     severity: 'warning',
@@ -246,7 +253,7 @@ export const nodeRows: readonly NodeRow[] = [
     title: ({ node, budget }) =>
       `A user's share of the memory budget "${budget}" of ${node} is used up`,
     state: 'low memory',
-    advise: ({ budget }) => checkNodes(wayOutOf(budget)),
+    advise: ({ budget }) => checkNodesAdvice(budgetAdviceOf(budget)),
   }),
   diskLowRow,
   stalledReplicaRow,
@@ -255,14 +262,14 @@ export const nodeRows: readonly NodeRow[] = [
   ...zoneRows,
 ];
 
-export const nodeRowOf = (cause: string): NodeRow | undefined =>
+export const nodeRowOf = (cause: string): NodeCauseRow | undefined =>
   nodeRows.find((row) => row.cause === cause);
 
 /** A cause of the broker at one location. */
 export interface FoundCause {
   readonly id: string;
-  readonly row: NodeRow;
-  readonly facts: Facts;
+  readonly row: NodeCauseRow;
+  readonly facts: CauseFacts;
   /** The nodes in which the cause lies. */
   readonly nodes: readonly string[];
   /** The number of partitions that are missing a replica because of it. */
@@ -279,10 +286,10 @@ type Located = Pick<FoundCause, 'id' | 'row' | 'facts' | 'nodes'>;
 type Effects = ReturnType<typeof effectsOn>;
 
 /** The id of a cause that is not an error. */
-export const idOf = (name: string): string => hashText(name).toString(16).padStart(8, '0');
+export const causeIdOfName = (name: string): string => hashText(name).toString(16).padStart(8, '0');
 
 /** The rows of effects, each with the partitions that it gets: those that no cause explains. */
-const effectRows = new Map<NodeRow, (effects: Effects) => boolean>([
+const effectRows = new Map<NodeCauseRow, (effects: Effects) => boolean>([
   [noLeaderRow, ({ lack, refusedBy }) => lack === 'without a leader' && !refusedBy.length],
   [tooFewReplicasRow, ({ lack, refusedBy }) => lack === 'below min in sync' && !refusedBy.length],
   [stalledReplicaRow, ({ canCatchUp }) => canCatchUp],
@@ -318,10 +325,15 @@ export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
 }
 
 /** Runs a row's rule. A cause that several nodes report is returned once. */
-function locate(row: NodeRow, cluster: ClusterHealth): Located[] {
+function locate(row: NodeCauseRow, cluster: ClusterHealth): Located[] {
   const found = row.find(cluster).map((facts) => {
     const nodes = nodesIn(facts);
-    return { id: idOf(row.identity?.(facts) ?? `${row.cause} ${nodes}`), row, facts, nodes };
+    return {
+      id: causeIdOfName(row.identity?.(facts) ?? `${row.cause} ${nodes}`),
+      row,
+      facts,
+      nodes,
+    };
   });
   return Array.from(Map.groupBy(found, ({ id }) => id).values(), ([first]) => first!);
 }
@@ -352,13 +364,13 @@ function effectsOn(
   const isShaken = causes.some(
     ({ facts, nodes }) => facts.outages && nodes.every((node) => replicas.includes(node)),
   );
-  const lack = lackOf(partition, complete, cluster.copies);
+  const lack = partitionProblemOf(partition, complete, cluster.copies);
   const refuses = refusesWrites(lack);
   return {
     partition: { ...partition, catchUps },
     lack,
     refuses,
-    refusedBy: refuses ? blamedFor(causes, wanted, false, cluster) : [],
+    refusedBy: refuses ? causesToBlame(causes, wanted, false, cluster) : [],
     lacksBy: missing.map(causeOf),
     awaits: awaitedMembers(partition, cluster, serving).map(causeOf),
     blockedBy: target.filter(isIncomplete).map(causeOf),
@@ -382,7 +394,7 @@ function awaitedMembers(
  * Chooses the causes that explain why a partition has no leader, too few replicas or no disk space.
  * They lie in the nodes of its replicas, or in the links from the viewing node to them.
  */
-export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
+export function causesToBlame<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
   causes: readonly Cause[],
   replicas: readonly string[],
   lacksDisk: boolean,
@@ -405,7 +417,7 @@ export function blamedFor<Cause extends Pick<FoundCause, 'row' | 'nodes'>>(
   return node.length + disk.length > 0 ? [...node, ...disk] : network;
 }
 
-const nodesIn = (facts: Facts): string[] =>
+const nodesIn = (facts: CauseFacts): string[] =>
   facts.node === undefined ? [] : unhealthyNodesOf(facts as { node: string });
 
 /**
@@ -442,7 +454,7 @@ export function describeCause(found: FoundCause, maySeePrivate: boolean) {
 
 function lackWords({ missingReplicas, refusing }: FoundCause): string[] {
   const are = (count: number) =>
-    count === 1 ? '1 partition is' : `${countWords(count)} partitions are`;
+    count === 1 ? '1 partition is' : `${formatCount(count)} partitions are`;
   const sentences = [
     missingReplicas > 0 && `${are(missingReplicas)} missing a replica because of this.`,
     refusing > 0 && `${are(refusing)} refusing writes.`,
@@ -456,7 +468,7 @@ function leaderlessWords({ row, nodes: [node], facts, leaderless }: FoundCause):
     return [];
   }
 
-  const partitions = leaderless === 1 ? '1 partition' : `${countWords(leaderless)} partitions`;
+  const partitions = leaderless === 1 ? '1 partition' : `${formatCount(leaderless)} partitions`;
   return [
     `Start ${node} first: it has an in-sync replica of ${partitions} without a leader.`,
     'If no such replica can return, run chasqui cluster recover.',
@@ -467,7 +479,7 @@ function blockedMoveWords({ row, nodes: [node], blockedMoves }: FoundCause): str
   if (blockedMoves.length === 0) {
     return [];
   }
-  const blocked = `This holds up the move of ${partitionsWords(listText(blockedMoves))}.`;
+  const blocked = `This holds up the move of ${partitionListText(listText(blockedMoves))}.`;
   return row.cause === 'node_down'
     ? [blocked, `If ${node} will not return, drain it. That cancels the moves to it.`]
     : [blocked];

@@ -1,10 +1,10 @@
 // The problems of a node that still runs: its store, its clock, its pauses and its links.
 //
 // Each node finds its own problems, and sends them with its heartbeats. So every node knows all of
-// them, also while an unhealthy node is silent. `sicknessesOf` turns these reports into the list
-// that causes, status and metrics share.
+// them, also while an unhealthy node is silent. `healthProblemsOf` turns these reports into the
+// list that causes, status and metrics share.
 
-import { listWords } from '../text/list-words.ts';
+import { joinWords } from '../text/list-words.ts';
 
 export type ProblemKind =
   | 'store_hung'
@@ -51,7 +51,7 @@ export type NodeProblem = {
 export type HealthProblem = NodeProblem & { readonly node: string; readonly peers?: string };
 
 /** A certificate or a token in use that expires soon, or has ended. */
-export interface Expiry {
+export interface CredentialExpiry {
   /** `certificate` or `token`. */
   readonly kind: string;
   /** The option that names the certificate's file, or a thing that depends on the token. */
@@ -68,7 +68,7 @@ export interface ReportingNode {
 }
 
 /** Lists the problems of all nodes. A link is listed once, although both of its ends report it. */
-export function sicknessesOf(nodes: readonly ReportingNode[]): HealthProblem[] {
+export function healthProblemsOf(nodes: readonly ReportingNode[]): HealthProblem[] {
   const all = nodes.flatMap(({ name, problems = [] }) =>
     problems.map((problem) => ({ ...problem, node: name })),
   );
@@ -77,7 +77,7 @@ export function sicknessesOf(nodes: readonly ReportingNode[]): HealthProblem[] {
     (problem): problem is HealthProblem & Link => problem.peer !== undefined,
   );
   const byKind = [...Map.groupBy(ofPairs, ({ kind }) => kind).values()];
-  return [...ofNodes, ...byKind.flatMap((pairs) => byCommonNode(pairs))];
+  return [...ofNodes, ...byKind.flatMap((pairs) => mergeByCommonNode(pairs))];
 }
 
 type Link = { readonly node: string; readonly peer: string };
@@ -86,7 +86,7 @@ type Link = { readonly node: string; readonly peer: string };
  * Merges the failing links that share a node, because one bad machine explains them all. That node
  * becomes `node`.
  */
-export function byCommonNode<Found extends Link>(
+export function mergeByCommonNode<Found extends Link>(
   links: readonly Found[],
 ): (Found & { peers?: string })[] {
   const peersOf = (name: string) => {
@@ -106,9 +106,9 @@ export function byCommonNode<Found extends Link>(
     ...first,
     node,
     peer: peers[0]!,
-    ...(peers.length > 1 && { peers: listWords(peers) }),
+    ...(peers.length > 1 && { peers: joinWords(peers) }),
   };
-  return [merged, ...byCommonNode(links.filter((link) => !touches(link, node)))];
+  return [merged, ...mergeByCommonNode(links.filter((link) => !touches(link, node)))];
 }
 
 const touches = ({ node, peer }: Link, name: string): boolean => node === name || peer === name;
@@ -124,10 +124,10 @@ export const unhealthyNodesOf = ({ node, peer, peers }: Omit<HealthProblem, 'kin
  * The nodes that drop out again and again, because they pause or several of their links fail. Such
  * a node is also cut off from time to time, and loses ZooKeeper. These are no causes of their own.
  */
-export function unsteadyNodes(nodes: readonly ReportingNode[]): string[] {
+export function flappingNodes(nodes: readonly ReportingNode[]): string[] {
   const isUnsteady = ({ kind, peers }: HealthProblem) =>
     kind === 'node_pauses' || (kind === 'link_flaps' && peers);
-  return sicknessesOf(nodes)
+  return healthProblemsOf(nodes)
     .filter(isUnsteady)
     .map(({ node }) => node);
 }

@@ -2,9 +2,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../limits.ts';
 import { adviceOf } from './advice.ts';
-import { wholeText } from './cause-row.ts';
-import type { Health, Symptoms } from './health.ts';
-import { verdict } from './verdict.ts';
+import { fullAdviceText } from './cause-row.ts';
+import type { GroupHealth, Symptoms } from './health.ts';
+import { verdictOf } from './verdict.ts';
 import type { WaitFinding } from './wait-findings.ts';
 
 const now = 10_000_000;
@@ -30,16 +30,21 @@ const changes = {
   workersAfter: 4,
 };
 
-const ruleWith = (fields: Partial<NonNullable<Symptoms['postponeRule']>>): Partial<Health> => ({
+const ruleWith = (
+  fields: Partial<NonNullable<Symptoms['postponeRule']>>,
+): Partial<GroupHealth> => ({
   symptoms: {
     postponeRule: { search: 'a:1', rate: '', by: 'ana', since: 0, until: now + 60_000, ...fields },
   },
 });
 
 /** The verdict on a late queue. As on a node, its worst reason has the findings. */
-function verdictOn(findings: WaitFinding[] | undefined, { symptoms, ...health }: Partial<Health>) {
+function verdictOn(
+  findings: WaitFinding[] | undefined,
+  { symptoms, ...health }: Partial<GroupHealth>,
+) {
   const waiting = { since: now - 90_000, isArriving: true, isDraining: true };
-  const late: Health = {
+  const late: GroupHealth = {
     now,
     counts: { ready: 5_000, dead: 0 },
     rates: { inPerSecond: 8, outPerSecond: 30 },
@@ -50,16 +55,16 @@ function verdictOn(findings: WaitFinding[] | undefined, { symptoms, ...health }:
     ...health,
     symptoms: { waiting, changes, ...symptoms },
   };
-  const [worst, ...others] = verdict(late, true);
+  const [worst, ...others] = verdictOf(late, true);
   return [{ ...worst!, ...(findings && { findings }) }, ...others];
 }
 
-function advise(findings: WaitFinding[] | undefined, health: Partial<Health> = {}) {
+function advise(findings: WaitFinding[] | undefined, health: Partial<GroupHealth> = {}) {
   const reasons = verdictOn(findings, health);
   const all = reasons.map((one) => adviceOf(one, { noun: 'queue', name: 'q' }, undefined, reasons));
   const offers = all.flatMap(({ repair }) => (repair?.command[1] === 'postpone' ? repair : []));
   return {
-    text: all.map(wholeText).join(' '),
+    text: all.map(fullAdviceText).join(' '),
     offer: offers.map(({ command }) => command.slice(3).join(' ')).join(' AND '),
   };
 }
@@ -117,7 +122,8 @@ test('a later offer keeps the searches, the conditions and the time of the rule'
 });
 
 test('a rule that has ended, or that is too generous, gets an offer that adds to it', () => {
-  const offerFor = (finding: WaitFinding, rule: Partial<Health>) => advise([finding], rule).offer;
+  const offerFor = (finding: WaitFinding, rule: Partial<GroupHealth>) =>
+    advise([finding], rule).offer;
   assert.is(offerFor(flood, ruleWith({ whenIdle: true, until: now })), '--search a:1 --when-idle');
   assert.is(offerFor(flood, ruleWith({ rate: '99/s' })), '--search a:1 --when-idle --rate 99/s');
   assert.is(
@@ -178,8 +184,9 @@ test('more consumers are advised for more arrivals only after the messages were 
 });
 
 test('the row of a rule lists all its searches and conditions, also after its time', () => {
-  const rowFor = (rule: Partial<Health>) => verdictOn(undefined, { ...rule, postponed: 9 }).at(-1)!;
-  const advisedState = (rule: Partial<Health>) =>
+  const rowFor = (rule: Partial<GroupHealth>) =>
+    verdictOn(undefined, { ...rule, postponed: 9 }).at(-1)!;
+  const advisedState = (rule: Partial<GroupHealth>) =>
     adviceOf(rowFor(rule), { noun: 'queue', name: 'q' }).look!.at(-1);
 
   assert.is(
@@ -190,7 +197,7 @@ test('the row of a rule lists all its searches and conditions, also after its ti
 });
 
 test('arrivals that a rule postpones give no early warning', () => {
-  const flooded = (rule: Partial<Health>) =>
+  const flooded = (rule: Partial<GroupHealth>) =>
     verdictOn(undefined, {
       rates: { inPerSecond: 500, outPerSecond: 30 },
       options: { leaseMs: 30_000 },

@@ -10,10 +10,15 @@
 import { limits } from '../limits.ts';
 import { sampledPriorityFeatureLevel } from '../log/feature-level.ts';
 import { sumOf } from '../sum.ts';
-import { rateOf } from '../text/typed-rate.ts';
-import { type Advice, type Asked, wholeText } from './cause-row.ts';
-import { type Conditions, type KnownRule, knowsConditions, ruleIn } from './postponing.ts';
-import { type Culprit, culpritsIn, priorityTerm, starvationIn } from './wait-findings.ts';
+import { parseRatePerSecond } from '../text/typed-rate.ts';
+import { type Advice, type AdviceInput, fullAdviceText } from './cause-row.ts';
+import {
+  knowsConditions,
+  type PostponeConditions,
+  postponeRuleIn,
+  type ReportedRule,
+} from './postponing.ts';
+import { culpritsIn, priorityTerm, starvationIn, type WaitCulprit } from './wait-findings.ts';
 
 const hourMs = 3_600_000;
 /** The share of the workers' time that a rate leaves to the culprit. */
@@ -23,7 +28,7 @@ const separateQueue =
   'To keep the jobs of lower priority moving, give them their own queue and workers.';
 
 /** Adds the offer to the advice for a wait, if postponing its culprits would help the others. */
-export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked): Advice {
+export function withPostponeOffer(advice: Advice, { facts, verdict, own }: AdviceInput): Advice {
   const found = culpritsIn(verdict);
   const ceiling = ceilingOf(found, facts);
   const culprits = found
@@ -33,9 +38,9 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
     return { ...advice, more: [advice.more, separateQueue].filter(Boolean).join(' ') };
   }
 
-  const rule = ruleIn(verdict);
+  const rule = postponeRuleIn(verdict);
   // Slow jobs also need a repair of their own.
-  const more = culprits.some(isSlow) ? wholeText(advice) : undefined;
+  const more = culprits.some(isSlow) ? fullAdviceText(advice) : undefined;
 
   const inTheWay = culprits.filter(isInTheWay);
   if (rule && culprits.length > 0 && isAtWork(rule, inTheWay, facts)) {
@@ -62,13 +67,16 @@ export function withPostponeOffer(advice: Advice, { facts, verdict, own }: Asked
   };
 }
 
-const isSlow = ({ kind }: Culprit): boolean => kind === 'slow';
+const isSlow = ({ kind }: WaitCulprit): boolean => kind === 'slow';
 
 /**
  * The highest priority that an offer may cover. Undefined if the queue uses no priorities. An older
  * leader does not report that, so only priority 0 is safe then.
  */
-function ceilingOf(culprits: readonly Culprit[], facts: Asked['facts']): number | undefined {
+function ceilingOf(
+  culprits: readonly WaitCulprit[],
+  facts: AdviceInput['facts'],
+): number | undefined {
   const known = culprits.flatMap(({ othersPriority }) => othersPriority ?? []);
   if (known.length > 0) {
     return Math.min(...known);
@@ -80,7 +88,10 @@ const upTo = (ceiling: number | undefined, search: string): string =>
   ceiling === undefined ? search : `${search} ${priorityTerm(ceiling)}`;
 
 /** Whether an offer would add `--when-idle` to searches of the rule that may match urgent jobs. */
-function mayStopUrgentMatches(rule: KnownRule | undefined, ceiling: number | undefined): boolean {
+function mayStopUrgentMatches(
+  rule: ReportedRule | undefined,
+  ceiling: number | undefined,
+): boolean {
   if (rule === undefined || ceiling === undefined) {
     return false;
   }
@@ -89,12 +100,16 @@ function mayStopUrgentMatches(rule: KnownRule | undefined, ceiling: number | und
 }
 
 /** Whether other messages wait behind a culprit. A flood may be gone, or have the queue alone. */
-const isInTheWay = (culprit: Culprit): boolean =>
+const isInTheWay = (culprit: WaitCulprit): boolean =>
   isSlow(culprit) || (!culprit.isAlone && (culprit.having !== 0 || culprit.goesOn === true));
 
 /** Whether a rule covers new messages of all culprits, and its conditions restrain them. */
-function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['facts']): boolean {
-  const isCovered = ({ search, kind, having }: Culprit) =>
+function isAtWork(
+  rule: ReportedRule,
+  culprits: readonly WaitCulprit[],
+  facts: AdviceInput['facts'],
+): boolean {
+  const isCovered = ({ search, kind, having }: WaitCulprit) =>
     // A rule may lack the term for the priority, or select a flood in other words. Then none of the
     // flood is ready.
     rule.searches.some((own) => `${search} `.startsWith(`${own} `)) ||
@@ -107,7 +122,8 @@ function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['f
   }
 
   const slotsMax = halfOfSlots(culprits);
-  const isRateLow = (rateOf(rule.rate ?? '') ?? Infinity) < Number(facts.outPerSecond ?? Infinity);
+  const isRateLow =
+    (parseRatePerSecond(rule.rate ?? '') ?? Infinity) < Number(facts.outPerSecond ?? Infinity);
   if (slotsMax === undefined) {
     return rule.whenIdle || rule.maxLeased !== undefined || isRateLow;
   }
@@ -115,19 +131,19 @@ function isAtWork(rule: KnownRule, culprits: readonly Culprit[], facts: Asked['f
   return rule.maxLeased !== undefined || (isRateLow && usedSlots <= slotsMax);
 }
 
-const hasConditions = ({ rate, whenIdle, maxLeased }: Conditions): boolean =>
+const hasConditions = ({ rate, whenIdle, maxLeased }: PostponeConditions): boolean =>
   Boolean(rate || whenIdle || maxLeased);
 
 /** Half of the workers' slots, if a culprit is slow. */
-function halfOfSlots(culprits: readonly Culprit[]): number | undefined {
+function halfOfSlots(culprits: readonly WaitCulprit[]): number | undefined {
   const slow = culprits.find(isSlow);
   return slow && Math.max(1, Math.floor((slow.slots ?? slow.of) / 2));
 }
 
 /** The options that postpone all culprits. Undefined if the rule cannot hold their searches. */
 function optionsWithConditions(
-  culprits: readonly Culprit[],
-  rule: KnownRule | undefined,
+  culprits: readonly WaitCulprit[],
+  rule: ReportedRule | undefined,
 ): string[] | undefined {
   const searches = [...(rule?.searches ?? []), ...culprits.map(({ search }) => search)];
   const [first, ...others] = new Set(searches);
@@ -147,7 +163,10 @@ function optionsWithConditions(
   ].flat();
 }
 
-function conditionsFor(culprits: readonly Culprit[], rule: KnownRule | undefined): Conditions {
+function conditionsFor(
+  culprits: readonly WaitCulprit[],
+  rule: ReportedRule | undefined,
+): PostponeConditions {
   // A rule without conditions stops all its matches. Any condition would let them run.
   if (rule?.endsInMs && !hasConditions(rule)) {
     return {};
@@ -160,9 +179,9 @@ function conditionsFor(culprits: readonly Culprit[], rule: KnownRule | undefined
  * command would undo a rule, or if the workers' rate is not known.
  */
 function optionsWithRate(
-  culprit: Culprit,
-  rule: KnownRule | undefined,
-  facts: Asked['facts'],
+  culprit: WaitCulprit,
+  rule: ReportedRule | undefined,
+  facts: AdviceInput['facts'],
 ): string[] | undefined {
   if ((rule && rule.endsInMs !== 0) || facts.outPerSecond === undefined) {
     return undefined;
@@ -172,7 +191,7 @@ function optionsWithRate(
 }
 
 /** The rate at which the workers could finish the culprit's jobs beside the others. */
-function sparePerSecond({ runMs, having }: Culprit, facts: Asked['facts']): number {
+function sparePerSecond({ runMs, having }: WaitCulprit, facts: AdviceInput['facts']): number {
   const out = Number(facts.outPerSecond);
   // Slow jobs finish more seldom than the queue's rate suggests. `having` is the number of slots
   // that they use.

@@ -1,18 +1,18 @@
 // The row of a queue that postpones messages, and its rule as other advice reads it.
 
 import { conditionsFeatureLevel } from '../log/feature-level.ts';
-import { queueRow, type Reason } from './cause-row.ts';
-import { ageWords, countWords, instantOf } from './words.ts';
+import { defineQueueCause, type Reason } from './cause-row.ts';
+import { formatAge, formatCount, instantOf } from './words.ts';
 
 /** The conditions under which a postponed message is delivered. */
-export interface Conditions {
+export interface PostponeConditions {
   readonly rate?: string | undefined;
   readonly whenIdle?: boolean | undefined;
   readonly maxLeased?: number | undefined;
 }
 
 /** A rule of postponement, as the facts of its row report it. */
-export interface KnownRule extends Conditions {
+export interface ReportedRule extends PostponeConditions {
   /** Empty for a user who may not read the messages. */
   readonly searches: readonly string[];
   /** The time for which it still covers new messages. Release 0.5.0 does not report it. */
@@ -31,11 +31,11 @@ type RuleFacts = {
 };
 
 /** The rule among the findings about a queue or subscription, if it has one. */
-export function ruleIn(verdict: readonly Reason[]): KnownRule | undefined {
+export function postponeRuleIn(verdict: readonly Reason[]): ReportedRule | undefined {
   return ruleOf(verdict.find(({ cause }) => cause === 'postponed')?.facts ?? {});
 }
 
-function ruleOf(facts: RuleFacts): KnownRule | undefined {
+function ruleOf(facts: RuleFacts): ReportedRule | undefined {
   const { search, or = '[]', rate, whenIdle, maxLeased, until, endsInMs } = facts;
   if (until === undefined) {
     return undefined;
@@ -50,36 +50,36 @@ export const knowsConditions = (facts: { readonly featureLevel?: unknown }): boo
 
 /** Says when the matches of a rule run: "at most 4 at once, at 5/s". Empty without a condition. */
 export function conditionsText(
-  { rate, whenIdle, maxLeased }: Conditions,
+  { rate, whenIdle, maxLeased }: PostponeConditions,
   idleWords = 'when no other message can be delivered',
 ): string {
   const conditions = [
     whenIdle && idleWords,
-    maxLeased && `at most ${countWords(maxLeased)} at once`,
+    maxLeased && `at most ${formatCount(maxLeased)} at once`,
     rate && `at ${rate}`,
   ];
   return conditions.filter(Boolean).join(', ');
 }
 
 /** The words after a number of postponed messages, if earlier rules have some of them. */
-export const earlierText = (count: number | undefined): string =>
-  count ? ` (${countWords(count)} by earlier rules)` : '';
+export const earlierRulesText = (count: number | undefined): string =>
+  count ? ` (${formatCount(count)} by earlier rules)` : '';
 
 /** Says what a rule does with its matches: "run at 5/s". */
-function fateText(rule: Conditions): string {
+function fateText(rule: PostponeConditions): string {
   const conditions = conditionsText(rule);
   return conditions === '' ? 'wait' : `run ${conditions}`;
 }
 
-function endText({ endsInMs = 0, whenIdle }: KnownRule): string {
+function endText({ endsInMs = 0, whenIdle }: ReportedRule): string {
   if (endsInMs > 0) {
-    return `It ends in ${ageWords(endsInMs)}.`;
+    return `It ends in ${formatAge(endsInMs)}.`;
   }
   const rest = whenIdle ? ' The postponed ones get at least every tenth delivery.' : '';
   return `It covers no new messages.${rest}`;
 }
 
-export const postponedRow = queueRow({
+export const postponedRow = defineQueueCause({
   cause: 'postponed',
   meaning:
     'The queue has [postponed](queues.md#postponing) messages, or a rule that postpones them. This is normal. `or` is a JSON list of further searches, and `whenIdle` is 1 if set. `endsInMs` is 0 once the rule covers no new messages.',
@@ -119,7 +119,7 @@ export const postponedRow = queueRow({
   isHarmless: () => true,
   countedBy: 'postponed',
   sentence(facts) {
-    const count = `${countWords(facts.postponed)} postponed`;
+    const count = `${formatCount(facts.postponed)} postponed`;
     const rule = ruleOf(facts);
     if (rule === undefined) {
       return `${count} by a rule that has ended.`;
@@ -130,7 +130,7 @@ export const postponedRow = queueRow({
     }
 
     const searches = rule.searches.join(' or ') || 'a search';
-    return `${count}${earlierText(earlier)}: matches of ${searches} ${fateText(rule)}. ${facts.by} set this rule. ${endText(rule)}`;
+    return `${count}${earlierRulesText(earlier)}: matches of ${searches} ${fateText(rule)}. ${facts.by} set this rule. ${endText(rule)}`;
   },
   title: 'Postponed',
   effect: 'none',

@@ -4,14 +4,14 @@
 import { limits } from '../limits.ts';
 import { fillerText } from '../quotas.ts';
 import { allowedFailures } from './allowances.ts';
-import { type Advice, type Asked, type Facts, queueRow } from './cause-row.ts';
+import { type Advice, type AdviceInput, type CauseFacts, defineQueueCause } from './cause-row.ts';
 import { changeFacts } from './changes.ts';
 import { commonestError, isThrottling } from './error-pattern.ts';
 import {
   deadErrorOf,
   failedPercent,
   hasFailures,
-  isExpiry,
+  isLeaseExpiryError,
   lateAcksEndedMs,
   lateAcksOf,
   movedCount,
@@ -20,15 +20,15 @@ import {
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
 import { allowedLosses } from './lost-messages.ts';
 import { noLeaderRow, tooFewReplicasRow } from './replica-causes.ts';
-import { checkNodes } from './sick-nodes.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
 import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
-import { deliverable, waitingFacts, waitingText } from './waiting-messages.ts';
+import { deliverableCounts, waitingFacts, waitingText } from './waiting-messages.ts';
 import {
-  ageWords,
   capitalized,
-  countWords,
-  deadLetterWords,
-  errorWords,
+  deadLetterCountText,
+  errorPhrase,
+  formatAge,
+  formatCount,
   fullQuotaText,
   splitFirstSentence,
   webhookStopText,
@@ -39,7 +39,7 @@ import {
  * side by side.
  */
 const secondsWords = (ms: number): string =>
-  ms < 600_000 ? `${Math.round(ms / 100) / 10}s` : ageWords(ms);
+  ms < 600_000 ? `${Math.round(ms / 100) / 10}s` : formatAge(ms);
 
 /** A part of some messages. Of fewer than 100, it is a count and no percentage. */
 const partWords = (percent: number, total: number): string =>
@@ -50,7 +50,7 @@ type Full = {
   facts: { limit: string; used?: number; max?: number; overflow?: string };
 };
 
-function leaderlessText({ partition, elected }: Facts): string {
+function leaderlessText({ partition, elected }: CauseFacts): string {
   return elected
     ? `${elected} is elected, but partition ${partition} has too few replicas.`
     : `partition ${partition} cannot accept or deliver messages.`;
@@ -60,7 +60,7 @@ function fullText({ limit, used = 0, max = 0, overflow }: Full['facts']): string
   if (limit === 'disk') {
     return 'new messages are refused.';
   }
-  const amount = `${countWords(used)} of ${countWords(max)} ${limit === 'maxBytes' ? 'bytes' : 'messages'}`;
+  const amount = `${formatCount(used)} of ${formatCount(max)} ${limit === 'maxBytes' ? 'bytes' : 'messages'}`;
   const effect = overflow === 'reject' ? 'new messages are refused' : 'the oldest are dropped';
   return `${amount}, so ${effect}.`;
 }
@@ -71,15 +71,15 @@ function lateAcksText({
   leaseMs,
 }: Record<'lateAcks' | 'runMs' | 'leaseMs', number>): string {
   const times = `take up to ${secondsWords(runMs)}, but the lease ends after ${secondsWords(leaseMs)}`;
-  return `${times}, so ${countWords(lateAcks)} acks came late.`;
+  return `${times}, so ${formatCount(lateAcks)} acks came late.`;
 }
 
-function failingText({ retrying, failedPercent, error }: Facts): string {
+function failingText({ retrying, failedPercent, error }: CauseFacts): string {
   const amounts = [
     failedPercent && `${failedPercent}% of recent attempts failed`,
-    retrying && `${countWords(Number(retrying))} waiting for a retry`,
+    retrying && `${formatCount(Number(retrying))} waiting for a retry`,
   ];
-  return `${error ? `${errorWords(String(error))}. ` : ''}${amounts.filter(Boolean).join(', ')}.`;
+  return `${error ? `${errorPhrase(String(error))}. ` : ''}${amounts.filter(Boolean).join(', ')}.`;
 }
 
 const isRedirect = (error = ''): boolean => /^HTTP 30[12378]$/.test(error);
@@ -88,7 +88,7 @@ function outageText({ error, location }: { error: string; location?: string | un
   return isRedirect(error) ? `${error}, a redirect${location ? ` to ${location}` : ''}` : error;
 }
 
-function adviseOnOutage({ facts, own }: Asked): Advice {
+function adviseOnOutage({ facts, own }: AdviceInput): Advice {
   const look = own('info');
   const error = String(facts.error);
   if (isRedirect(error)) {
@@ -106,7 +106,7 @@ function adviseOnOutage({ facts, own }: Asked): Advice {
 }
 
 export const failureRows = [
-  queueRow({
+  defineQueueCause({
     cause: 'no_leader',
     meaning:
       'No partition leader responds within 3 s. `elected` names a leader that waits for replicas.',
@@ -120,7 +120,7 @@ export const failureRows = [
     edge: 'in',
     lacks: () => 'copies',
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'not_enough_copies',
     meaning: 'Too few replicas are in sync.',
     since: 'the loss of a replica',
@@ -136,7 +136,7 @@ export const failureRows = [
     edge: 'in',
     lacks: () => 'copies',
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'full',
     meaning: "The disk is full, or an average message would exceed the queue's limit.",
     since: 'the last accepted message, or the full disk',
@@ -171,7 +171,7 @@ export const failureRows = [
     advise({ facts: { limit, used = 0, max = 0 }, own }) {
       if (limit === 'disk') {
         const text = 'Make room on the disk: chasqui cluster status says what fills it.';
-        return { ...checkNodes(text), alsoLook: ['cluster', 'events'] };
+        return { ...checkNodesAdvice(text), alsoLook: ['cluster', 'events'] };
       }
       const isBytes = limit === 'maxBytes';
       const doubled = Math.min(
@@ -189,7 +189,7 @@ export const failureRows = [
     edge: 'in',
     lacks: ({ limit }) => (limit === 'disk' ? 'disk' : undefined),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'quota_full',
     meaning:
       "The [quota](../quotas.md) of the queue's or topic's owner is full. `--sort trouble` ignores this cause.",
@@ -224,7 +224,7 @@ export const failureRows = [
       text: 'Consume or purge the messages that fill the quota, or raise it.',
     }),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'webhook_stopped',
     meaning: 'The webhook has [lost its permissions](webhooks.md#rights).',
     find: ({ symptoms: { webhookStopped } }) => webhookStopped && { facts: webhookStopped },
@@ -243,7 +243,7 @@ export const failureRows = [
       keyHint: 'First check that you trust it.',
     }),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'webhook_down',
     meaning: "The webhook's [target is down](webhooks.md#while-the-target-is-down).",
     since: 'the start of the outage',
@@ -253,7 +253,7 @@ export const failureRows = [
         return undefined;
       }
       const { since, host, error, location } = webhookDown;
-      return { since, facts: { host, error, location, ...deliverable(health), ...changes } };
+      return { since, facts: { host, error, location, ...deliverableCounts(health), ...changes } };
     },
     facts: {
       host: 'public',
@@ -275,7 +275,7 @@ export const failureRows = [
     }),
     advise: adviseOnOutage,
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'dead_not_moved',
     meaning: 'Dead letters [cannot be moved](queues.md#when-dead-letters-cannot-be-moved).',
     find: ({ symptoms: { notMoved } }) => notMoved && { facts: { ...notMoved } },
@@ -288,7 +288,7 @@ export const failureRows = [
     advise: adviseOnNotMoved,
     edge: 'dead',
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'lease_too_short',
     meaning:
       'Leases expire before their acks or SQS deletes arrive. `runMs` is the slowest of these jobs. A minute after the last late ack and the last retry, this is no failure and is listed last.',
@@ -329,7 +329,7 @@ export const failureRows = [
     },
     mayFollowFrom: () => true,
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'failing',
     meaning:
       '10 % of the [recent attempts](#samples-and-counts) failed, or more than `--allow-failures`. Also, a failed message waits, or one was returned for a retry within a minute. `error` is the most common of 20 messages.',
@@ -342,7 +342,7 @@ export const failureRows = [
       const error = commonestError(
         symptoms.tries?.flatMap((one) => one.errors).filter(Boolean) ?? [],
       );
-      if (isExpiry(error) && lateAcksOf(health)) {
+      if (isLeaseExpiryError(error) && lateAcksOf(health)) {
         return undefined;
       }
       return {
@@ -361,10 +361,10 @@ export const failureRows = [
     short: (facts) => failingText(facts),
     summary: () => undefined,
     effect: 'failing',
-    advise: (asked) => adviseOnFailures('retrying', asked),
-    mayFollowFrom: (_, { error }) => isExpiry(error),
+    advise: (input) => adviseOnFailures('retrying', input),
+    mayFollowFrom: (_, { error }) => isLeaseExpiryError(error),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'dead_letters',
     meaning:
       'The queue has dead letters, or `moved` of them have left for `deadTo`. `error` is the most common of 100, and `errorPercent` its share if there are others. An hour after the newest, this is no failure and is listed last.',
@@ -400,16 +400,16 @@ export const failureRows = [
     countedBy: 'dead',
     allowance: () => allowedFailures(),
     sentence({ dead, error, errorPercent, lastError, deadTo }) {
-      const letters = deadLetterWords(dead, deadTo);
-      const newest = lastError ? ` The newest error: ${errorWords(lastError)}.` : '';
+      const letters = deadLetterCountText(dead, deadTo);
+      const newest = lastError ? ` The newest error: ${errorPhrase(lastError)}.` : '';
       const share = errorPercent
         ? `, ${partWords(errorPercent, dead)} of them with this error`
         : '';
-      return `${error ? `${letters}${share}: ${errorWords(error)}` : letters}.${newest}`;
+      return `${error ? `${letters}${share}: ${errorPhrase(error)}` : letters}.${newest}`;
     },
     title: 'Dead letters',
     effect: 'failing',
-    advise: (asked) => adviseOnFailures('dead', asked),
+    advise: (input) => adviseOnFailures('dead', input),
     edge: 'dead',
     example: 'dead',
   }),

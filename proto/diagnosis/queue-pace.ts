@@ -2,63 +2,63 @@
 // waits for a node, or it has no cause. cause-row.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
-import { queueRow } from './cause-row.ts';
+import { defineQueueCause } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn } from './changes.ts';
-import { isLosing } from './failed-attempts.ts';
-import { type Health, hasConsumers, isConsumed, overdueMs } from './health.ts';
+import { isLosingMessages } from './failed-attempts.ts';
+import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './health.ts';
 import { growingHolder } from './lease-growth.ts';
-import { limitOf } from './limits-reached.ts';
-import { checkNodes, healthProblemRowOf } from './sick-nodes.ts';
+import { deliveryLimitOf } from './limits-reached.ts';
+import { checkNodesAdvice, healthProblemRowOf } from './sick-nodes.ts';
 import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 import {
+  groupLatenessOf,
   hasBacklog,
-  lateness,
-  unserved,
+  unservedCounts,
   unservedWait,
   waitingFacts,
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { ageWords, capitalized, countWords, rateWords } from './words.ts';
+import { capitalized, formatAge, formatCount, formatRate } from './words.ts';
 
 const sendingMs = 5_000;
 
 /** The facts about the limit of a backlog. */
-function limitFacts(health: Health) {
-  const limit = health.counts.ready > 0 ? limitOf(health) : undefined;
+function limitFacts(health: GroupHealth) {
+  const limit = health.counts.ready > 0 ? deliveryLimitOf(health) : undefined;
   return { limit, maxLeased: limit === 'maxLeased' ? health.symptoms.maxLeased : undefined };
 }
 
 /** The rate of the acks, with `maxLeased` if that limits it. */
 function outWords(outPerSecond: number, maxLeased: number | undefined): string {
   const limitHint = maxLeased
-    ? `, limited to ${countWords(maxLeased)} at once by --max-leased`
+    ? `, limited to ${formatCount(maxLeased)} at once by --max-leased`
     : '';
-  return `out ${rateWords(outPerSecond)}${limitHint}`;
+  return `out ${formatRate(outPerSecond)}${limitHint}`;
 }
 
-type RateFacts = Health['rates'] &
+type RateFacts = GroupHealth['rates'] &
   Parameters<typeof waitingText>[0] &
   Partial<Record<'lateAfterMs' | 'waitedMs' | 'newWaitMs' | 'maxLeased', number | undefined>>;
 
 const waitText = ({ lateAfterMs = 0, waitedMs = 0, newWaitMs = 0 }: RateFacts): string =>
   waitedMs > lateAfterMs
-    ? `the oldest message has waited ${ageWords(waitedMs)}`
-    : `a new message waits about ${ageWords(newWaitMs)}`;
+    ? `the oldest message has waited ${formatAge(waitedMs)}`
+    : `a new message waits about ${formatAge(newWaitMs)}`;
 
 /** The rates of a queue that falls behind, or the wait in one that is late. */
 function throughputText(facts: RateFacts): string {
   const out = outWords(facts.outPerSecond, facts.maxLeased);
   return facts.lateAfterMs === undefined
-    ? `in ${rateWords(facts.inPerSecond)}, ${out}.`
+    ? `in ${formatRate(facts.inPerSecond)}, ${out}.`
     : `${waitText(facts)}. ${waitingText(facts)}, ${out}.`;
 }
 
 function shortThroughputText(facts: RateFacts): string {
   const out = outWords(facts.outPerSecond, facts.maxLeased);
   return facts.lateAfterMs === undefined
-    ? `${waitingText(facts)}, in ${rateWords(facts.inPerSecond)}, ${out}.`
+    ? `${waitingText(facts)}, in ${formatRate(facts.inPerSecond)}, ${out}.`
     : `${capitalized(waitText(facts))}: ${waitingText(facts)}, ${out}.`;
 }
 
@@ -66,13 +66,13 @@ function shortThroughputText(facts: RateFacts): string {
  * The early warning: messages arrive faster than they leave. An owner who has set `lateAfterMs`
  * does not get it.
  */
-function isFallingBehind(health: Health): boolean {
+function isFallingBehind(health: GroupHealth): boolean {
   const { rates, symptoms, options, now } = health;
   if (options.lateAfterMs !== undefined || rates.inPerSecond < rates.outPerSecond + 0.1) {
     return false;
   }
   // The arrivals include the messages that a rule postpones, and those that expire or are dropped.
-  if (now < (symptoms.postponeRule?.until ?? now) || isLosing(health)) {
+  if (now < (symptoms.postponeRule?.until ?? now) || isLosingMessages(health)) {
     return false;
   }
   // The rate of a burst that has ended takes half a minute to fade.
@@ -83,14 +83,14 @@ function isFallingBehind(health: Health): boolean {
   return hasBacklog(health, keptBack) && hasConsumers(health);
 }
 
-export const fallingBehind = queueRow({
+export const fallingBehindRow = defineQueueCause({
   cause: 'falling_behind',
   meaning:
     'The queue [is late](../why.md#find-out-why-jobs-are-late), and has the fact `lateAfterMs`. Or it is an early warning: messages arrive faster than they are acked, and the consumers need over 5 s for the ready ones. `limit` is `workers`, `maxLeased` or `keyOrder`. `consumers` is 0 if there are none, and absent otherwise. `oldestJobMs` is set if a job has run far longer than recent ones.',
   since: 'the oldest ready message',
   find(health) {
     const { rates, symptoms, options, featureLevel } = health;
-    const late = lateness(health);
+    const late = groupLatenessOf(health);
     // Programs that set `lateAfterMs` rely on this finding even if there are no consumers.
     const isWanted = isConsumed(health) || options.lateAfterMs !== undefined;
     if (!isWanted || !waitsForJobs(health) || (!late && !isFallingBehind(health))) {
@@ -103,7 +103,7 @@ export const fallingBehind = queueRow({
     const key = hotKey && { ...hotKey, key: keys?.[hotKey.message] || undefined };
     const nobody = isConsumed(health) ? undefined : { consumers: 0 };
     const oldestJobMs = overdueMs(health);
-    const facts = { ...unserved(health), ...rates, ...late, ...nobody, ...changes, ...key };
+    const facts = { ...unservedCounts(health), ...rates, ...late, ...nobody, ...changes, ...key };
     return {
       since: unservedWait(health)?.since ?? health.oldestAt,
       facts: { ...facts, ...limited, oldestJobMs, freeSlots: freeSlotsOf(health), featureLevel },
@@ -143,7 +143,7 @@ export const fallingBehind = queueRow({
       lateAfterMs &&
         isUnknown &&
         'There are no metrics from before the backlog, so it is not known what changed.',
-      oldestJobMs && `The oldest job has run for ${ageWords(oldestJobMs)}.`,
+      oldestJobMs && `The oldest job has run for ${formatAge(oldestJobMs)}.`,
     ].filter((line) => typeof line === 'string');
   },
   namesCulprit: ({ blocks, arrivalsRoseAt, runTimeRoseAt, workersFellAt }) =>
@@ -164,7 +164,7 @@ export const fallingBehind = queueRow({
   mayFollowFrom: () => true,
 });
 
-export const waitsForNode = queueRow({
+export const waitsForNodeRow = defineQueueCause({
   cause: 'sick_node',
   meaning:
     'Sends and acks wait for an [unhealthy node](#sick-nodes). `problem` is the `kind` of its cause. Its possible side effects are omitted, and `ready` is set if the queue falls behind.',
@@ -174,7 +174,7 @@ export const waitsForNode = queueRow({
       return undefined;
     }
     const { kind: problem, node, peer, peers } = sickness;
-    const isStuck = problem === 'store_hung' || fallingBehind.find(health) !== undefined;
+    const isStuck = problem === 'store_hung' || fallingBehindRow.find(health) !== undefined;
     return {
       facts: { problem, node, peer, peers, ready: isStuck ? health.counts.ready : undefined },
     };
@@ -183,14 +183,14 @@ export const waitsForNode = queueRow({
   countedBy: 'ready',
   sentence(facts) {
     const reason = healthProblemRowOf(facts.problem)?.title(facts) ?? `${facts.node} has a problem`;
-    return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${countWords(facts.ready)} waiting.` : ''}`;
+    return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${formatCount(facts.ready)} waiting.` : ''}`;
   },
   title: 'An unhealthy node delays sends and acks',
   short: ({ node, ready }) =>
-    `Sends and acks are delayed by ${node}${ready ? `, with ${countWords(ready)} waiting` : ''}.`,
+    `Sends and acks are delayed by ${node}${ready ? `, with ${formatCount(ready)} waiting` : ''}.`,
   effect: 'unavailable',
   advise: ({ facts }) =>
-    healthProblemRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
+    healthProblemRowOf(facts.problem)?.advise(facts) ?? checkNodesAdvice('Repair the node.'),
   edge: 'in',
   lacks: () => 'speed',
 });
@@ -199,7 +199,7 @@ export const waitsForNode = queueRow({
  * The finding about a queue or subscription that has no cause. No rule covers every problem, so the
  * sentence gives numbers and no judgement.
  */
-export const keepingUp = queueRow({
+export const keepingUpRow = defineQueueCause({
   cause: 'keeping_up',
   meaning:
     'No other cause applies. A queue with a backlog has its `limit`. `leasesGrow` is 1 if the leases have grown over the last minute, and one `consumer` holds most of them.',
@@ -223,8 +223,8 @@ export const keepingUp = queueRow({
   isHarmless: () => true,
   sentence(facts, { paused }) {
     const { ready, leased, inPerSecond, outPerSecond, maxLeased, leasesGrow, consumer } = facts;
-    const counts = `${countWords(ready)} ready, ${countWords(leased)} leased`;
-    const rates = `in ${rateWords(inPerSecond)}, ${outWords(outPerSecond, maxLeased)}`;
+    const counts = `${formatCount(ready)} ready, ${formatCount(leased)} leased`;
+    const rates = `in ${formatRate(inPerSecond)}, ${outWords(outPerSecond, maxLeased)}`;
     const numbers = `${paused ? 'Paused: ' : ''}${counts}, ${rates}.`;
     if (!leasesGrow) {
       return numbers;

@@ -3,25 +3,25 @@
 // explains a row.
 
 import { allowedWait, chosenWait } from './allowances.ts';
-import { type Advice, type Facts, queueRow } from './cause-row.ts';
+import { type Advice, type CauseFacts, defineQueueCause } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
 import { isConsumed } from './health.ts';
-import { isStopped, limitOf } from './limits-reached.ts';
+import { deliveryLimitOf, isDeliveryStopped } from './limits-reached.ts';
 import { expiringRow } from './lost-messages.ts';
 import type { HealthProblem } from './node-problems.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
-import { fallingBehind, waitsForNode } from './queue-pace.ts';
+import { fallingBehindRow, waitsForNodeRow } from './queue-pace.ts';
 import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';
 import {
-  deliverable,
-  unserved,
+  deliverableCounts,
+  unservedCounts,
   waitingCount,
   waitingFacts,
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { ageWords, countWords, runTimeWords } from './words.ts';
+import { formatAge, formatCount, formatRunTime } from './words.ts';
 import { onHoldRow } from './worker-holds.ts';
 
 const deadlockMs = 5_000;
@@ -29,23 +29,23 @@ const deadlockMs = 5_000;
 /** Only a store that hangs can keep a worker waiting for longer than its lease. */
 const hangs = ({ kind }: HealthProblem): boolean => kind === 'store_hung';
 
-const keyWords = ({ key }: Facts): string => (key ? `Key "${key}"` : 'A key');
+const keyWords = ({ key }: CauseFacts): string => (key ? `Key "${key}"` : 'A key');
 
 function keyLimitText({ max, cancelled }: { max: number; cancelled?: number | undefined }): string {
   const jobs = cancelled
-    ? ` leased (${countWords(cancelled)} cancelled but not stopped yet)`
+    ? ` leased (${formatCount(cancelled)} cancelled but not stopped yet)`
     : ' leased';
-  return `${countWords(max)}${jobs}, so its other messages wait.`;
+  return `${formatCount(max)}${jobs}, so its other messages wait.`;
 }
 
 export const warningRows = [
-  waitsForNode,
-  queueRow({
+  waitsForNodeRow,
+  defineQueueCause({
     cause: 'paused',
     meaning: 'The queue is paused, and messages are ready or [runnable](queues.md#postponing).',
     since: 'the oldest message',
     find(health) {
-      const facts = deliverable(health);
+      const facts = deliverableCounts(health);
       return health.paused && waitingCount(facts) > 0
         ? { since: health.oldestAt, facts }
         : undefined;
@@ -66,13 +66,13 @@ export const warningRows = [
       key: ['resume', 'resumes delivery'],
     }),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'webhook_waiting',
     meaning:
       'The node has no free [connection](webhooks.md#connections-of-a-node) for the webhook.',
     find(health) {
       const { webhookWaiting } = health.symptoms;
-      const waiting = deliverable(health);
+      const waiting = deliverableCounts(health);
       return webhookWaiting && waitingCount(waiting) > 0
         ? { facts: { ...webhookWaiting, ...waiting } }
         : undefined;
@@ -81,10 +81,10 @@ export const warningRows = [
     countedBy: 'ready',
     allowance: () => allowedWait,
     sentence: ({ node, max, ...facts }) =>
-      `Webhook waits for a connection: all ${countWords(max)} on ${node} are in use. ${waitingText(facts)}.`,
+      `Webhook waits for a connection: all ${formatCount(max)} on ${node} are in use. ${waitingText(facts)}.`,
     title: 'Webhooks wait for a connection',
     short: (facts) =>
-      `${waitingText(facts)}: all ${countWords(facts.max)} webhook connections of ${facts.node} are in use.`,
+      `${waitingText(facts)}: all ${formatCount(facts.max)} webhook connections of ${facts.node} are in use.`,
     effect: 'late',
     role: 'shared',
     advise: ({ own }) => ({
@@ -93,14 +93,14 @@ export const warningRows = [
       text: 'Repair the slow targets, or raise --webhook-connections.',
     }),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'dead_letters_wait',
     meaning:
       'The queue has no consumers, and its oldest message came by `deadTo`. This is listed last while the source queue reports it.',
     since: 'the oldest message',
     find(health) {
       const { oldestAt, symptoms } = health;
-      const waiting = unserved(health);
+      const waiting = unservedCounts(health);
       if (!symptoms.holdsDeadLetters || waitingCount(waiting) === 0 || isConsumed(health)) {
         return undefined;
       }
@@ -124,17 +124,17 @@ export const warningRows = [
       text: 'Fix the error that their headers name, and then move them back to their source.',
     }),
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'no_consumers',
     meaning:
       'Messages are ready or [runnable](queues.md#postponing), but no consumer waits, has a lease, or has acked within 5 s. Leases do not count if no worker has [polled or settled for long](#lateness).',
     since: 'the oldest message',
     find(health) {
       const { counts, oldestAt, symptoms, now } = health;
-      if (symptoms.holdsDeadLetters || limitOf(health) === 'hold') {
+      if (symptoms.holdsDeadLetters || deliveryLimitOf(health) === 'hold') {
         return undefined;
       }
-      const waiting = unserved(health);
+      const waiting = unservedCounts(health);
       if (waitingCount(waiting) === 0 || isConsumed(health)) {
         return undefined;
       }
@@ -147,14 +147,14 @@ export const warningRows = [
     countedBy: 'ready',
     allowance: () => allowedWait,
     sentence: (facts, { ageMs }) =>
-      `No consumers, ${waitingText(facts)}${ageMs === undefined ? '' : `, oldest ${ageWords(ageMs)}`}.`,
+      `No consumers, ${waitingText(facts)}${ageMs === undefined ? '' : `, oldest ${formatAge(ageMs)}`}.`,
     details({ leased, silentMs }) {
       if (leased === undefined) {
         return [];
       }
-      const messages = leased === 1 ? '1 message is' : `${countWords(leased)} messages are`;
+      const messages = leased === 1 ? '1 message is' : `${formatCount(leased)} messages are`;
       return [
-        `${messages} leased, but no worker has polled or settled for ${ageWords(silentMs!)}.`,
+        `${messages} leased, but no worker has polled or settled for ${formatAge(silentMs!)}.`,
       ];
     },
     namesCulprit: ({ leased }) => leased !== undefined,
@@ -165,7 +165,7 @@ export const warningRows = [
     advise: adviseOnNoConsumers,
     mayFollowFrom: (problem, { leased }) => hangs(problem) && leased !== undefined,
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'deadlock',
     meaning:
       'A sender waits for a ready message, while others are leased and none was acked for 5 s. The workers are slow, or their [jobs wait for other jobs](../results.md#flows).',
@@ -173,7 +173,7 @@ export const warningRows = [
     find(health) {
       const { symptoms, now } = health;
       const { awaited, held, lastAck } = symptoms;
-      if (!awaited || !held || isStopped(health) || limitOf(health) === 'rate') {
+      if (!awaited || !held || isDeliveryStopped(health) || deliveryLimitOf(health) === 'rate') {
         return undefined;
       }
       if (now - Math.max(held.since, lastAck?.since ?? 0) < deadlockMs) {
@@ -187,7 +187,7 @@ export const warningRows = [
     facts: { awaited: 'public', consumer: 'public', message: 'public' },
     allowance: () => allowedWait,
     sentence: ({ awaited, message }, { ageMs }) =>
-      `Possible deadlock: a caller waits for job ${awaited}, while job ${message} has run for ${ageWords(ageMs!)}.`,
+      `Possible deadlock: a caller waits for job ${awaited}, while job ${message} has run for ${formatAge(ageMs!)}.`,
     title: 'Possible deadlock',
     short: ({ awaited, message }) =>
       `A caller waits for job ${awaited}, while job ${message} still runs.`,
@@ -200,7 +200,7 @@ export const warningRows = [
     example: 'leased',
     mayFollowFrom: () => true,
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'held_too_long',
     meaning:
       'A consumer has kept a message for twice the lease time and twice the longest recent run time, and an SQS worker also for twice its visibility timeout. `user` is set if its name is unknown. `freeSlots` is 0 if no consumer polls, and acks have stopped.',
@@ -241,11 +241,11 @@ export const warningRows = [
     allowance: () => chosenWait,
     sentence({ worker, user, consumer, message }, { ageMs }) {
       const holder = worker ?? (user ? `A worker of user ${user}` : consumer);
-      return `${holder} has held ${message} for ${ageWords(ageMs!)}.`;
+      return `${holder} has held ${message} for ${formatAge(ageMs!)}.`;
     },
     details(facts, { now }) {
       const usual = facts.longestRunMs
-        ? [`The longest recent job took ${runTimeWords(facts.longestRunMs)}.`]
+        ? [`The longest recent job took ${formatRunTime(facts.longestRunMs)}.`]
         : [];
       return [...usual, ...changeLines(facts, now, true)];
     },
@@ -258,13 +258,13 @@ export const warningRows = [
     example: 'leased',
     mayFollowFrom: hangs,
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'key_at_limit',
     meaning:
       '`--max-leased-per-key` is [the limit](#the-limit). `key` has the most messages beyond it.',
     find(health) {
       const { fullKey, keys, changes } = health.symptoms;
-      if (!fullKey || limitOf(health) !== 'maxLeasedPerKey') {
+      if (!fullKey || deliveryLimitOf(health) !== 'maxLeasedPerKey') {
         return undefined;
       }
       const { message, max, cancelled } = fullKey;
@@ -296,36 +296,36 @@ export const warningRows = [
     }),
     mayFollowFrom: hangs,
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'rate_limited',
     meaning: '`--rate` is [the limit](#the-limit), and messages are ready.',
     find(health) {
       const { symptoms, counts, options, featureLevel } = health;
       const { ready } = counts;
-      return limitOf(health) === 'rate' && ready > 0
+      return deliveryLimitOf(health) === 'rate' && ready > 0
         ? { facts: { ready, rate: options.rate ?? '', ...symptoms.changes, featureLevel } }
         : undefined;
     },
     facts: { ready: 'public', rate: 'public', ...changeFacts, featureLevel: 'public' },
     countedBy: 'ready',
     allowance: () => allowedWait,
-    sentence: ({ ready, rate }) => `Rate limit ${rate} is used up, ${countWords(ready)} waiting.`,
+    sentence: ({ ready, rate }) => `Rate limit ${rate} is used up, ${formatCount(ready)} waiting.`,
     details: (facts, { now }) => changeLines(facts, now),
     title: 'Rate limit used up',
-    short: ({ ready, rate }) => `The rate is limited to ${rate}, ${countWords(ready)} waiting.`,
+    short: ({ ready, rate }) => `The rate is limited to ${rate}, ${formatCount(ready)} waiting.`,
     effect: 'late',
-    advise(asked) {
+    advise(input) {
       const advice: Advice = {
-        look: asked.own('info'),
+        look: input.own('info'),
         text: 'Wait, or raise the rate.',
         key: ['options', 'raises the rate', 'rate'],
       };
-      return withPostponeOffer(advice, asked);
+      return withPostponeOffer(advice, input);
     },
   }),
-  fallingBehind,
+  fallingBehindRow,
   onHoldRow,
-  queueRow({
+  defineQueueCause({
     cause: 'blocked_key',
     meaning: 'A failed message blocks its key.',
     find: ({ symptoms: { blocked, keys } }) =>
@@ -335,7 +335,7 @@ export const warningRows = [
     allowance: () => allowedWait,
     isAside: waitsForJobs,
     sentence: ({ message, blocks, key }) =>
-      `Blocked key${key ? ` "${key}"` : ''}: ${message} waits for a retry, with ${countWords(blocks)} waiting behind it.`,
+      `Blocked key${key ? ` "${key}"` : ''}: ${message} waits for a retry, with ${formatCount(blocks)} waiting behind it.`,
     title: 'A failed message blocks its key',
     summary: ({ key }) => `a failed message blocks ${key ? `key "${key}"` : 'its key'}`,
     effect: 'late',
@@ -350,16 +350,17 @@ export const warningRows = [
     example: 'blocking',
   }),
   expiringRow,
-  queueRow({
+  defineQueueCause({
     cause: 'dedup_full',
     meaning: 'The partition has [forgotten dedup ids early](queues.md#dedup-windows).',
     since: 'the last such id',
     find: ({ symptoms: { forgetsIds: cut } }) =>
       cut && { since: cut.since, facts: { partition: cut.partition, earlyMs: cut.earlyMs } },
     facts: { partition: 'public', earlyMs: 'public' },
-    sentence: ({ earlyMs }) => `Too many dedup ids: they are forgotten ${ageWords(earlyMs)} early.`,
+    sentence: ({ earlyMs }) =>
+      `Too many dedup ids: they are forgotten ${formatAge(earlyMs)} early.`,
     title: 'Too many dedup ids',
-    short: ({ earlyMs }) => `Dedup ids are forgotten ${ageWords(earlyMs)} early.`,
+    short: ({ earlyMs }) => `Dedup ids are forgotten ${formatAge(earlyMs)} early.`,
     effect: 'forgettingIds',
     advise: ({ own }) => ({
       look: own('info'),
@@ -368,7 +369,7 @@ export const warningRows = [
     }),
     edge: 'in',
   }),
-  queueRow({
+  defineQueueCause({
     cause: 'kept_ids_cut',
     meaning:
       'Within the last hour, [kept ids](results.md#kept-ids) ended before the age limit of the history. `limit` is `historyBytes` or `disk`.',
@@ -384,7 +385,7 @@ export const warningRows = [
     sentence({ keptMs, limit }) {
       const cause =
         limit === 'disk' ? 'the disk was nearly full' : 'the history reached --history-bytes';
-      return `The ids of finished jobs were kept for only ${ageWords(keptMs)}, because ${cause}.`;
+      return `The ids of finished jobs were kept for only ${formatAge(keptMs)}, because ${cause}.`;
     },
     details: () => [
       'A job that is sent again after that time runs twice. Other queues and topics may fill the same history.',

@@ -3,14 +3,14 @@
 
 import { plannedReplicas } from '../catch-up.ts';
 import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, nodeRow } from './cause-row.ts';
-import { checkNodes } from './sick-nodes.ts';
-import { partitionsWords } from './stalled-replicas.ts';
+import { type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
+import { partitionListText } from './stalled-replicas.ts';
 
 type Partition = ClusterHealth['partitions'][number];
 
-/** The worst lack of a partition that has `complete` in-sync replicas on running nodes. */
-export function lackOf(
+/** The worst problem of a partition that has `complete` in-sync replicas on running nodes. */
+export function partitionProblemOf(
   partition: Omit<Partition, 'replicas' | 'inSync'> & { readonly replicas: readonly unknown[] },
   complete: number,
   replicationFactor: number | undefined,
@@ -38,11 +38,11 @@ function lostIn({ partitions }: ClusterHealth): string | undefined {
 }
 
 const awaitReplicas = () =>
-  checkNodes('Wait until the replicas have caught up, and stop no node until then.');
+  checkNodesAdvice('Wait until the replicas have caught up, and stop no node until then.');
 
 // The next two rows have the ids of the queues' rows, so the affected queues are listed under them.
 
-export const noLeaderRow = nodeRow({
+export const noLeaderRow = defineNodeCause({
   cause: 'no_leader',
   severity: 'failure',
   meaning: 'Partitions have no leader for no known reason.',
@@ -51,16 +51,16 @@ export const noLeaderRow = nodeRow({
   identity: () => 'no_leader',
   title: () => 'No leader',
   short: () => 'no leader',
-  details: ({ partitions }) => [`Nothing is sent or received in ${partitionsWords(partitions)}.`],
+  details: ({ partitions }) => [`Nothing is sent or received in ${partitionListText(partitions)}.`],
   advise: ({ lost }) =>
-    checkNodes(
+    checkNodesAdvice(
       lost
-        ? `No in-sync replica of ${partitionsWords(lost)} is left. Run chasqui cluster recover, which shows its plan first.`
+        ? `No in-sync replica of ${partitionListText(lost)} is left. Run chasqui cluster recover, which shows its plan first.`
         : 'Wait a few seconds for the election. If it takes longer, check the nodes.',
     ),
 });
 
-export const tooFewReplicasRow = nodeRow({
+export const tooFewReplicasRow = defineNodeCause({
   cause: 'not_enough_copies',
   severity: 'failure',
   meaning: 'Partitions have too few in-sync replicas for no known reason.',
@@ -69,11 +69,11 @@ export const tooFewReplicasRow = nodeRow({
   identity: () => 'not_enough_copies',
   title: () => 'Not enough replicas',
   short: () => 'sends refused',
-  details: ({ partitions }) => [`Sends are refused in ${partitionsWords(partitions)}.`],
+  details: ({ partitions }) => [`Sends are refused in ${partitionListText(partitions)}.`],
   advise: awaitReplicas,
 });
 
-export const replicasMissingRow = nodeRow({
+export const replicasMissingRow = defineNodeCause({
   cause: 'copies_missing',
   severity: 'warning',
   meaning: 'Partitions are missing a replica, as after a restart, with no other known cause.',
@@ -81,7 +81,9 @@ export const replicasMissingRow = nodeRow({
   facts: { partitions: 'public' },
   title: () => 'Replicas are missing',
   short: () => 'replicas missing',
-  details: ({ partitions }) => [`Not all replicas are in sync in ${partitionsWords(partitions)}.`],
+  details: ({ partitions }) => [
+    `Not all replicas are in sync in ${partitionListText(partitions)}.`,
+  ],
   advise: awaitReplicas,
 });
 

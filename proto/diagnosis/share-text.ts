@@ -1,26 +1,26 @@
 // The words for a share of compared messages. They say "all" only after a full count.
 
-import { capitalized, countWords } from './words.ts';
+import { capitalized, formatCount } from './words.ts';
 
 /** The number of compared messages, and whether no others exist. */
-export interface Compared {
+export interface SampleSize {
   readonly of: number;
   readonly isAll: boolean;
 }
 
-export type Share = Compared & { readonly having: number };
+export type SampleShare = SampleSize & { readonly having: number };
 
-export const amountText = ({ of, isAll }: Compared): string =>
-  `${countWords(of)}${isAll ? '' : ' sampled'}`;
+export const sampleSizeText = ({ of, isAll }: SampleSize): string =>
+  `${formatCount(of)}${isAll ? '' : ' sampled'}`;
 
-export const failuresText = (failed: Compared): string =>
-  `${amountText(failed)} failure${failed.of === 1 ? '' : 's'}`;
+export const failuresText = (failed: SampleSize): string =>
+  `${sampleSizeText(failed)} failure${failed.of === 1 ? '' : 's'}`;
 
 const nouns = { failed: '', ready: ' waiting messages', leased: ' running jobs' };
-export type State = keyof typeof nouns;
+export type SampledState = keyof typeof nouns;
 
 /** A count among the messages of a state. A sample of waiting messages gives a percentage. */
-export function partText(share: Share, state: State): string {
+export function sampleShareText(share: SampleShare, state: SampledState): string {
   const { having, of, isAll } = share;
   if (having === 0 && state === 'ready') {
     return `none of the${isAll ? '' : ' sampled'}${nouns[state]}`;
@@ -29,15 +29,15 @@ export function partText(share: Share, state: State): string {
     return `both${nouns[state]}`;
   }
   if (isAll && having === of && of > 1) {
-    return `all ${countWords(of)}${nouns[state]}`;
+    return `all ${formatCount(of)}${nouns[state]}`;
   }
   if (!isAll && state === 'ready') {
     return `${percentText(having / of)} of the${nouns[state]}`;
   }
   if (!isAll && state === 'failed') {
-    return `${countWords(having)} of ${failuresText(share)}`;
+    return `${formatCount(having)} of ${failuresText(share)}`;
   }
-  return `${countWords(having)} of ${amountText(share)}${nouns[state]}`;
+  return `${formatCount(having)} of ${sampleSizeText(share)}${nouns[state]}`;
 }
 
 /** A share of a sample, which never claims to be all or none. */
@@ -51,7 +51,7 @@ export function percentText(share: number): string {
 /** Replaces the count of messages in a finding by a share, which a later count allows. */
 export function withoutCount(
   sentence: string,
-  share: Omit<Share, 'isAll'>,
+  share: Omit<SampleShare, 'isAll'>,
   state: 'failed' | 'ready',
 ): string {
   const { having, of } = share;
@@ -61,14 +61,14 @@ export function withoutCount(
 
   // The count of a sample begins with the words of a full count, so it is tried first.
   for (const isAll of [false, true]) {
-    const count = partText({ having, of, isAll }, state);
+    const count = sampleShareText({ having, of, isAll }, state);
     if (sentence.startsWith(`${capitalized(count)} `)) {
       const rest = sentence.slice(count.length).replace(/^ has /, ' have ');
       return capitalized(words) + rest.replace(/^ lacks /, ' lack ');
     }
   }
   return sentence.replace(
-    `They are ${partText({ having, of, isAll: true }, state)}`,
+    `They are ${sampleShareText({ having, of, isAll: true }, state)}`,
     `They were ${words}`,
   );
 }

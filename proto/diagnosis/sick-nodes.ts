@@ -1,17 +1,22 @@
 // The causes that lie in a node that still runs. node-problems.ts says where their facts come from,
 // and cause-row.ts explains a row.
 
-import { type Advice, type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
+import {
+  type Advice,
+  type ClusterHealth,
+  defineNodeCause,
+  type NodeCauseRow,
+} from './cause-row.ts';
 import {
   type HealthProblem,
+  healthProblemsOf,
   type ProblemKind,
-  sicknessesOf,
   unhealthyNodesOf,
 } from './node-problems.ts';
-import { runTimeWords } from './words.ts';
+import { formatRunTime } from './words.ts';
 
 /** Advice that begins with a check of the nodes. */
-export const checkNodes = (text: string): Advice => ({
+export const checkNodesAdvice = (text: string): Advice => ({
   look: ['cluster', 'status'],
   text,
   key: [4, 'shows the nodes'],
@@ -23,7 +28,7 @@ function findAll<Metric extends keyof HealthProblem>(
   cluster: ClusterHealth,
   metrics: readonly Metric[],
 ) {
-  const found = sicknessesOf(cluster.nodes).filter((problem) => problem.kind === kind);
+  const found = healthProblemsOf(cluster.nodes).filter((problem) => problem.kind === kind);
   return found.map((problem) => {
     const facts = Object.fromEntries(metrics.map((name) => [name, problem[name]]));
     return { node: problem.node, ...(facts as Pick<HealthProblem, Metric>) };
@@ -52,7 +57,7 @@ function withSpare<Found extends Omit<HealthProblem, 'kind'>>(
       complete.length >= Math.max(2, minInSync) && left.some(({ name }) => inSync.includes(name))
     );
   });
-  const sicknesses = sicknessesOf(nodes).length;
+  const sicknesses = healthProblemsOf(nodes).length;
   return isSpare && coordinatorReachable && sicknesses === 1
     ? { ...found, spare: found.node }
     : found;
@@ -72,14 +77,14 @@ function outageWords({
   lostMs = 0,
   withinMs = 0,
 }: Pick<HealthProblem, (typeof outageMetrics)[number]>): string {
-  return `${outages} times within ${runTimeWords(withinMs)}, for ${runTimeWords(lostMs)} in total`;
+  return `${outages} times within ${formatRunTime(withinMs)}, for ${formatRunTime(lostMs)} in total`;
 }
 
 /** A store keeps its id when it turns from slow to hung, and back. */
 const storeOf = (node: string): string => `store ${node}`;
 
-export const healthProblemRows: readonly NodeRow[] = [
-  nodeRow({
+export const healthProblemRows: readonly NodeCauseRow[] = [
+  defineNodeCause({
     cause: 'store_hung',
     severity: 'failure',
     meaning:
@@ -89,12 +94,14 @@ export const healthProblemRows: readonly NodeRow[] = [
     identity: ({ node }) => storeOf(node),
     title: ({ node }) => `The store of ${node} hangs`,
     state: 'store hangs',
-    details: ({ waitedMs = 0 }) => [`It has not responded for ${runTimeWords(waitedMs)}.`],
+    details: ({ waitedMs = 0 }) => [`It has not responded for ${formatRunTime(waitedMs)}.`],
     advise: () =>
-      checkNodes("Repair the node's disk or database server. The node then continues by itself."),
+      checkNodesAdvice(
+        "Repair the node's disk or database server. The node then continues by itself.",
+      ),
     breaks: 'node',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'node_pauses',
     severity: 'failure',
     meaning: "A node's process [freezes repeatedly](../troubleshooting.md#a-node-keeps-pausing).",
@@ -105,12 +112,12 @@ export const healthProblemRows: readonly NodeRow[] = [
     state: 'pausing',
     details: (facts) => [`Its process stood still ${outageWords(facts)}.`],
     advise: ({ spare }) =>
-      checkNodes(
+      checkNodesAdvice(
         `Check its machine for swapping, a CPU limit or an overloaded host.${stopAdvice(spare)}`,
       ),
     breaks: 'node',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'link_flaps',
     severity: 'failure',
     meaning:
@@ -130,11 +137,11 @@ export const healthProblemRows: readonly NodeRow[] = [
       const repair = peers
         ? 'Repair the network of its machine.'
         : 'Repair the route between the two nodes.';
-      return checkNodes(repair + stopAdvice(spare));
+      return checkNodesAdvice(repair + stopAdvice(spare));
     },
     breaks: 'network',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'store_slow',
     harm: 'broker',
     severity: 'warning',
@@ -160,26 +167,26 @@ export const healthProblemRows: readonly NodeRow[] = [
       }
       if (returnsInMs !== undefined) {
         return [
-          `It is fast again. If it stays fast, its replicas count again in ${runTimeWords(returnsInMs)}.`,
+          `It is fast again. If it stays fast, its replicas count again in ${formatRunTime(returnsInMs)}.`,
         ];
       }
       const others =
         othersMs === undefined
           ? ''
-          : `, and ${runTimeWords(Math.max(1, othersMs))} on the other nodes`;
-      return [`A write takes ${runTimeWords(writeMs)}${others}.`];
+          : `, and ${formatRunTime(Math.max(1, othersMs))} on the other nodes`;
+      return [`A write takes ${formatRunTime(writeMs)}${others}.`];
     },
     advise({ returnsInMs }) {
       if (returnsInMs !== undefined) {
-        return checkNodes('Wait, and stop no other node until then.');
+        return checkNodesAdvice('Wait, and stop no other node until then.');
       }
-      return checkNodes(
+      return checkNodesAdvice(
         "Take other load off the node's disk or database server, or replace it with a faster one.",
       );
     },
     breaks: 'node',
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'clock_wrong',
     severity: 'warning',
     meaning:
@@ -192,9 +199,9 @@ export const healthProblemRows: readonly NodeRow[] = [
       `It is ${skewWords(Math.abs(aheadMs))} ${aheadMs < 0 ? 'behind' : 'ahead of'} the other nodes.`,
     ],
     advise: () =>
-      checkNodes('Set the clock of its machine, and turn on NTP. The node needs no restart.'),
+      checkNodesAdvice('Set the clock of its machine, and turn on NTP. The node needs no restart.'),
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'clocks_differ',
     severity: 'warning',
     meaning:
@@ -208,7 +215,8 @@ export const healthProblemRows: readonly NodeRow[] = [
     details: ({ apartMs = 0 }) => [
       `They are ${skewWords(apartMs)} apart, so delayed messages and expiry may be that much too late.`,
     ],
-    advise: () => checkNodes('Find the machine with the wrong clock, set it, and turn on NTP.'),
+    advise: () =>
+      checkNodesAdvice('Find the machine with the wrong clock, set it, and turn on NTP.'),
   }),
 ];
 
@@ -216,8 +224,8 @@ export const healthProblemRows: readonly NodeRow[] = [
  * A difference of clocks. It is measured a little short, and an hour must not read as 59 minutes.
  */
 const skewWords = (ms: number): string =>
-  runTimeWords(ms < 120_000 ? ms : Math.round(ms / 60_000) * 60_000);
+  formatRunTime(ms < 120_000 ? ms : Math.round(ms / 60_000) * 60_000);
 
 /** The row of a health problem. Undefined for a kind that only a newer node knows. */
-export const healthProblemRowOf = (kind: string): NodeRow | undefined =>
+export const healthProblemRowOf = (kind: string): NodeCauseRow | undefined =>
   healthProblemRows.find((row) => row.cause === kind);

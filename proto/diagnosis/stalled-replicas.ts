@@ -3,12 +3,12 @@
 
 import { isStalled, remainingBytesOf, stalledAfterMs } from '../catch-up.ts';
 import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, nodeRow } from './cause-row.ts';
-import { checkNodes } from './sick-nodes.ts';
-import { ageWords } from './words.ts';
+import { type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
+import { formatAge } from './words.ts';
 
 /** Names a `listText` of partitions: `partition 3`, or `partitions 3 and 5`. */
-export const partitionsWords = (list: string): string =>
+export const partitionListText = (list: string): string =>
   `${list.includes(' ') ? 'partitions' : 'partition'} ${list}`;
 
 /** Finds the nodes with stalled replicas. `moves` lists those partitions that move to the node. */
@@ -30,7 +30,7 @@ function findStalled({ partitions }: ClusterHealth) {
   );
 }
 
-export const stalledReplicaRow = nodeRow({
+export const stalledReplicaRow = defineNodeCause({
   cause: 'replica_stalled',
   severity: 'warning',
   meaning: `A [move](../cluster.md#watch-a-move) or a lagging replica has not gained on its leader for ${stalledAfterMs / 1_000} s, for no known reason.`,
@@ -44,17 +44,17 @@ export const stalledReplicaRow = nodeRow({
   },
   title: ({ node, partitions, moves }) =>
     moves === partitions
-      ? `The move of ${partitionsWords(partitions)} to ${node} is stalled`
-      : `${node} does not catch up in ${partitionsWords(partitions)}`,
+      ? `The move of ${partitionListText(partitions)} to ${node} is stalled`
+      : `${node} does not catch up in ${partitionListText(partitions)}`,
   state: 'stalled',
   details: ({ node, stalledMs, remainingBytes }) => [
-    `The replica is no closer to its leader than it was ${ageWords(stalledMs)} ago.`,
+    `The replica is no closer to its leader than it was ${formatAge(stalledMs)} ago.`,
     remainingBytes === undefined
       ? `${node} runs, but its progress is unknown. Its log may say why.`
       : `${node} runs, so messages probably arrive faster than it copies them.`,
   ],
   advise: () =>
-    checkNodes(
+    checkNodesAdvice(
       'Slow down the senders until the node has caught up, or give it a faster network or disk.',
     ),
 });

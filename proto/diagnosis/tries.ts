@@ -1,5 +1,5 @@
 /** The attempts in one partition. */
-export interface Tries {
+export interface AttemptStats {
   /** The rates of failed and acked attempts, per second. */
   readonly failed: number;
   readonly acked: number;

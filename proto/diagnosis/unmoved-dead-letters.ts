@@ -1,6 +1,6 @@
 // The words and the advice for dead letters that cannot move to the queue of `deadTo`.
 
-import type { Advice, Asked } from './cause-row.ts';
+import type { Advice, AdviceInput } from './cause-row.ts';
 
 /** The reasons for which a move is refused, each with its way out. */
 const reasons = new Map<string, readonly [problem: string, advice: string]>([
@@ -38,7 +38,7 @@ const reasons = new Map<string, readonly [problem: string, advice: string]>([
 export const notMovedText = (reason: string): string =>
   reasons.get(reason)?.[0] ?? reason.replaceAll('_', ' ');
 
-export function adviseOnNotMoved({ facts, own }: Asked): Advice {
+export function adviseOnNotMoved({ facts, own }: AdviceInput): Advice {
   const reason = String(facts.reason);
   const text = reasons.get(reason)?.[1] ?? 'Check that the target queue exists, and has room.';
   const advice = { look: own('info'), text };

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Health, Symptoms } from './health.ts';
+import type { GroupHealth, Symptoms } from './health.ts';
 import { mergeLimits } from './limits-reached.ts';
-import { messagesOf, verdict } from './verdict.ts';
+import { messageCountOf, verdictOf } from './verdict.ts';
 
 /**
  * Returns the causes of a queue that has consumers, and gets messages faster than they ack them.
@@ -15,7 +15,7 @@ function causesWith(symptoms: Symptoms): string[] {
     consumers: 1,
     paused: false,
   };
-  return verdict({ ...queue, now: 0, rates, symptoms }, true).map(({ cause }) => cause);
+  return verdictOf({ ...queue, now: 0, rates, symptoms }, true).map(({ cause }) => cause);
 }
 
 test('a backlog that more consumers would not shrink does not count as falling behind', () => {
@@ -74,7 +74,7 @@ test('an unhealthy node replaces the findings that may follow from it, and leave
 });
 
 /** The worst finding about a queue that has only runnable messages, and no consumers. */
-function worstWithRunnable(given: Partial<Health>) {
+function worstWithRunnable(given: Partial<GroupHealth>) {
   const queue = {
     counts: { ready: 0, dead: 0 },
     runnable: 3,
@@ -83,11 +83,11 @@ function worstWithRunnable(given: Partial<Health>) {
     consumers: 0,
     paused: false,
   };
-  return verdict({ ...queue, now: 60_000, symptoms: {}, ...given }, true)[0]!;
+  return verdictOf({ ...queue, now: 60_000, symptoms: {}, ...given }, true)[0]!;
 }
 
 test('each finding that explains why nothing is delivered counts the runnable messages', () => {
-  const cases: Record<string, Partial<Health>> = {
+  const cases: Record<string, Partial<GroupHealth>> = {
     no_consumers: {},
     paused: { paused: true, consumers: 1 },
     dead_letters_wait: { symptoms: { holdsDeadLetters: true } },
@@ -96,7 +96,7 @@ test('each finding that explains why nothing is delivered counts the runnable me
   };
   for (const [cause, given] of Object.entries(cases)) {
     const reason = worstWithRunnable(given);
-    assert.equal([reason.cause, messagesOf(reason)], [cause, 3]);
+    assert.equal([reason.cause, messageCountOf(reason)], [cause, 3]);
     assert.match(reason.sentence, '3 waiting (3 postponed)');
   }
 });

@@ -3,21 +3,21 @@
 import { sumOf } from '../sum.ts';
 import { allowedWait } from './allowances.ts';
 import {
-  type Allowance,
-  type Facts,
+  type CauseAllowance,
+  type CauseFacts,
   type PublicQueueStats,
-  type QueueRow,
+  type QueueCauseRow,
   type Reason,
   type Severity,
   shownFacts,
 } from './cause-row.ts';
-import type { Effect } from './effects.ts';
+import type { CauseEffect } from './effects.ts';
 import { listedCausesMax } from './failure-causes.ts';
-import type { Health } from './health.ts';
+import type { GroupHealth } from './health.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponing.ts';
 import { failureRows } from './queue-failures.ts';
-import { keepingUp } from './queue-pace.ts';
+import { keepingUpRow } from './queue-pace.ts';
 import { warningRows } from './queue-warnings.ts';
 import { instantOf } from './words.ts';
 
@@ -26,7 +26,7 @@ export type { Reason, Severity };
 const problemRows = [...failureRows, ...warningRows, postponedRow, lostMessagesRow];
 
 /** The rows of all causes of a queue or subscription, the worst first. */
-export const queueRows = [...problemRows, keepingUp];
+export const queueRows = [...problemRows, keepingUpRow];
 
 export type Cause = (typeof queueRows)[number]['cause'];
 
@@ -34,13 +34,14 @@ export type Cause = (typeof queueRows)[number]['cause'];
 export const causes: readonly string[] = queueRows.map(({ cause }) => cause);
 
 /** The row of a cause. Undefined for a cause that only a newer node knows. */
-export const rowOf = (cause: string): QueueRow | undefined => queueRows[causes.indexOf(cause)];
+export const queueRowOf = (cause: string): QueueCauseRow | undefined =>
+  queueRows[causes.indexOf(cause)];
 
 /**
  * All findings, worst first. Never empty. They have private facts only for a caller who may read
  * the messages.
  */
-export function verdict(health: Health, mayRead: boolean): Reason[] {
+export function verdictOf(health: GroupHealth, mayRead: boolean): Reason[] {
   const findings = problemRows.flatMap((row) => findingOf(row, health) ?? []);
   const troubles = findings.filter(isTrouble);
   const waits = findings
@@ -50,7 +51,7 @@ export function verdict(health: Health, mayRead: boolean): Reason[] {
   // The reason for an allowed wait says more than the plain numbers.
   const main = [...troubles, ...waits];
   if (main.length === 0) {
-    main.push(findingOf(keepingUp, health)!);
+    main.push(findingOf(keepingUpRow, health)!);
   }
 
   const others = findings.filter((one) => !main.includes(one));
@@ -58,11 +59,11 @@ export function verdict(health: Health, mayRead: boolean): Reason[] {
 }
 
 interface Finding {
-  readonly row: QueueRow;
+  readonly row: QueueCauseRow;
   readonly since?: number | undefined;
-  readonly facts: Facts;
+  readonly facts: CauseFacts;
   readonly severity: Severity;
-  readonly allowance?: Allowance | undefined;
+  readonly allowance?: CauseAllowance | undefined;
 }
 
 const isTrouble = ({ severity }: Finding): boolean => severity !== 'fine';
@@ -71,7 +72,7 @@ const isTrouble = ({ severity }: Finding): boolean => severity !== 'fine';
  * Applies the rule of a row. A finding that may follow from an unhealthy node is left out, because
  * it would blame others.
  */
-function findingOf(row: QueueRow, health: Health): Finding | undefined {
+function findingOf(row: QueueCauseRow, health: GroupHealth): Finding | undefined {
   const found = row.find(health);
   const { sickness } = health.symptoms;
   if (found === undefined || (sickness && row.mayFollowFrom?.(sickness, found.facts))) {
@@ -84,14 +85,14 @@ function findingOf(row: QueueRow, health: Health): Finding | undefined {
 }
 
 /** The severity of a finding that no allowance covers. */
-function severityInRow(row: QueueRow | undefined, facts: Facts): Severity {
+function severityInRow(row: QueueCauseRow | undefined, facts: CauseFacts): Severity {
   if (row?.isHarmless?.(facts)) {
     return 'fine';
   }
   return failureRows.some((one) => one === row) ? 'failure' : 'warning';
 }
 
-function reasonOf(finding: Finding, health: Health, mayRead: boolean): Reason {
+function reasonOf(finding: Finding, health: GroupHealth, mayRead: boolean): Reason {
   const { row, since, severity, allowance } = finding;
   const { now, counts, rates, options, paused } = health;
   const queue = {
@@ -125,9 +126,9 @@ function reasonOf(finding: Finding, health: Health, mayRead: boolean): Reason {
  * Gives a finding the count of its comparison. That was read a moment later than the verdict, and
  * messages may have failed meanwhile. An estimate does not replace an exact count.
  */
-export function recounted(reason: Reason, queue: PublicQueueStats): Reason {
+export function withComparedCount(reason: Reason, queue: PublicQueueStats): Reason {
   const { causes: failures = [] } = reason;
-  const row = rowOf(reason.cause)!;
+  const row = queueRowOf(reason.cause)!;
   const sum = sumOf(failures, ({ count }) => count);
   if (row.countedBy === undefined || sum === 0 || failures.some(({ isEstimate }) => isEstimate)) {
     return reason;
@@ -142,44 +143,44 @@ export function recounted(reason: Reason, queue: PublicQueueStats): Reason {
 }
 
 /** The number of messages that a finding is about, if it counts any. */
-export function messagesOf({ cause, facts }: Reason): number | undefined {
-  const count = facts[rowOf(cause)?.countedBy ?? ''];
+export function messageCountOf({ cause, facts }: Reason): number | undefined {
+  const count = facts[queueRowOf(cause)?.countedBy ?? ''];
   return typeof count === 'number' ? count + Number(facts.runnable ?? 0) : undefined;
 }
 
 type Found = Pick<Reason, 'cause' | 'facts'>;
 
 /** The effect of a finding. A cause that only a newer node knows counts as a failure. */
-export function effectOf({ cause, facts }: Found): Effect {
-  const { effect = 'failing' } = rowOf(cause) ?? {};
+export function effectOf({ cause, facts }: Found): CauseEffect {
+  const { effect = 'failing' } = queueRowOf(cause) ?? {};
   return typeof effect === 'function' ? effect(facts) : effect;
 }
 
 /** The title of a cause as the part of a sentence. */
-export function titleWords(cause: string): string | undefined {
-  const title = rowOf(cause)?.title;
+export function titleClauseOf(cause: string): string | undefined {
+  const title = queueRowOf(cause)?.title;
   return title && title[0]!.toLowerCase() + title.slice(1);
 }
 
 /** A finding in a few words that fit after a colon. Undefined if its effect says all. */
-export function summaryOf({ cause, facts }: Found): string | undefined {
-  const row = rowOf(cause);
-  return row?.summary ? row.summary(facts) : titleWords(cause);
+export function findingSummaryOf({ cause, facts }: Found): string | undefined {
+  const row = queueRowOf(cause);
+  return row?.summary ? row.summary(facts) : titleClauseOf(cause);
 }
 
 /** The sentence of a finding, without the words of its title. */
-export const shortOf = ({ cause, facts, sentence }: Reason): string =>
-  rowOf(cause)?.short?.(facts) ?? sentence;
+export const shortSentenceOf = ({ cause, facts, sentence }: Reason): string =>
+  queueRowOf(cause)?.short?.(facts) ?? sentence;
 
 /** The severity of a finding. For a node before release 0.7.0, it follows from the row. */
 export const severityOf = ({ cause, facts, severity }: Reason): Severity =>
-  severity ?? severityInRow(rowOf(cause), facts);
+  severity ?? severityInRow(queueRowOf(cause), facts);
 
 /**
  * The rank of a finding among all, from 0 for the worst. A cause from a newer node is the last
  * warning.
  */
-export function rankOf(reason: Reason): number {
+export function findingRankOf(reason: Reason): number {
   if (severityOf(reason) === 'fine') {
     return causes.length;
   }
@@ -187,7 +188,7 @@ export function rankOf(reason: Reason): number {
 }
 
 /** The rank of the worst cause among the problems, or -1 if there is none. */
-function worstProblem(health: Health): number {
+function worstProblem(health: GroupHealth): number {
   return problemRows.findIndex((row) => {
     const found = findingOf(row, health);
     return found !== undefined && isTrouble(found);
@@ -195,7 +196,7 @@ function worstProblem(health: Health): number {
 }
 
 /** A number that sorts by the worst cause, then by `backlog`. */
-export function troubleScore(health: Health, backlog: number): number {
+export function troubleScore(health: GroupHealth, backlog: number): number {
   const worst = worstProblem(health);
   return (worst < 0 ? 0 : problemRows.length - worst) * 2 ** 40 + backlog;
 }
@@ -204,7 +205,7 @@ export function troubleScore(health: Health, backlog: number): number {
  * 2 for a failure, 1 for a warning, and otherwise 0. A list in this order stands still while
  * messages come and go.
  */
-export function severityScore(health: Health): number {
+export function severityScore(health: GroupHealth): number {
   const worst = worstProblem(health);
   if (worst < 0) {
     return 0;

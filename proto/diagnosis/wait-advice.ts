@@ -4,11 +4,11 @@
 // postponement lets other jobs through only while some slot still works.
 
 import { limits } from '../limits.ts';
-import type { Advice, Asked } from './cause-row.ts';
+import type { Advice, AdviceInput } from './cause-row.ts';
 import { changesIn, isRunTimeUsual } from './changes.ts';
-import type { Health } from './health.ts';
+import type { GroupHealth } from './health.ts';
 import { withPostponeOffer } from './postpone-offer.ts';
-import { culpritsIn, findingsIn } from './wait-findings.ts';
+import { culpritsIn, waitFindingsIn } from './wait-findings.ts';
 
 /** A worker is stuck after `ms` without the end of a job, and after `runs` of the longest job. */
 export const stuckAfter = { ms: 10_000, runs: 2 };
@@ -20,7 +20,7 @@ const restart = { text: 'If jobs hang, restart their workers.', more: timeLimit 
 const timeLimitError = /^TimeoutError: The job took longer than /;
 
 /** The fact `freeSlots`: 0 if jobs run, no consumer asks for more, and the acks have stopped. */
-export function freeSlotsOf({ symptoms, now }: Health): 0 | undefined {
+export function freeSlotsOf({ symptoms, now }: GroupHealth): 0 | undefined {
   const { areConsumersBusy, lastAck, contact } = symptoms;
   const limitMs = Math.max(stuckAfter.ms, stuckAfter.runs * (contact?.longestRunMs ?? 0));
   const isAcking = lastAck !== undefined && now - lastAck.since < limitMs;
@@ -28,14 +28,14 @@ export function freeSlotsOf({ symptoms, now }: Health): 0 | undefined {
 }
 
 /** The advice if no worker polls. The SDK pauses a worker that has abandoned too many handlers. */
-function startWorkersText(verdict: Asked['verdict']): string {
+function startWorkersText(verdict: AdviceInput['verdict']): string {
   const hasTimeouts = verdict.some(({ facts }) => timeLimitError.test(String(facts.error)));
   return hasTimeouts
     ? 'Start the workers, or restart them if hung jobs have paused them.'
     : 'Start the workers.';
 }
 
-export function adviseOnNoConsumers({ facts, verdict, own }: Asked): Advice {
+export function adviseOnNoConsumers({ facts, verdict, own }: AdviceInput): Advice {
   if (facts.leased === undefined) {
     return { look: own('info'), text: startWorkersText(verdict) };
   }
@@ -47,7 +47,7 @@ export function adviseOnNoConsumers({ facts, verdict, own }: Asked): Advice {
   };
 }
 
-export function adviseOnLongLease({ facts, own }: Asked): Advice {
+export function adviseOnLongLease({ facts, own }: AdviceInput): Advice {
   const message = String(facts.message);
   const look = ['message', 'status', message];
   if (facts.freeSlots === 0) {
@@ -64,21 +64,21 @@ export function adviseOnLongLease({ facts, own }: Asked): Advice {
 }
 
 /** Advises on a queue or subscription that is late, or falls behind. */
-export function adviseOnWait(asked: Asked): Advice {
-  const { facts, own } = asked;
-  const isHung = mayHang(asked);
+export function adviseOnWait(input: AdviceInput): Advice {
+  const { facts, own } = input;
+  const isHung = mayHang(input);
   const advice = isHung
     ? { look: own('browse', '--state', 'leased'), ...restart }
-    : adviseOnChanges(asked);
+    : adviseOnChanges(input);
 
   // Hung, idle or missing workers gain nothing from a rule.
   const areAllHung = isHung && facts.freeSlots === 0;
   const areWorking = !areAllHung && facts.consumers !== 0 && facts.blocks === undefined;
-  return areWorking ? withPostponeOffer(advice, asked) : advice;
+  return areWorking ? withPostponeOffer(advice, input) : advice;
 }
 
 /** Whether hung workers may explain a wait. Those in a record may have been restarted since. */
-function mayHang({ facts, verdict }: Asked): boolean {
+function mayHang({ facts, verdict }: AdviceInput): boolean {
   const isOverdue =
     facts.oldestJobMs !== undefined || verdict.some(({ cause }) => cause === 'held_too_long');
   const areAllBusy = facts.freeSlots === 0;
@@ -90,7 +90,7 @@ function mayHang({ facts, verdict }: Asked): boolean {
   return isOverdue || areAllBusy || (!stuck.examinedAt && !hasSlowKind(verdict));
 }
 
-const hasSlowKind = (verdict: Asked['verdict']): boolean =>
+const hasSlowKind = (verdict: AdviceInput['verdict']): boolean =>
   culpritsIn(verdict).some(({ kind }) => kind === 'slow');
 
 /**
@@ -98,7 +98,7 @@ const hasSlowKind = (verdict: Asked['verdict']): boolean =>
  * overload a database. More arrivals must have been compared first, because a flood has a better
  * cure.
  */
-function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
+function adviseOnChanges({ facts, reason, verdict, own }: AdviceInput): Advice {
   const changes = changesIn(facts);
   if (changes?.runTimeRoseAt || hasSlowKind(verdict)) {
     const text = 'Check the services that the slow jobs call, and the latest deploy.';
@@ -121,7 +121,7 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
     return { look: own('consumers'), text: startWorkersText(verdict) };
   }
   const awaitsComparison = changes?.arrivalsRoseAt || reason.missingComparison;
-  if (awaitsComparison && findingsIn(verdict).length === 0) {
+  if (awaitsComparison && waitFindingsIn(verdict).length === 0) {
     return {
       look: own('browse'),
       text: 'Find out whether one kind of message fills the queue.',
@@ -136,7 +136,7 @@ function adviseOnChanges({ facts, reason, verdict, own }: Asked): Advice {
   return { look: own('consumers'), text: add, more };
 }
 
-function adviseOnMaxLeased(maxLeased: number, own: Asked['own']): Advice {
+function adviseOnMaxLeased(maxLeased: number, own: AdviceInput['own']): Advice {
   const look = own('consumers');
   if (maxLeased >= limits.leasedMax) {
     return { look, text: 'Spread the jobs over several queues: one cannot lease more.' };

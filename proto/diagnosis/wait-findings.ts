@@ -47,23 +47,23 @@ export interface WaitFinding {
   readonly sentence: string;
 }
 
-export type Culprit = WaitFinding & { readonly search: string };
+export type WaitCulprit = WaitFinding & { readonly search: string };
 
 type Verdict = readonly { readonly findings?: readonly WaitFinding[] }[];
 
 /** The findings of a verdict. Only its worst reason for a wait has them, but they explain all. */
-export const findingsIn = (verdict: Verdict): WaitFinding[] =>
+export const waitFindingsIn = (verdict: Verdict): WaitFinding[] =>
   verdict.flatMap(({ findings = [] }) => findings);
 
 /** The findings of a verdict that name a culprit, the strongest first. */
-export const culpritsIn = (verdict: Verdict): Culprit[] =>
-  findingsIn(verdict).filter(
-    (finding): finding is Culprit => finding.kind === 'flood' || finding.kind === 'slow',
+export const culpritsIn = (verdict: Verdict): WaitCulprit[] =>
+  waitFindingsIn(verdict).filter(
+    (finding): finding is WaitCulprit => finding.kind === 'flood' || finding.kind === 'slow',
   );
 
 /** The finding of a verdict that names a priority which starves the lower ones. */
 export const starvationIn = (verdict: Verdict): WaitFinding | undefined =>
-  findingsIn(verdict).find(({ kind }) => kind === 'priority');
+  waitFindingsIn(verdict).find(({ kind }) => kind === 'priority');
 
 /** The strongest finding of a reason that names a priority or a culprit. */
 export const culpritOf = (reason: Verdict[number]): WaitFinding | undefined =>

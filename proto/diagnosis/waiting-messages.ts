@@ -1,42 +1,48 @@
 // The messages that a finding counts as waiting. A postponed message is *runnable* if its rule
 // would let an idle worker have it now. While workers are present, it waits by design.
 
-import { consumerGraceMs, type Health, isConsumed } from './health.ts';
-import { isBacklog, type Lateness, latenessOf, mergeWaiting, type Waiting } from './lateness.ts';
-import { isStopped, limitOf } from './limits-reached.ts';
-import { countWords } from './words.ts';
+import { consumerGraceMs, type GroupHealth, isConsumed } from './health.ts';
+import {
+  type BacklogWait,
+  isBacklog,
+  type Lateness,
+  latenessOf,
+  mergeBacklogWaits,
+} from './lateness.ts';
+import { deliveryLimitOf, isDeliveryStopped } from './limits-reached.ts';
+import { formatCount } from './words.ts';
 
 type WaitingFacts = { readonly ready: number; readonly runnable?: number | undefined };
 
 export const waitingFacts = { ready: 'public', runnable: 'public' } as const;
 
 /** The ready and the runnable messages. */
-export const deliverable = ({ counts: { ready }, runnable }: Health): WaitingFacts =>
+export const deliverableCounts = ({ counts: { ready }, runnable }: GroupHealth): WaitingFacts =>
   runnable ? { ready, runnable } : { ready };
 
 /** The ready messages, and also the runnable ones if no worker can get them. */
-export function unserved(health: Health): WaitingFacts {
+export function unservedCounts(health: GroupHealth): WaitingFacts {
   const { counts, symptoms, now } = health;
 
   // Under a low rate, most polls of a worker are empty and lead to no ack.
   const hasJustPolled = symptoms.contact && now - symptoms.contact.since < consumerGraceMs;
   const isServed = !health.paused && (isConsumed(health) || hasJustPolled);
-  return isServed ? { ready: counts.ready } : deliverable(health);
+  return isServed ? { ready: counts.ready } : deliverableCounts(health);
 }
 
 /** The wait of the unserved messages, and of those whose nacks have asked for a hold. */
-export function unservedWait(health: Health): Waiting | undefined {
+export function unservedWait(health: GroupHealth): BacklogWait | undefined {
   const { waiting, hold } = health.symptoms;
   const others = [runnableSince(health), hold?.nackedSince]
     .filter((since) => since !== undefined)
     .map((since) => ({ since, isArriving: false, isDraining: false }));
-  return mergeWaiting(waiting ? [waiting, ...others] : others);
+  return mergeBacklogWaits(waiting ? [waiting, ...others] : others);
 }
 
 /** An unserved runnable message has waited since the group was last served. */
-function runnableSince(health: Health): number | undefined {
+function runnableSince(health: GroupHealth): number | undefined {
   const { oldestRunnable, contact, lastAck } = health.symptoms;
-  if (oldestRunnable === undefined || !unserved(health).runnable) {
+  if (oldestRunnable === undefined || !unservedCounts(health).runnable) {
     return undefined;
   }
 
@@ -44,29 +50,29 @@ function runnableSince(health: Health): number | undefined {
   return Math.max(oldestRunnable.since, servedAt ?? 0);
 }
 
-export const hasBacklog = ({ counts, rates }: Pick<Health, 'counts' | 'rates'>, blocked = 0) =>
+export const hasBacklog = ({ counts, rates }: Pick<GroupHealth, 'counts' | 'rates'>, blocked = 0) =>
   isBacklog(counts.ready - blocked, rates.outPerSecond);
 
 /** Whether the backlog waits behind a failed message, and not for a free worker. */
-function isBlocked(health: Health): boolean {
+function isBlocked(health: GroupHealth): boolean {
   const { blocked } = health.symptoms;
   if (blocked === undefined) {
     return false;
   }
-  return limitOf(health) === 'keyOrder' || !hasBacklog(health, blocked.blocks);
+  return deliveryLimitOf(health) === 'keyOrder' || !hasBacklog(health, blocked.blocks);
 }
 
 /** Whether workers can take the waiting messages. */
-export const isMoving = (health: Health): boolean =>
-  isConsumed(health) && !isStopped(health) && !isBlocked(health);
+export const isMoving = (health: GroupHealth): boolean =>
+  isConsumed(health) && !isDeliveryStopped(health) && !isBlocked(health);
 
 /**
  * Whether the speed of the jobs decides how long messages wait: their run time, and how many the
  * workers, `maxLeased` or the order of keys let run at once.
  */
-export function waitsForJobs(health: Health): boolean {
+export function waitsForJobs(health: GroupHealth): boolean {
   const { hold, webhookDown, webhookStopped } = health.symptoms;
-  const limit = limitOf(health) ?? 'workers';
+  const limit = deliveryLimitOf(health) ?? 'workers';
   const isLimitedByJobs = limit === 'workers' || limit === 'maxLeased' || limit === 'keyOrder';
   if (!isLimitedByJobs || webhookDown || webhookStopped) {
     return false;
@@ -77,7 +83,7 @@ export function waitsForJobs(health: Health): boolean {
 }
 
 /** Whether a queue or subscription is late, whatever the reason. */
-export function lateness(health: Health): Lateness | undefined {
+export function groupLatenessOf(health: GroupHealth): Lateness | undefined {
   const { options, symptoms, now } = health;
 
   // The messages of a dead-letter queue wait for a person, so it has no default.
@@ -90,6 +96,6 @@ export const waitingCount = ({ ready, runnable = 0 }: WaitingFacts): number => r
 
 /** The count in a sentence: "12 waiting", or "12 waiting (5 postponed)". */
 export function waitingText(facts: WaitingFacts): string {
-  const text = `${countWords(waitingCount(facts))} waiting`;
-  return facts.runnable ? `${text} (${countWords(facts.runnable)} postponed)` : text;
+  const text = `${formatCount(waitingCount(facts))} waiting`;
+  return facts.runnable ? `${text} (${formatCount(facts.runnable)} postponed)` : text;
 }

@@ -1,5 +1,5 @@
 /**
- * The way out of each memory budget that can refuse a call. The other budgets only slow a client
+ * The advice for each memory budget that can refuse a call. The other budgets only slow a client
  * down.
  */
 const waysOut: Readonly<Record<string, string>> = {
@@ -18,5 +18,5 @@ const waysOut: Readonly<Record<string, string>> = {
  * The advice for a budget that is used up. A node of a later release may name a budget that is
  * unknown here.
  */
-export const wayOutOf = (budget: string): string =>
+export const budgetAdviceOf = (budget: string): string =>
   `${Object.hasOwn(waysOut, budget) ? waysOut[budget] : 'Use less of it'}, or give the node a larger heap.`;

@@ -17,38 +17,39 @@ const reasonWords = new Map([
  * A consumer's error without its full stop. If there was none, the broker's code for the failure is
  * put in words.
  */
-export const errorWords = (error: string): string =>
+export const errorPhrase = (error: string): string =>
   reasonWords.get(error) ?? error.replace(/\.$/, '');
 
 export const instantOf = (ms: number): string => new Date(ms).toISOString();
 
 export const msOf = (instant: string): number => Date.parse(instant);
 
-export const countWords = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
+export const formatCount = (value: number): string =>
+  String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 
-export const rateWords = (perSecond: number): string =>
-  `${perSecond < 10 ? Number(perSecond.toFixed(1)) : countWords(Math.round(perSecond))}/s`;
+export const formatRate = (perSecond: number): string =>
+  `${perSecond < 10 ? Number(perSecond.toFixed(1)) : formatCount(Math.round(perSecond))}/s`;
 
 const unitSeconds = Object.entries({ d: 86_400, h: 3_600, m: 60 });
 
-export function ageWords(ms: number): string {
+export function formatAge(ms: number): string {
   const seconds = Math.max(0, ms / 1000);
   const [unit, size] = unitSeconds.find(([, size]) => seconds >= size) ?? ['s', 1];
   return `${Math.floor(seconds / size)}${unit}`;
 }
 
 /** A waiting time or run time in one unit: `30ms`, `1.5s`, `25s`, `6m`. */
-export function runTimeWords(ms: number): string {
+export function formatRunTime(ms: number): string {
   if (ms < 1_000) {
     return `${Math.round(ms)}ms`;
   }
   if (ms < 10_000) {
     return `${Math.round(ms / 100) / 10}s`;
   }
-  return ms < 120_000 ? `${Math.round(ms / 1_000)}s` : ageWords(ms);
+  return ms < 120_000 ? `${Math.round(ms / 1_000)}s` : formatAge(ms);
 }
 
-/** Explains a stopped webhook and names the way out, as the end of a sentence. */
+/** Explains a stopped webhook and names the fix, as the end of a sentence. */
 export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): string {
   if (setBy === undefined) {
     return `the owner ${owner} is disabled or may not read the messages.`;
@@ -71,8 +72,8 @@ export function fullQuotaText(user: string, largest: string, dropped?: number): 
 }
 
 /** Counts dead letters. `movedTo` is the queue that they have moved to. */
-export const deadLetterWords = (dead: number, movedTo?: string): string =>
-  `${countWords(dead)} dead letter${dead === 1 ? '' : 's'}${movedTo ? ` moved to ${movedTo}` : ''}`;
+export const deadLetterCountText = (dead: number, movedTo?: string): string =>
+  `${formatCount(dead)} dead letter${dead === 1 ? '' : 's'}${movedTo ? ` moved to ${movedTo}` : ''}`;
 
 /** Counts the messages of one error in one queue or subscription. */
 export function failedCountText(
@@ -85,8 +86,8 @@ export function failedCountText(
     return 'Recent attempts failed. No message is waiting for a retry.';
   }
   const amounts = [
-    retrying > 0 && `${countWords(retrying)} waiting for a retry`,
-    dead > 0 && deadLetterWords(dead, movedTo),
+    retrying > 0 && `${formatCount(retrying)} waiting for a retry`,
+    dead > 0 && deadLetterCountText(dead, movedTo),
   ];
   return `${isSampled ? 'About ' : ''}${amounts.filter(Boolean).join(', ')}.`;
 }

@@ -1,11 +1,11 @@
 // The finding about a hold that a worker has asked for. cause-row.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
-import { queueRow } from './cause-row.ts';
+import { defineQueueCause } from './cause-row.ts';
 import { waitsForJobs } from './waiting-messages.ts';
-import { ageWords, countWords, instantOf, msOf } from './words.ts';
+import { formatAge, formatCount, instantOf, msOf } from './words.ts';
 
-export const onHoldRow = queueRow({
+export const onHoldRow = defineQueueCause({
   cause: 'on_hold',
   meaning:
     'A worker has [put delivery on hold](workers.md#holds). `held` counts the messages on hold. If only keys are held, `keys` counts them, and the other facts describe the hold that ends last. `ended` is 1 while only the delays of its nacks last.',
@@ -37,18 +37,18 @@ export const onHoldRow = queueRow({
   allowance: () => allowedWait,
   isAside: waitsForJobs,
   sentence({ ready, held = ready, until, worker = 'a worker', keys, key, ended }, { now }) {
-    const left = ageWords(Math.max(1_000, msOf(until) - now));
+    const left = formatAge(Math.max(1_000, msOf(until) - now));
     if (ended) {
-      return `On hold: the nacks of ${worker} delay messages for another ${left}, ${countWords(held)} waiting.`;
+      return `On hold: the nacks of ${worker} delay messages for another ${left}, ${formatCount(held)} waiting.`;
     }
     if (keys === undefined) {
-      return `On hold: ${worker} holds delivery for another ${left}, ${countWords(held)} waiting.`;
+      return `On hold: ${worker} holds delivery for another ${left}, ${formatCount(held)} waiting.`;
     }
 
-    const all = keys > 1 ? ` ${countWords(keys)} keys are held.` : '';
+    const all = keys > 1 ? ` ${formatCount(keys)} keys are held.` : '';
     return `On hold: ${worker} holds ${key ? `key "${key}"` : 'a key'} for another ${left}.${all}`;
   },
-  details: ({ held, keys }) => (held && keys ? [`Messages on hold: ${countWords(held)}.`] : []),
+  details: ({ held, keys }) => (held && keys ? [`Messages on hold: ${formatCount(held)}.`] : []),
   title: 'On hold',
   summary: ({ worker = 'a worker' }) => `${worker} asked for a hold`,
   effect: 'late',

@@ -3,13 +3,13 @@
 import { zonesFeatureLevel } from '../log/feature-level.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
 import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
-import { checkNodes } from './sick-nodes.ts';
+import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from './cause-row.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
 
 type Partition = ClusterHealth['partitions'][number];
 
-export const zoneRows: readonly NodeRow[] = [
-  nodeRow({
+export const zoneRows: readonly NodeCauseRow[] = [
+  defineNodeCause({
     cause: 'zone_risk',
     severity: 'warning',
     meaning: 'The loss of one [zone](../cluster.md#zones) would stop partitions.',
@@ -18,9 +18,9 @@ export const zoneRows: readonly NodeRow[] = [
     title: ({ zone, stopped }) => `Losing zone ${zone} would stop ${stopped}`,
     short: ({ zone }) => `depends on zone ${zone}`,
     details: ({ otherZones }) => (otherZones ? [`Losing ${otherZones} would stop some too.`] : []),
-    advise: ({ cure = 'Run nodes in three zones.' }) => checkNodes(cure),
+    advise: ({ cure = 'Run nodes in three zones.' }) => checkNodesAdvice(cure),
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'zone_missing',
     severity: 'warning',
     meaning: 'Only some nodes have a zone.',
@@ -28,9 +28,9 @@ export const zoneRows: readonly NodeRow[] = [
     facts: { nodes: 'public' },
     title: ({ nodes }) => `${nodes} ${nodes.includes(' ') ? 'have' : 'has'} no zone`,
     details: () => ['Two replicas may share a zone unnoticed.'],
-    advise: () => checkNodes('Start every node with --zone.'),
+    advise: () => checkNodesAdvice('Start every node with --zone.'),
   }),
-  nodeRow({
+  defineNodeCause({
     cause: 'coordinator_zone_risk',
     severity: 'warning',
     meaning: "One zone has half of ZooKeeper's servers or more. Only admins see this cause.",
@@ -39,7 +39,7 @@ export const zoneRows: readonly NodeRow[] = [
     title: ({ zone }) => `Losing zone ${zone} would stop ZooKeeper`,
     short: ({ zone }) => `ZooKeeper depends on zone ${zone}`,
     details: ({ inZone, servers }) => [`The zone has ${inZone} of its ${servers} servers.`],
-    advise: () => checkNodes('Spread the servers over three zones.'),
+    advise: () => checkNodesAdvice('Spread the servers over three zones.'),
   }),
 ];
 

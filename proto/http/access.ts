@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import { granteePattern } from '../text/pattern-rules.ts';
 import {
   component,
-  exact,
+  exactObject,
   Instant,
   oneOf,
   optionalInteger,
@@ -15,7 +15,7 @@ import {
 import { Username } from './users.ts';
 
 /** Selects queues, topics and subscriptions by name, or a part of a topic by address. */
-export const Pattern = Type.String({
+export const GrantPattern = Type.String({
   minLength: 1,
   maxLength: limits.addressPatternBytesMax,
   description:
@@ -37,7 +37,7 @@ const Permissions = Type.Array(oneOf(permissions), {
   description: `${permissionsHelp}. Any permission makes the resource visible`,
 });
 
-export const GrantParams = exact({ username: Grantee, pattern: Pattern });
+export const GrantParams = exactObject({ username: Grantee, pattern: GrantPattern });
 export const GrantRequest = component('GrantRequest', {
   rights: Permissions,
   owner: Type.Optional({
@@ -62,7 +62,7 @@ export const GrantPage = component('GrantPage', {
   cursor: optionalString(),
 });
 export type GrantPage = { grants: Grant[]; cursor?: string };
-export const ListGrantsQuery = exact({
+export const ListGrantsQuery = exactObject({
   username: Type.Optional(Grantee),
   name: Type.Optional({
     ...QueueName,
@@ -73,7 +73,7 @@ export const ListGrantsQuery = exact({
 });
 export type ListGrantsQuery = Static<typeof ListGrantsQuery>;
 
-export const AccessQuery = exact({
+export const AccessQuery = exactObject({
   username: Username,
   action: { ...oneOf(explainedActions), examples: ['publish'] },
   name: Type.String({
@@ -88,7 +88,7 @@ export const AccessQuery = exact({
   }),
 });
 export type AccessQuery = Static<typeof AccessQuery>;
-const AccessDecision = exact({
+const AccessDecision = exactObject({
   kind: Type.Optional(oneOf(['queue', 'topic', 'subscription'])),
   name: Type.String(),
   allowed: Type.Boolean(),
@@ -143,7 +143,7 @@ export const NewServiceToken = component('NewServiceToken', {
 export type NewServiceToken = Static<typeof NewServiceToken>;
 export const CreateServiceToken = component('CreateServiceToken', {
   name: Type.String({ pattern: limits.namePattern, description: 'The purpose of the token' }),
-  pattern: Type.Optional({ ...Pattern, default: '*' }),
+  pattern: Type.Optional({ ...GrantPattern, default: '*' }),
   rights: { ...TokenPermissions, examples: [['publish']] },
   lifetimeMs: optionalInteger({
     minimum: 60_000,
@@ -160,6 +160,6 @@ export const CreateServiceToken = component('CreateServiceToken', {
   ),
 });
 export type CreateServiceToken = Static<typeof CreateServiceToken>;
-export const ServiceTokenParams = exact({
+export const ServiceTokenParams = exactObject({
   token: Type.String({ pattern: '^[A-Za-z0-9_-]{1,64}$', examples: ['mS2dQ0s6R1yqgIhJtQm9aQ'] }),
 });

@@ -1,12 +1,12 @@
 import { type Static, Type } from 'typebox';
 import { clientRows } from '../diagnosis/client-causes.ts';
-import { type Harm, harms } from '../diagnosis/effects.ts';
+import { type HarmClass, harms } from '../diagnosis/effects.ts';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   optionalBoolean,
   optionalInteger,
@@ -96,7 +96,7 @@ export const CurrentIncident = component('CurrentIncident', {
   id: Type.String({
     description: 'The same on every node. It changes when incidents merge or split',
   }),
-  harm: Type.Unsafe<Harm>({
+  harm: Type.Unsafe<HarmClass>({
     type: 'string',
     enum: [...harms],
     description:
@@ -135,7 +135,7 @@ export const BrokerCauses = component('BrokerCauses', {
 });
 export type BrokerCauses = Static<typeof BrokerCauses>;
 
-export const BrokerCausesQuery = exact({
+export const BrokerCausesQuery = exactObject({
   cause: optionalString({
     pattern: '^[0-9a-f]{8}$',
     description: `Lists only the cause with this id, with all its queues and subscriptions instead of the worst ${limits.affectedListed}`,

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   ListQuery,
   optionalBoolean,
@@ -16,7 +16,7 @@ import { Username } from './users.ts';
 
 const nameLengthMax = 1024;
 
-export const ClientParams = exact({
+export const ClientParams = exactObject({
   username: Username,
   client: Type.String({
     minLength: 1,
@@ -26,7 +26,7 @@ export const ClientParams = exact({
   }),
 });
 
-export const ListClientsQuery = exact({
+export const ListClientsQuery = exactObject({
   owner: optionalString({
     maxLength: limits.usernameLengthMax,
     description: '`me` or a user name. Default: all users for an admin, otherwise `me`',
@@ -74,7 +74,7 @@ export const MqttClient = component('MqttClient', {
     description: 'When the session of a disconnected client ends',
   }),
   will: optionalString({ description: 'The topic name of its will' }),
-  filters: Type.Array(exact({ filter: Type.String(), qos: Counter })),
+  filters: Type.Array(exactObject({ filter: Type.String(), qos: Counter })),
   received: optionalInteger({ description: 'Messages from the client on this connection' }),
   sent: optionalInteger({ description: 'Messages to the client on this connection' }),
   inFlight: {
@@ -87,7 +87,7 @@ export const MqttClient = component('MqttClient', {
     description: 'Its own messages that wait for room in a quota',
   }),
   dropped: Counter,
-  problems: Type.Array(exact({ at: Instant, count: Counter, text: Type.String() }), {
+  problems: Type.Array(exactObject({ at: Instant, count: Counter, text: Type.String() }), {
     description: 'The latest refusals, drops and takeovers on this connection',
   }),
   why: Type.Array(Type.String(), {

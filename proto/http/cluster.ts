@@ -5,7 +5,7 @@ import { nodeNamePattern } from '../text/pattern-rules.ts';
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   oneOf,
   optionalBoolean,
@@ -15,7 +15,7 @@ import {
 
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
 
-const NodeProblem = exact({
+const NodeProblem = exactObject({
   kind: Type.String({
     description:
       'store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ. More may be added',
@@ -38,7 +38,7 @@ const NodeProblem = exact({
   withinMs: optionalCount('The time from the first of them to the last'),
 });
 
-const Expiry = exact({
+const Expiry = exactObject({
   kind: Type.String({ description: 'certificate or token' }),
   usedBy: Type.String({ description: 'The option of the certificate, or a use of the token' }),
   validTo: Type.Optional(Instant),
@@ -46,7 +46,7 @@ const Expiry = exact({
   user: optionalString(),
 });
 
-const CatchUp = exact({
+const CatchUp = exactObject({
   remainingBytes: optionalCount(
     'An estimate of the bytes that it must still copy; absent if unknown',
   ),
@@ -66,7 +66,7 @@ const CatchUp = exact({
   ),
 });
 
-const Disk = exact({
+const Disk = exactObject({
   totalBytes: Counter,
   freeBytes: { ...Counter, description: 'The free space that the file system reports' },
   reusableBytes: { ...Counter, description: "The free space inside the store's files" },
@@ -92,7 +92,10 @@ export const Cluster = component('Cluster', {
   }),
   coordinatorServers: Type.Optional(
     Type.Array(
-      exact({ address: optionalString({ description: 'Only for admins' }), up: Type.Boolean() }),
+      exactObject({
+        address: optionalString({ description: 'Only for admins' }),
+        up: Type.Boolean(),
+      }),
       {
         description: 'The servers of ZooKeeper, if there are several. Absent from older nodes',
       },
@@ -124,7 +127,7 @@ export const Cluster = component('Cluster', {
       'Data partitions that refuse sends because they have no leader, too few live replicas or no disk space. Absent from older nodes',
   }),
   nodes: Type.Array(
-    exact({
+    exactObject({
       name: Type.String(),
       address: Type.String({
         description: 'The last known URL for clients; empty if none is known',
@@ -198,12 +201,12 @@ export const Cluster = component('Cluster', {
     Type.Array(Type.String(), { description: 'The nodes that only its peers can reach' }),
   ),
   partitions: Type.Array(
-    exact({
+    exactObject({
       partition: Counter,
       leader: Type.String({ description: 'Empty: none at the moment' }),
       leaderEpoch: Counter,
       replicas: Type.Array(
-        exact({
+        exactObject({
           node: Type.String(),
           inSync: Type.Boolean(),
           lag: optionalInteger({
@@ -237,7 +240,7 @@ export const Cluster = component('Cluster', {
       logEnd: Counter,
     }),
   ),
-  storage: exact({
+  storage: exactObject({
     kind: Type.String(),
     bytes: Counter,
     freeBytes: Type.Optional(Counter),
@@ -283,7 +286,7 @@ const settings = {
       'The replication factor: the number of replicas of each partition. It can only rise, up to the number of running nodes. A change needs feature level 8',
   }),
 };
-const names = exact({
+const names = exactObject({
   count: Counter,
   names: Type.Array(Type.String(), { maxItems: limits.publicNamesMax }),
 });
@@ -296,14 +299,14 @@ export const ClusterSettings = component('ClusterSettings', {
       'The number of replicas that must have a message before it is confirmed. When the replication factor is raised to three or more, 1 rises to 2 in each partition that has its new replicas',
   }),
   stillPublic: Type.Optional({
-    ...exact({ queues: names, topics: names, subscriptions: names }),
+    ...exactObject({ queues: names, topics: names, subscriptions: names }),
     description: 'What every user may still use. Absent unless the broker is closed',
   }),
 });
 export type ClusterSettings = Static<typeof ClusterSettings>;
 export const ClusterSettingsPatch = component(
   'ClusterSettingsPatch',
-  Type.Partial(exact(settings)).properties,
+  Type.Partial(exactObject(settings)).properties,
 );
 export type ClusterSettingsPatch = Static<typeof ClusterSettingsPatch>;
 
@@ -313,10 +316,10 @@ export const NodeName = Type.String({
   examples: ['n2'],
 });
 
-export const LeaderWish = component('LeaderWish', { node: NodeName });
-export type LeaderWish = Static<typeof LeaderWish>;
+export const LeaderRequest = component('LeaderWish', { node: NodeName });
+export type LeaderRequest = Static<typeof LeaderRequest>;
 
-export const ClusterEventsQuery = exact({
+export const ClusterEventsQuery = exactObject({
   cursor: optionalString({
     maxLength: 8_192,
     description: 'The cursor of the last response, to get only newer events. Any node accepts it',
@@ -326,7 +329,7 @@ export type ClusterEventsQuery = Static<typeof ClusterEventsQuery>;
 
 export const ClusterEvents = component('ClusterEvents', {
   events: Type.Array(
-    exact({
+    exactObject({
       id: Type.String({ description: 'Nodes that report the same occurrence give it the same id' }),
       at: Instant,
       node: Type.String({ description: 'The node that reports it' }),
@@ -344,7 +347,7 @@ export const ClusterEvents = component('ClusterEvents', {
 export type ClusterEvents = Static<typeof ClusterEvents>;
 
 const tokenList = (description: string) =>
-  Type.Array(exact({ id: Type.String(), username: Type.String(), name: Type.String() }), {
+  Type.Array(exactObject({ id: Type.String(), username: Type.String(), name: Type.String() }), {
     description,
   });
 

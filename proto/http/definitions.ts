@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { groupOptions, topicOptions } from '../options.ts';
-import { Counter, component, exact, optionalString, optionOutputs } from './shared.ts';
+import { Counter, component, exactObject, optionalString, optionOutputs } from './shared.ts';
 
 const defined = {
   name: Type.String(),
@@ -12,12 +12,12 @@ const defined = {
 export const DefinedGroup = component('DefinedGroup', {
   ...defined,
   filter: optionalString({ description: 'Only a subscription has one' }),
-  options: exact(optionOutputs(groupOptions)),
+  options: exactObject(optionOutputs(groupOptions)),
 });
 export type DefinedGroup = Static<typeof DefinedGroup>;
 
 export const DefinedTopic = component('DefinedTopic', {
   ...defined,
-  options: exact(optionOutputs(topicOptions)),
+  options: exactObject(optionOutputs(topicOptions)),
 });
 export type DefinedTopic = Static<typeof DefinedTopic>;

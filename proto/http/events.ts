@@ -1,10 +1,10 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { consumerFields } from './messages.ts';
-import { exact, optionalBoolean, optionalInteger, optionalString } from './shared.ts';
+import { exactObject, optionalBoolean, optionalInteger, optionalString } from './shared.ts';
 
 /** `GET /v1/queues/{queue}/events` */
-export const EventsQuery = exact({
+export const EventsQuery = exactObject({
   ack: optionalBoolean({
     description: 'true: delivered messages are acked without a settle call. Default false',
   }),

@@ -1,8 +1,15 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, component, exact, oneOf, optionalInteger, optionalString } from './shared.ts';
+import {
+  Counter,
+  component,
+  exactObject,
+  oneOf,
+  optionalInteger,
+  optionalString,
+} from './shared.ts';
 
-export const ExplainQuery = exact({
+export const ExplainQuery = exactObject({
   address: Type.String({
     minLength: 1,
     maxLength: limits.addressBytesMax,
@@ -15,7 +22,7 @@ export const ExplainQuery = exact({
 });
 export type ExplainQuery = Static<typeof ExplainQuery>;
 
-const Receiver = exact({
+const Receiver = exactObject({
   kind: oneOf(['subscription', 'client']),
   name: Type.String({
     description: 'The name of the subscription, or `user/client` of the MQTT client',
@@ -39,7 +46,7 @@ export type Receiver = Static<typeof Receiver>;
 export const RouteExplanation = component('RouteExplanation', {
   address: Type.String(),
   refusal: Type.Optional(
-    exact(
+    exactObject(
       { code: Type.String(), sentence: Type.String() },
       { description: 'Present if your publish would be refused, with the code of that error' },
     ),
@@ -48,7 +55,7 @@ export const RouteExplanation = component('RouteExplanation', {
     description: `Those that get the message come first. At most ${limits.explainedReceiversMax}`,
   }),
   hidden: Type.Optional(
-    exact(
+    exactObject(
       { subscriptions: Counter, clients: Counter },
       {
         description:

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   MessageFields,
   optionalInteger,
@@ -32,7 +32,7 @@ const feedName = {
 };
 
 /** `GET /v1/feed` */
-export const FeedQuery = exact({
+export const FeedQuery = exactObject({
   ...feedName,
   cursor: optionalString({
     maxLength: feedCursorMax,
@@ -96,7 +96,7 @@ export const FeedPage = component('FeedPage', {
 export type FeedPage = { messages: FeedMessage[]; cursor: string; dropped: number; gap?: true };
 
 /** `GET /v1/feed/latest` */
-export const LatestQuery = exact({
+export const LatestQuery = exactObject({
   ...sourceName,
   since: Type.Optional({
     ...Instant,

@@ -1,11 +1,11 @@
 import { type Static, Type } from 'typebox';
 import { BrowsePage, BrowseQuery } from './messages.ts';
-import { component, exact, Instant, MessageFields, oneOf, optionalString } from './shared.ts';
+import { component, exactObject, Instant, MessageFields, oneOf, optionalString } from './shared.ts';
 
 const { state: _state, ...searching } = BrowseQuery.properties;
 
 /** `GET /v1/queues/{name}/finished` */
-export const FinishedQuery = exact(searching);
+export const FinishedQuery = exactObject(searching);
 export type FinishedQuery = Static<typeof FinishedQuery>;
 
 export const FinishedMessage = component('FinishedMessage', {

@@ -1,8 +1,8 @@
 import { type Static, Type } from 'typebox';
 import { spanNames } from '../diagnosis/chart-spans.ts';
-import { Counter, countList, exact, Instant, oneOf } from './shared.ts';
+import { Counter, countList, exactObject, Instant, oneOf } from './shared.ts';
 
-export const HistoryQuery = exact({
+export const HistoryQuery = exactObject({
   span: Type.Optional(
     oneOf(spanNames, 'The last 2m in seconds (default), 1h in half minutes, or 1d in ten minutes'),
   ),
@@ -46,7 +46,7 @@ export const History = Type.Object(
       ),
     ),
     marks: Type.Array(
-      exact({
+      exactObject({
         at: Instant,
         what: Type.String({
           description: 'failing, paused, resumed, purged, redriven, moved, down, stopped or up',
@@ -59,7 +59,7 @@ export const History = Type.Object(
       { description: 'The newest events of the period, oldest first. More kinds may be added' },
     ),
     errors: Type.Array(
-      exact({ error: Type.String(), count: Counter, firstAt: Instant, lastAt: Instant }),
+      exactObject({ error: Type.String(), count: Counter, firstAt: Instant, lastAt: Instant }),
       {
         description:
           'Failed attempts of the last day by cause, the most common first. Only if you may read the messages',

@@ -1,17 +1,17 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, component, exact, oneOf, optionalInteger } from './shared.ts';
+import { Counter, component, exactObject, oneOf, optionalInteger } from './shared.ts';
 import { incidentFields } from './why.ts';
 
 /** `GET /v1/queues/{name}/incidents` */
 export const IncidentList = component('IncidentList', {
-  incidents: Type.Array(exact(incidentFields), {
+  incidents: Type.Array(exactObject(incidentFields), {
     description: 'The newest first. Those without `until` are ongoing',
   }),
 });
 
 /** `GET /v1/incidents` */
-export const BrokerIncidentsQuery = exact({
+export const BrokerIncidentsQuery = exactObject({
   limit: optionalInteger({
     minimum: 1,
     maximum: limits.pageLimitMax,
@@ -20,10 +20,10 @@ export const BrokerIncidentsQuery = exact({
 });
 export type BrokerIncidentsQuery = Static<typeof BrokerIncidentsQuery>;
 
-const group = exact({ kind: oneOf(['queue', 'subscription']), name: Type.String() });
+const group = exactObject({ kind: oneOf(['queue', 'subscription']), name: Type.String() });
 
 export const BrokerIncidents = component('BrokerIncidents', {
-  incidents: Type.Array(exact({ group, ...incidentFields }), {
+  incidents: Type.Array(exactObject({ group, ...incidentFields }), {
     description: 'The newest first. Those without `until` are ongoing',
   }),
   total: { ...Counter, description: 'All incidents that you may see, listed or not' },

@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { IsPostponed, MovedTo } from './messages.ts';
 import { MessageEnd } from './results.ts';
-import { Counter, component, exact, Instant, oneOf, optionalBoolean } from './shared.ts';
+import { Counter, component, exactObject, Instant, oneOf, optionalBoolean } from './shared.ts';
 
 const dedupId = Type.String({
   minLength: 1,
@@ -11,7 +11,7 @@ const dedupId = Type.String({
 });
 
 /** `GET /v1/queues/{name}/job` */
-export const JobQuery = exact({
+export const JobQuery = exactObject({
   dedupId,
   base64: optionalBoolean({
     description: 'true: JSON and text results also come as `resultBase64`',
@@ -40,7 +40,7 @@ export const CancelRequest = component('CancelRequest', { dedupId });
 
 export const CancelResult = component('CancelResult', {
   cancelled: Type.Array(
-    exact({
+    exactObject({
       id: Type.String(),
       wasLeased: Type.Boolean({
         description: 'Its worker may still finish the job, but cannot ack it',
@@ -59,7 +59,7 @@ const prefix = Type.String({
 const leased = Type.Integer({ ...Counter, description: 'The running jobs among them' });
 
 /** `GET /v1/queues/{name}/count-prefix` */
-export const PrefixQuery = exact({ prefix });
+export const PrefixQuery = exactObject({ prefix });
 
 export const PrefixCount = component('PrefixCount', {
   count: Counter,

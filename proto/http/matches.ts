@@ -5,7 +5,7 @@ import { rateRule } from '../text/typed-rate.ts';
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   oneOf,
   optionalBoolean,
@@ -18,7 +18,7 @@ import {
 const states = ['ready', 'scheduled', 'retrying', 'postponed', 'dead'] as const;
 
 /** `GET /v1/queues/{name}/matches` */
-export const MatchesQuery = exact({
+export const MatchesQuery = exactObject({
   state: Type.Optional(oneOf(states, 'Default: ready')),
   search: Type.Optional(SearchQuery),
   limit: optionalInteger({ minimum: 1, maximum: limits.matchesMax }),
@@ -82,7 +82,7 @@ export const PostponeRequest = component('PostponeRequest', {
 export type PostponeRequest = Static<typeof PostponeRequest>;
 
 /** The fields of a rule of postponement that need no permission to read. */
-export const shownRule = {
+export const publicRuleFields = {
   by: Type.String({ description: 'The user who set the rule' }),
   since: Instant,
   until: {
@@ -110,8 +110,8 @@ export const Postponement = component('Postponement', {
   }),
   ready: Counter,
   rule: Type.Optional(
-    exact({
-      ...shownRule,
+    exactObject({
+      ...publicRuleFields,
       search: Type.String(),
       or: Type.Optional(Type.Array(Type.String(), { description: 'The further searches' })),
       count: { ...Counter, description: 'The messages that this rule has postponed so far' },

@@ -6,7 +6,7 @@ import {
   Counter,
   component,
   ExaminedCount,
-  exact,
+  exactObject,
   Instant,
   MessageFields,
   oneOf,
@@ -57,7 +57,7 @@ const queueFields = optionInputs(queueMessageOptions);
 
 /** `POST /v1/queues/{queue}/messages` */
 export const SendToQueue = component('SendToQueue', {
-  messages: Type.Array(exact({ ...outgoing, ...queueFields }), {
+  messages: Type.Array(exactObject({ ...outgoing, ...queueFields }), {
     minItems: 1,
     maxItems: limits.batchMessagesMax,
   }),
@@ -66,7 +66,7 @@ export const SendToQueue = component('SendToQueue', {
 const { dedupId: _dedupId, sequence: _sequence, ...correctable } = outgoing;
 /** `POST /v1/queues/{queue}/messages/{id}/correct` */
 export const CorrectRequest = component('CorrectRequest', {
-  messages: Type.Array(exact(correctable), {
+  messages: Type.Array(exactObject(correctable), {
     minItems: 1,
     maxItems: 1,
     description: 'The corrected message',
@@ -99,7 +99,7 @@ const topicFields = {
 };
 /** `POST /v1/topics/{topic}/messages` */
 export const PublishToTopic = component('PublishToTopic', {
-  messages: Type.Array(exact({ ...topicFields, ...outgoing }), {
+  messages: Type.Array(exactObject({ ...topicFields, ...outgoing }), {
     minItems: 1,
     maxItems: limits.batchMessagesMax,
   }),
@@ -111,7 +111,7 @@ export const PublishToTopic = component('PublishToTopic', {
  */
 export const SendMessages = component('SendMessages', {
   messages: Type.Array(
-    exact({
+    exactObject({
       queue: Type.Optional(QueueName),
       topic: Type.Optional(TopicName),
       ...topicFields,
@@ -160,31 +160,31 @@ export const CopyRequest = component('CopyRequest', {
   ids: Type.Array(Type.String({ maxLength: 32 }), { minItems: 1, maxItems: limits.settleMax }),
 });
 export type CopyRequest = Static<typeof CopyRequest>;
-export const Copied = component('Copied', {
+export const CopiedMessage = component('Copied', {
   ...Receipt.properties,
   withoutId: optionalBoolean({
     description:
       'true: a unique job has returned to its queue without its dedup id, because another job has or keeps that',
   }),
 });
-export type Copied = Static<typeof Copied>;
+export type CopiedMessage = Static<typeof CopiedMessage>;
 export const CopyResults = component('CopyResults', {
   results: Type.Array(Type.Union([Type.Ref('Copied'), Type.Ref('Refused')])),
 });
-export type CopyResults = { results: (Copied | Refused)[] };
+export type CopyResults = { results: (CopiedMessage | Refused)[] };
 
 /**
  * The receipts of `count` neighbouring messages of a packed batch. They are stored at consecutive
  * offsets.
  */
-export const ReceiptRun = exact({
+export const ReceiptRun = exactObject({
   partition: Counter,
   offset: Counter,
   copies: Counter,
   count: Counter,
 });
 export type ReceiptRun = Static<typeof ReceiptRun>;
-export const PackedResults = exact({
+export const PackedResults = exactObject({
   results: Type.Array(Type.Union([ReceiptRun, Type.Ref('Receipt'), Type.Ref('Refused')])),
 });
 export type SendResults = { results: (Receipt | Refused)[] };
@@ -259,7 +259,7 @@ const reason = Type.String({ maxLength: limits.reasonBytesMax });
 const leases = <T extends Parameters<typeof Type.Array>[0]>(item: T) =>
   Type.Optional(Type.Array(item, { maxItems: limits.settleMax }));
 /** An ack that carries a result. */
-export const AckWithResult = exact({
+export const AckWithResult = exactObject({
   lease,
   result: Type.Optional(
     Type.Unknown({ description: 'Any JSON value, or text with a contentType that is not JSON' }),
@@ -272,11 +272,11 @@ export const AckWithResult = exact({
 });
 export type AckWithResult = Static<typeof AckWithResult>;
 /** `POST /v1/queues/{queue}/settle` */
-export const SettleRequest = exact(
+export const SettleRequest = exactObject(
   {
     ack: leases(lease),
     nack: leases(
-      exact({
+      exactObject({
         lease,
         delayMs: optionalInteger({ minimum: 0, maximum: limits.delayMsMax }),
         error: Type.Optional(reason),
@@ -292,9 +292,9 @@ export const SettleRequest = exact(
         ),
       }),
     ),
-    reject: leases(exact({ lease, reason: Type.Optional(reason) })),
+    reject: leases(exactObject({ lease, reason: Type.Optional(reason) })),
     extend: leases(
-      exact({
+      exactObject({
         lease,
         leaseMs: optionalInteger({
           minimum: limits.leaseMsMin,
@@ -394,7 +394,7 @@ export const IsPostponed = optionalBoolean({
     'true: the message is scheduled because it was postponed. It may return before `dueAt`, and may have no `dueAt`',
 });
 
-export const BrowseQuery = exact({
+export const BrowseQuery = exactObject({
   state: Type.Optional(
     oneOf(
       [...browseStates, 'blocking', 'retrying', 'postponed'],
@@ -470,14 +470,14 @@ export const TakeBackResult = component('TakeBackResult', {
 export type TakeBackResult = Static<typeof TakeBackResult>;
 
 export const MovedTo = Type.Optional(
-  exact(
+  exactObject(
     { queue: Type.String(), id: Type.String() },
     { description: 'The copy of a dead letter that has moved' },
   ),
 );
 
 /** One event in a message's history in one group. */
-const event = exact({
+const event = exactObject({
   at: Instant,
   type: oneOf(
     ['returned', 'postponed', 'due', 'redriven', 'again', 'acked', 'dead', 'expired', 'dropped'],
@@ -491,7 +491,7 @@ const event = exact({
   movedTo: MovedTo,
 });
 
-export const MessageStatusQuery = exact({
+export const MessageStatusQuery = exactObject({
   history: optionalBoolean({
     description: 'true: include the `events` of each group. The node reads the log for them',
   }),
@@ -513,7 +513,7 @@ export const MessageStatus = component('MessageStatus', {
     description: "The number of subscriptions that got a topic's message, but that you may not see",
   }),
   groups: Type.Array(
-    exact({
+    exactObject({
       kind: oneOf(['queue', 'subscription']),
       name: Type.String(),
       state: Type.Union([

@@ -4,12 +4,12 @@ import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupSorts } from '../text/list-search.ts';
 import { Severity } from './broker-causes.ts';
-import { shownRule } from './matches.ts';
+import { publicRuleFields } from './matches.ts';
 import {
   Counter,
   component,
   Duplicates,
-  exact,
+  exactObject,
   Instant,
   ListQuery,
   oneOf,
@@ -32,7 +32,7 @@ export const CreateQueue = component('CreateQueue', {
 });
 export type CreateQueue = Static<typeof CreateQueue>;
 
-export const Counts = exact(
+export const MessageCounts = exactObject(
   {
     accepted: Counter,
     ready: Counter,
@@ -47,7 +47,7 @@ export const Counts = exact(
 );
 
 export const Verdict = Type.Array(
-  exact({
+  exactObject({
     cause: Type.String({
       description: `${causes.join(', ')}. More may be added`,
     }),
@@ -80,12 +80,12 @@ export const Verdict = Type.Array(
 );
 
 /** The response fields that queues and subscriptions share. */
-export const groupView = {
+export const groupFields = {
   name: Type.String(),
   id: Counter,
   owner: Type.String(),
   createdAt: Instant,
-  counts: Counts,
+  counts: MessageCounts,
   retrying: Type.Optional({
     ...Counter,
     description: 'The part of `counts.scheduled` that waits for a retry',
@@ -104,13 +104,13 @@ export const groupView = {
       'The part of `postponed` that its rule would let an idle worker have now. Absent without `postponed`, or if a leader is older than 0.7.0',
   }),
   postponeRule: Type.Optional(
-    exact(shownRule, { description: 'Its search is at `GET …/postponement`' }),
+    exactObject(publicRuleFields, { description: 'Its search is at `GET …/postponement`' }),
   ),
   bytes: Counter,
-  rates: exact({ inPerSecond: Type.Number(), outPerSecond: Type.Number() }),
+  rates: exactObject({ inPerSecond: Type.Number(), outPerSecond: Type.Number() }),
   duplicates: Type.Optional(Duplicates),
   sendToAck: Type.Optional(
-    exact(
+    exactObject(
       { medianMs: Counter, p99Ms: Counter },
       { description: 'The latency from send to ack of recent messages' },
     ),
@@ -129,7 +129,7 @@ export const groupView = {
     Type.Array(Type.String(), { description: 'Only if you may set the webhook' }),
   ),
   webhookStopped: Type.Optional(
-    exact(
+    exactObject(
       { owner: Type.String(), setBy: optionalString(), endedToken: optionalString() },
       {
         description:
@@ -156,9 +156,9 @@ export const groupView = {
 };
 
 export const Queue = component('Queue', {
-  ...groupView,
+  ...groupFields,
   partition: Counter,
-  options: exact(optionOutputs(groupOptions)),
+  options: exactObject(optionOutputs(groupOptions)),
 });
 export type Queue = Static<typeof Queue>;
 
@@ -180,7 +180,7 @@ export const listGroupsQuery = {
   }),
 };
 
-export const ListQueuesQuery = exact({
+export const ListQueuesQuery = exactObject({
   owner: optionalString({
     maxLength: limits.usernameLengthMax,
     description: '`me` or a user name',
@@ -196,7 +196,7 @@ export const QueuePage = component('QueuePage', {
 });
 export type QueuePage = { queues: Queue[] } & PartialPagePosition;
 
-export const DeleteQueueQuery = exact({ ifEmpty: optionalBoolean() });
+export const DeleteQueueQuery = exactObject({ ifEmpty: optionalBoolean() });
 export const PurgeRequest = component('PurgeRequest', {
   scope: Type.Optional(
     oneOf(
@@ -256,7 +256,7 @@ export type WorkerInfo = Static<typeof WorkerInfo>;
 export const WorkerList = component('WorkerList', { workers: Type.Array(Type.Ref('WorkerInfo')) });
 export type WorkerList = { workers: WorkerInfo[] };
 
-export const StatsQuery = exact({
+export const StatsQuery = exactObject({
   scope: Type.Optional(oneOf(['top', 'names'])),
   names: Type.Optional(
     Type.Array(QueueName, {
@@ -273,7 +273,7 @@ export type StatsQuery = Static<typeof StatsQuery>;
 export const Stats = component('Stats', {
   cursor: Type.String(),
   at: Instant,
-  node: exact({
+  node: exactObject({
     queues: Counter,
     messages: Counter,
     dead: Type.Integer({ minimum: 0, description: 'Dead letters of all queues and subscriptions' }),
@@ -289,13 +289,13 @@ export const Stats = component('Stats', {
       description: 'With `seconds`: leaderless partitions, which the totals omit',
     }),
     fullQuotas: Type.Optional(
-      Type.Array(exact({ user: Type.String(), sentence: Type.String() }), {
+      Type.Array(exactObject({ user: Type.String(), sentence: Type.String() }), {
         description:
           'Full byte quotas: your own, and for an admin up to 100. Absent if there are none',
       }),
     ),
     droppedPublishes: Type.Optional(
-      Type.Array(exact({ user: Type.String(), sentence: Type.String() }), {
+      Type.Array(exactObject({ user: Type.String(), sentence: Type.String() }), {
         description:
           'MQTT publishes refused in the last five minutes, by user and node: your own, and for an admin up to 100',
       }),

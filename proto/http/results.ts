@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import {
   component,
-  exact,
+  exactObject,
   oneOf,
   optionalBoolean,
   optionalInteger,
@@ -17,7 +17,7 @@ const waiting = {
 };
 
 /** `GET /v1/messages/{id}/end` */
-export const EndQuery = exact(waiting);
+export const EndQuery = exactObject(waiting);
 
 /** `POST /v1/messages/ends` */
 export const EndsRequest = component('EndsRequest', {
@@ -58,7 +58,7 @@ export type MessageEnd = Static<typeof MessageEnd>;
  */
 export const MessageEnds = component('MessageEnds', {
   ends: Type.Array(Type.Ref('MessageEnd')),
-  refused: Type.Array(exact({ id: Type.String(), error: Type.Ref('ItemError') })),
+  refused: Type.Array(exactObject({ id: Type.String(), error: Type.Ref('ItemError') })),
   digests: Type.Optional(
     Type.Record(Type.String(), Type.String(), {
       description:

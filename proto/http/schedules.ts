@@ -4,7 +4,7 @@ import { scheduleMessageOptions, scheduleOptions } from '../schedule-options.ts'
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   optionalBoolean,
   optionalString,
@@ -15,7 +15,7 @@ import {
 } from './shared.ts';
 import { listNamesQuery } from './topics.ts';
 
-const ScheduleMessage = exact(
+const ScheduleMessage = exactObject(
   {
     payload: Type.Optional(
       Type.Unknown({ description: 'Any JSON value; or payloadBase64 for bytes' }),
@@ -54,7 +54,7 @@ export const SchedulePatch = component('SchedulePatch', {
 });
 export type SchedulePatch = Static<typeof SchedulePatch>;
 
-export const ScheduleTiming = exact(
+export const ScheduleTiming = exactObject(
   Type.Pick(SchedulePatch, ['cron', 'timezone', 'everyMs']).properties,
 );
 const nextTimes = Type.Array(Instant, {
@@ -82,14 +82,14 @@ export const Schedule = component('Schedule', {
   messageHidden: optionalBoolean({
     description: 'true: `message` is empty, because you may not read it',
   }),
-  message: exact({ ...ScheduleMessage.properties, contentType: Type.String() }),
+  message: exactObject({ ...ScheduleMessage.properties, contentType: Type.String() }),
   nextAt: Type.Optional({
     ...Instant,
     description: 'When the next run is due. Absent while paused or pending',
   }),
   nextTimes: Type.Optional(nextTimes),
   lastRun: Type.Optional(
-    exact({
+    exactObject({
       at: Instant,
       dueAt: Type.Optional({ ...Instant, description: 'Absent if a user started the run' }),
       messageId: optionalString({ description: 'The message that it sent' }),
@@ -113,7 +113,7 @@ export const SchedulePage = component('SchedulePage', {
 });
 export type SchedulePage = { schedules: Schedule[] } & PartialPagePosition;
 
-export const ListSchedulesQuery = exact({
+export const ListSchedulesQuery = exactObject({
   ...listNamesQuery,
   queue: optionalString({
     maxLength: limits.nameLengthMax,

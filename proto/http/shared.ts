@@ -15,7 +15,7 @@ import { type AlwaysSet, deliveryOptions, mapOptions, type OptionValue } from '.
 import { listSearchHelp, trafficSecondsMax } from '../text/list-search.ts';
 
 /** An object schema that refuses unknown fields. Every body, query and response uses it. */
-export const exact = <P extends TProperties>(
+export const exactObject = <P extends TProperties>(
   properties: P,
   options: { $id?: string; description?: string } = {},
 ) => Type.Object(properties, { additionalProperties: false, ...options });
@@ -24,7 +24,7 @@ export const exact = <P extends TProperties>(
  * An exact object that the OpenAPI document lists as a component. `Type.Ref` finds it by its name.
  */
 export const component = <P extends TProperties>(name: string, properties: P) =>
-  exact(properties, { $id: name });
+  exactObject(properties, { $id: name });
 
 export const optionalString = (options?: TStringOptions) => Type.Optional(Type.String(options));
 export const optionalInteger = (options?: TNumberOptions) => Type.Optional(Type.Integer(options));
@@ -109,13 +109,13 @@ export const Problem = component('Problem', {
   detail: optionalString({ description: 'Details about this case' }),
   retryAfterMs: optionalInteger(),
   requestId: optionalString(),
-  issues: Type.Optional(Type.Array(exact({ path: Type.String(), message: Type.String() }))),
+  issues: Type.Optional(Type.Array(exactObject({ path: Type.String(), message: Type.String() }))),
   /** The outcome of each message of a batch in which none was accepted. */
   results: Type.Optional(Type.Array(Type.Unknown())),
 });
 export type Problem = Static<typeof Problem>;
 
-export const ItemError = exact(
+export const ItemError = exactObject(
   { code: Type.String(), detail: optionalString(), retryAfterMs: optionalInteger() },
   {
     $id: 'ItemError',
@@ -237,7 +237,7 @@ export const overviewQuery = {
 
 export const countList = (description: string) =>
   Type.Array(Type.Unsafe<number | null>({ type: ['integer', 'null'] }), { description });
-export const Traffic = exact(
+export const Traffic = exactObject(
   {
     until: Instant,
     in: countList('Accepted messages'),
@@ -250,7 +250,7 @@ export const Traffic = exact(
 );
 export type Traffic = Static<typeof Traffic>;
 
-export const Duplicates = exact(
+export const Duplicates = exactObject(
   { count: Counter, since: Instant },
   {
     description:

@@ -1,11 +1,11 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
-import { groupView, listGroupsQuery } from './queues.ts';
+import { groupFields, listGroupsQuery } from './queues.ts';
 import {
   Counter,
   component,
-  exact,
+  exactObject,
   Instant,
   optionInputs,
   optionOutputs,
@@ -17,8 +17,8 @@ export const SubscriptionStart = Type.Union(
   [
     Type.Literal('latest'),
     Type.Literal('earliest'),
-    exact({ time: Instant }),
-    exact({
+    exactObject({ time: Instant }),
+    exactObject({
       offsets: Type.Record(Type.String({ pattern: '^[1-9][0-9]{0,6}$' }), Counter, {
         maxProperties: 1000,
       }),
@@ -49,8 +49,8 @@ export const SubscriptionOptionsPatch = component(
 export type SubscriptionOptionsPatch = Static<typeof SubscriptionOptionsPatch>;
 
 export const Subscription = component('Subscription', {
-  ...groupView,
-  options: exact(optionOutputs(groupOptions)),
+  ...groupFields,
+  options: exactObject(optionOutputs(groupOptions)),
   filter: Type.String(),
   start: SubscriptionStart,
   filling: Type.Boolean(),
@@ -58,7 +58,7 @@ export const Subscription = component('Subscription', {
   partitions: Type.Array(Counter),
 });
 export type Subscription = Static<typeof Subscription>;
-export const ListSubscriptionsQuery = exact({ ...listNamesQuery, ...listGroupsQuery });
+export const ListSubscriptionsQuery = exactObject({ ...listNamesQuery, ...listGroupsQuery });
 export type ListSubscriptionsQuery = Static<typeof ListSubscriptionsQuery>;
 export const SubscriptionPage = component('SubscriptionPage', {
   subscriptions: Type.Array(Type.Ref('Subscription')),

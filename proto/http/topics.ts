@@ -7,7 +7,7 @@ import {
   component,
   Duplicates,
   ExaminedCount,
-  exact,
+  exactObject,
   Instant,
   ListQuery,
   MessageFields,
@@ -44,7 +44,7 @@ export const Topic = component('Topic', {
   owner: Type.String(),
   createdAt: Instant,
   partitions: Type.Array(Counter),
-  options: exact(optionOutputs(topicOptions)),
+  options: exactObject(optionOutputs(topicOptions)),
   accepted: { ...Counter, description: 'Messages that were ever published' },
   kept: { ...Counter, description: 'The number of messages within the retention' },
   bytes: { ...Counter, description: 'Their size' },
@@ -73,7 +73,7 @@ export const TopicPage = component('TopicPage', {
 });
 export type TopicPage = { topics: Topic[] } & PartialPagePosition;
 
-export const DeleteTopicQuery = exact({
+export const DeleteTopicQuery = exactObject({
   withSubscriptions: optionalBoolean({
     description: 'true: also delete the subscriptions whose filter names this topic',
   }),
@@ -88,7 +88,7 @@ export const TopicDeletion = component('TopicDeletion', {
   subscriptions: { ...Counter, description: 'The subscriptions whose filter names this topic' },
   hidden: { ...Counter, description: 'The part of `subscriptions` that you may not see' },
   named: Type.Array(
-    exact({
+    exactObject({
       name: Type.String(),
       owner: Type.String(),
       messages: Type.Optional({
@@ -112,14 +112,14 @@ export const listNamesQuery = {
   prefix: optionalString({ maxLength: limits.nameLengthMax }),
   ...ListQuery,
 };
-export const ListNamesQuery = exact({
+export const ListNamesQuery = exactObject({
   ...listNamesQuery,
   ...overviewQuery,
   sort: Type.Optional(oneOf([...topicSorts])),
 });
 export type ListNamesQuery = Static<typeof ListNamesQuery>;
 
-export const ReadTopicQuery = exact({
+export const ReadTopicQuery = exactObject({
   from: optionalString({
     maxLength: 64,
     description: 'An offset or an instant (RFC 3339); default: the first message kept',
@@ -140,7 +140,7 @@ export const ReadTopicQuery = exact({
   ...PageQuery,
 });
 export type ReadTopicQuery = Static<typeof ReadTopicQuery>;
-export const RetainedQuery = exact({
+export const RetainedQuery = exactObject({
   filter: Type.String({
     maxLength: limits.addressBytesMax,
     description: 'An address or a filter',
@@ -170,7 +170,7 @@ const address = (description: string) =>
   Type.String({ minLength: 1, maxLength: limits.addressBytesMax, description });
 const branches = (description: string) =>
   Type.Optional(Type.Array(address(description), { maxItems: limits.pageLimitDefault }));
-export const AddressesQuery = exact({
+export const AddressesQuery = exactObject({
   under: Type.Optional(address('Only this topic or address, and the addresses below it')),
   search: optionalString({
     maxLength: 256,
@@ -195,7 +195,7 @@ export const AddressesQuery = exact({
 export type AddressesQuery = Static<typeof AddressesQuery>;
 const { id, publishedAt, publishedBy, client } = MessageFields;
 const payloadBase64 = Type.String({ description: 'The payload, or its start if `size` is larger' });
-const AddressRow = exact({
+const AddressRow = exactObject({
   address: Type.String(),
   name: Type.String({ description: 'The levels of the address below its branch' }),
   depth: Counter,
@@ -208,7 +208,7 @@ const AddressRow = exact({
   inPerSecond: Type.Number({ description: 'An average over about a minute' }),
   retained: Type.Boolean({ description: 'Whether the address has a retained message' }),
   values: Type.Array(
-    exact({
+    exactObject({
       id,
       publishedAt,
       publishedBy,

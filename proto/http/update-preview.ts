@@ -1,12 +1,12 @@
 import { type Static, Type } from 'typebox';
 import { deletingGroupOptions, deletingTopicOptions } from '../options.ts';
-import { Counter, component, exact, optionalString, optionInputs } from './shared.ts';
+import { Counter, component, exactObject, optionalString, optionInputs } from './shared.ts';
 
-export const GroupUpdateQuery = exact(optionInputs(deletingGroupOptions));
-export const TopicUpdateQuery = exact(optionInputs(deletingTopicOptions));
+export const GroupUpdateQuery = exactObject(optionInputs(deletingGroupOptions));
+export const TopicUpdateQuery = exactObject(optionInputs(deletingTopicOptions));
 
 const countRange = (description: string) =>
-  exact({ atLeast: Counter, atMost: Counter }, { description });
+  exactObject({ atLeast: Counter, atMost: Counter }, { description });
 export type CountRange = Static<ReturnType<typeof countRange>>;
 
 export const UpdatePreview = component('UpdatePreview', {

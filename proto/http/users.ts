@@ -5,7 +5,7 @@ import { quotaOptions, quotaSettings } from '../quotas.ts';
 import { mosquittoHashPattern, mosquittoHashRule } from '../text/mosquitto-hash.ts';
 import {
   component,
-  exact,
+  exactObject,
   Instant,
   ListQuery,
   oneOf,
@@ -44,11 +44,11 @@ const user = {
   createdAt: Instant,
   ...quotas,
 };
-const used = exact(optionInputs(quotaOptions), {
+const used = exactObject(optionInputs(quotaOptions), {
   description: 'The usage of each quota. `maxBytes` is absent while it is unknown',
 });
 const filledBy = Type.Array(
-  exact({
+  exactObject({
     stored: oneOf(['messages', 'dead', 'retention', 'retained', 'sessions']),
     bytes: Type.Integer(),
     kind: oneOf(['queue', 'subscription', 'topic', 'session']),
@@ -68,7 +68,7 @@ export const User = component('User', {
 });
 export type User = Static<typeof User>;
 
-const Affected = exact({
+const Affected = exactObject({
   kind: oneOf(
     ['queue', 'subscription', 'schedule'],
     'A schedule, or the kind that has the webhook',
@@ -145,7 +145,7 @@ export const UserPage = component('UserPage', {
 });
 export type UserPage = { users: User[] } & PagePosition;
 
-export const ListUsersQuery = exact({
+export const ListUsersQuery = exactObject({
   prefix: optionalString({ maxLength: 64 }),
   used: optionalBoolean({ description: 'Adds the usage of each quota' }),
   deleted: optionalBoolean({
@@ -155,9 +155,9 @@ export const ListUsersQuery = exact({
 });
 export type ListUsersQuery = Static<typeof ListUsersQuery>;
 
-export const UserParams = exact({ name: Username });
+export const UserParams = exactObject({ name: Username });
 
-export const UserPatch = exact(
+export const UserPatch = exactObject(
   {
     admin: optionalBoolean(),
     disabled: optionalBoolean(),
@@ -200,7 +200,7 @@ export const HandoverCounts = Type.Object(
 );
 export type HandoverCounts = Static<typeof HandoverCounts>;
 
-export const PermissionsQuery = exact({
+export const PermissionsQuery = exactObject({
   kind: Type.Optional(oneOf(['queue', 'subscription', 'topic'])),
   name: Type.Optional(TopicName),
 });

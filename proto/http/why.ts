@@ -1,9 +1,16 @@
 import { type Static, Type } from 'typebox';
 import { Verdict } from './queues.ts';
-import { Counter, Duplicates, exact, Instant, optionalBoolean, optionalString } from './shared.ts';
+import {
+  Counter,
+  Duplicates,
+  exactObject,
+  Instant,
+  optionalBoolean,
+  optionalString,
+} from './shared.ts';
 
 /** `GET /v1/queues/{name}/why` */
-export const WhyQuery = exact({
+export const WhyQuery = exactObject({
   compare: optionalBoolean({
     description:
       'true: add `causes` to the reasons `failing` and `dead_letters`, and `findings` to a wait. The node reads a sample of messages',
@@ -15,7 +22,7 @@ export const WhyQuery = exact({
 });
 export type WhyQuery = Static<typeof WhyQuery>;
 
-const SharedValue = exact({
+const SharedValue = exactObject({
   search: Type.String({
     description: 'The search that selects the failed messages with this value',
   }),
@@ -24,24 +31,24 @@ const SharedValue = exact({
   sentence: Type.String(),
 });
 
-const SickWorker = exact({
+const SickWorker = exactObject({
   name: Type.String({ description: 'The name that the program chose, or host:pid, or a host' }),
   processes: Counter,
   failures: { ...Counter, description: 'The failed attempts with this cause' },
   attempts: Counter,
-  others: exact({ workers: Counter, failures: Counter, attempts: Counter }),
+  others: exactObject({ workers: Counter, failures: Counter, attempts: Counter }),
   since: { ...Instant, description: 'When the counts began' },
   isFailing: Type.Boolean({ description: 'false: the worker has left or recovered' }),
   sentence: Type.String(),
 });
 
-const FailureCause = exact({
+const FailureCause = exactObject({
   id: Type.String({ description: 'The search `cause:ID` selects the messages' }),
   error: Type.String({ description: 'The errors in one line, with # where they differ' }),
   count: { ...Counter, description: 'The dead letters, or the messages that wait for a retry' },
   isEstimate: Type.Boolean({ description: 'true: `count` is estimated from a sample' }),
   sentence: Type.String(),
-  compared: exact({ failed: Counter, acked: Counter, isSample: Type.Boolean() }),
+  compared: exactObject({ failed: Counter, acked: Counter, isSample: Type.Boolean() }),
   shared: Type.Array(SharedValue, { description: 'Empty if chance would explain every pattern' }),
   workers: Type.Array(SickWorker, {
     description: 'The workers that failed far more often than the others',
@@ -60,7 +67,7 @@ const causes = Type.Array(FailureCause, {
     'The most common causes. Absent without permission to read the messages, and below feature level 7',
 });
 
-const WaitFinding = exact({
+const WaitFinding = exactObject({
   kind: Type.String({
     description:
       'priority: the jobs from `priority` upwards starve the others, which `search` selects. flood or slow: `search` selects the culprits. worker: the slow jobs are those of one worker or host, or `workers` finish no job. alike: no kind of message explains the change. uncompared: there was nothing to compare with. More may be added',
@@ -134,7 +141,7 @@ export const incidentFields = {
 };
 
 const refusals = Type.Array(
-  exact({
+  exactObject({
     kind: Type.String({
       description: 'program_logins_fail, permission_refused. More may be added',
     }),
@@ -151,7 +158,7 @@ const refusals = Type.Array(
 
 export const ComparedVerdict = {
   ...Verdict,
-  items: exact({
+  items: exactObject({
     ...Verdict.items.properties,
     missingComparison: optionalString({
       description:
@@ -165,7 +172,7 @@ export const ComparedVerdict = {
         'Set if `causes` or `findings` come from the record of the incident: the time of that sample. The other fields are live',
     }),
     lastIncident: Type.Optional(
-      exact(incidentFields, {
+      exactObject(incidentFields, {
         description: 'Only in the first item: the latest incident that has ended',
       }),
     ),

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { Entry, type IEntry, Message } from './log-messages.ts';
-import { encodeFields, field } from './nested-bytes.ts';
+import { encodeFields, protobufField } from './nested-bytes.ts';
 
 // The numbers of the field `message` of an entry, and of the field `payload` of a message.
 const messageField = 3;
@@ -33,17 +33,20 @@ function isLarge({ message }: IEntry): boolean {
 /** Returns the same bytes as `Entry.encode`, but copies a large payload only once. */
 function encodeAlone(entry: IEntry): Uint8Array {
   if (!isLarge(entry)) {
-    return encodeReusing((writer) => encodeEntry(entry, writer), allocate);
+    return encodeWithSharedWriter((writer) => encodeEntry(entry, writer), allocate);
   }
 
   const { message, ...head } = entry;
   const { stream = 0, payload, ...rest } = message!;
   const messageFields = [
     Message.encode({ stream }).finish(),
-    field(payloadField, [payload!]),
+    protobufField(payloadField, [payload!]),
     Message.encode(rest).finish(),
   ];
-  return encodeFields([Entry.encode(head).finish(), field(messageField, messageFields)], allocate);
+  return encodeFields(
+    [Entry.encode(head).finish(), protobufField(messageField, messageFields)],
+    allocate,
+  );
 }
 
 /**
@@ -91,7 +94,7 @@ let writer = protobuf.Writer.create();
  * Encodes with a shared protobuf writer and returns a copy, in one allocation. `write` must not
  * re-enter this.
  */
-export function encodeReusing(
+export function encodeWithSharedWriter(
   write: (writer: protobuf.Writer) => void,
   allocate: Allocate = Buffer.allocUnsafe,
 ): Uint8Array {
@@ -116,7 +119,7 @@ export function encodeEach<T>(
   allocate?: Allocate,
 ): Uint8Array[] {
   const ends: number[] = [];
-  const bytes = encodeReusing((writer) => {
+  const bytes = encodeWithSharedWriter((writer) => {
     for (const item of items) {
       encode(item, writer);
       ends.push(writer.len);

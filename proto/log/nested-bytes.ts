@@ -17,7 +17,7 @@ type Content = Field | Uint8Array;
 const lengthDelimited = 2;
 
 /** Describes the field with this number, without copying its content. */
-export function field(number: number, content: readonly Content[]): Field {
+export function protobufField(number: number, content: readonly Content[]): Field {
   const tag = (number << 3) | lengthDelimited;
   const contentLength = lengthOf(content);
   const length = varintLength(tag) + varintLength(contentLength) + contentLength;

@@ -26,14 +26,14 @@ export function decimalOf(text: string): Decimal | undefined {
   };
 }
 
-export const orderOfTexts = (a: string, b: string): number => Number(a > b) - Number(a < b);
+export const compareTexts = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
 /** Negative if `a` is less than `b`, 0 if they are equal, and positive if it is greater. */
-export function orderOfDecimals(a: Decimal, b: Decimal): number {
+export function compareDecimals(a: Decimal, b: Decimal): number {
   if (a.sign !== b.sign) {
     return a.sign - b.sign;
   }
-  return a.sign * (a.exponent - b.exponent || orderOfTexts(a.digits, b.digits));
+  return a.sign * (a.exponent - b.exponent || compareTexts(a.digits, b.digits));
 }
 
 /** A number with more zeros than this is written with an exponent. */

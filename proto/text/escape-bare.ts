@@ -17,4 +17,4 @@ function escapeUnits(character: string): string {
  * Escapes the characters in JSON text that are unsafe on a terminal. The parsed value stays the
  * same.
  */
-export const escapeBare = (json: string): string => json.replace(bare, escapeUnits);
+export const escapeForTerminal = (json: string): string => json.replace(bare, escapeUnits);

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { finishAtOnce } from '../steps.ts';
+import { runAllSteps } from '../steps.ts';
 import { childrenOf } from './json-children.ts';
 import { stepBytes } from './json-reader.ts';
 
 const parsedChildren = (text: string, max: number) =>
-  finishAtOnce(childrenOf(Buffer.from(text), max)).map(([name, value]) => [
+  runAllSteps(childrenOf(Buffer.from(text), max)).map(([name, value]) => [
     name,
     JSON.parse(`${Buffer.from(value)}`),
   ]);

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from '../bytes.ts';
-import { tokensOf } from './json-text.ts';
+import { jsonTokensOf } from './json-text.ts';
 
 /**
  * Formats JSON text by changing only white space. Parsing it would round long numbers, drop
@@ -16,7 +16,7 @@ export function onOneLine(json: string): string {
 
 /** Removes white space between JSON tokens. */
 export function compactJson(json: string): string {
-  return [...tokensOf(encodeUtf8(json))].join('');
+  return [...jsonTokensOf(encodeUtf8(json))].join('');
 }
 
 const isOpening = (token: string | undefined): boolean => token === '{' || token === '[';
@@ -24,7 +24,7 @@ const isClosing = (token: string | undefined): boolean => token === '}' || token
 
 /** Indents JSON text. An array or object deeper than `depth` is shown as its size: `{…3}`. */
 export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): string {
-  const tokens = [...tokensOf(encodeUtf8(json))];
+  const tokens = [...jsonTokensOf(encodeUtf8(json))];
   const lineBreak = (level: number): string => `\n${'  '.repeat(level)}`;
   let text = '';
   let level = 0;
@@ -86,7 +86,7 @@ export function parseWithBigints(json: string): unknown {
   const prefix = `bigint ${Math.random()} `;
   const isLong = (token: string): boolean =>
     /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
-  const prefixed = [...tokensOf(encodeUtf8(json))].map((token) =>
+  const prefixed = [...jsonTokensOf(encodeUtf8(json))].map((token) =>
     isLong(token) ? `"${prefix}${token}"` : token,
   );
   return JSON.parse(prefixed.join(''), (_name, each) =>

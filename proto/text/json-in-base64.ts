@@ -3,15 +3,15 @@
 // task's arguments. Searches, comparisons and the screen all see through such wrapping, by one
 // rule: base64 of a valid JSON object or list stands for that JSON.
 import { decodeBase64, decodeUtf8, encodeUtf8 } from '../bytes.ts';
-import { finishAtOnce, type Steps } from '../steps.ts';
-import { isJsonInSteps, isOpening, quote, stringText } from './json-reader.ts';
-import { tokensOf, trimmedJson } from './json-text.ts';
+import { runAllSteps, type Steps } from '../steps.ts';
+import { isJsonInSteps, isOpening, quoteByte, stringText } from './json-reader.ts';
+import { jsonTokensOf, trimmedJson } from './json-text.ts';
 
 /**
  * Whether the bytes from `at` on begin as base64 of `{` or `[` does. This cheap test rules out most
  * texts.
  */
-export function mayBeWrapped(bytes: Uint8Array, at: number): boolean {
+export function mayBeBase64Json(bytes: Uint8Array, at: number): boolean {
   const first = String.fromCharCode(bytes[at] ?? 0);
   return (
     (first === 'e' || first === 'W') && /[w-z\d]/.test(String.fromCharCode(bytes[at + 1] ?? 0))
@@ -34,10 +34,10 @@ export function* unwrapInSteps(
   wrapped: Uint8Array,
   kind: 'payload' | 'string',
 ): Steps<Uint8Array | undefined> {
-  if (kind === 'string' && wrapped[0] !== quote) {
+  if (kind === 'string' && wrapped[0] !== quoteByte) {
     return undefined;
   }
-  if (!mayBeWrapped(wrapped, kind === 'string' ? 1 : 0)) {
+  if (!mayBeBase64Json(wrapped, kind === 'string' ? 1 : 0)) {
     return undefined;
   }
   const text = kind === 'string' ? stringText(wrapped) : decodeUtf8(wrapped);
@@ -54,27 +54,27 @@ export function* unwrapInSteps(
  * holds none.
  */
 export const jsonInString = (value: Uint8Array): Uint8Array | undefined =>
-  finishAtOnce(unwrapInSteps(value, 'string'));
+  runAllSteps(unwrapInSteps(value, 'string'));
 
 /** The object or list in a payload that is base64. Undefined for any other payload. */
 export const jsonInPayload = (payload: Uint8Array): Uint8Array | undefined =>
-  finishAtOnce(unwrapInSteps(payload, 'payload'));
+  runAllSteps(unwrapInSteps(payload, 'payload'));
 
 /**
  * The JSON that a payload is or wraps, whatever its content type, without white space around it.
  */
 export function payloadJson(payload: Uint8Array): Uint8Array | undefined {
-  return finishAtOnce(isJsonInSteps(payload)) ? trimmedJson(payload) : jsonInPayload(payload);
+  return runAllSteps(isJsonInSteps(payload)) ? trimmedJson(payload) : jsonInPayload(payload);
 }
 
 /**
- * The parts of valid JSON text, as `tokensOf` gives them, with the JSON in base64 strings in place
- * of those strings.
+ * The parts of valid JSON text, as `jsonTokensOf` gives them, with the JSON in base64 strings in
+ * place of those strings.
  */
 export function* unwrappedTokens(json: Uint8Array): Generator<string, void, undefined> {
   // A string is a name, and stays as it is, if a colon follows it.
   let previous: string | undefined;
-  for (const token of tokensOf(json)) {
+  for (const token of jsonTokensOf(json)) {
     if (previous !== undefined) {
       yield* token === ':' ? [previous] : unwrappedToken(previous);
     }

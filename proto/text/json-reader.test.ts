@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText } from '../../broker/test/rig/json-text-arbitrary.ts';
-import { finishAtOnce } from '../steps.ts';
+import { runAllSteps } from '../steps.ts';
 import { isJsonInSteps, stepBytes } from './json-reader.ts';
 
 function check(text: string): void {
@@ -13,7 +13,7 @@ function check(text: string): void {
   } catch {
     isParsed = false;
   }
-  assert.is(finishAtOnce(isJsonInSteps(bytes)), isParsed, JSON.stringify(text));
+  assert.is(runAllSteps(isJsonInSteps(bytes)), isParsed, JSON.stringify(text));
 }
 
 test('the reader accepts the texts that JSON.parse accepts, and no others', () => {

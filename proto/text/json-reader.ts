@@ -5,8 +5,8 @@ import { afterSpace } from './json-text.ts';
 /** The bytes of a payload that one step of a search reads. */
 export const stepBytes = 16 * 1024;
 
-export const quote = 0x22;
-export const openList = 0x5b;
+export const quoteByte = 0x22;
+export const openListByte = 0x5b;
 const closeList = 0x5d;
 const openObject = 0x7b;
 const closeObject = 0x7d;
@@ -20,7 +20,7 @@ const letterU = 0x75;
 const space = 0x20;
 
 export const isOpening = (byte: number | undefined): boolean =>
-  byte === openList || byte === openObject;
+  byte === openListByte || byte === openObject;
 const isClosing = (byte: number): boolean => byte === closeList || byte === closeObject;
 const isSpace = (byte: number): boolean =>
   byte === space || byte === 0x0a || byte === 0x0d || byte === 0x09;
@@ -108,7 +108,7 @@ export class JsonReader {
     this.depth = this.#openCount;
     this.start = this.#at - 1;
     this.#mayClose = true;
-    if (byte === quote) {
+    if (byte === quoteByte) {
       this.#expected = 'restOfValue';
       return false;
     }
@@ -138,7 +138,7 @@ export class JsonReader {
       return false;
     }
     this.#at += 1;
-    if (this.#json[at] !== quote) {
+    if (this.#json[at] !== quoteByte) {
       this.#expected = 'nothing';
     } else if (this.#expected === 'restOfName') {
       this.nameEnd = this.#at;
@@ -158,7 +158,7 @@ export class JsonReader {
       this.#expected = 'value';
     } else if (expected === 'comma' && byte === comma && this.#openCount > 0) {
       this.#expectChild();
-    } else if (expected === 'name' && byte === quote) {
+    } else if (expected === 'name' && byte === quoteByte) {
       this.nameStart = this.#at - 1;
       this.#expected = 'restOfName';
     } else {
@@ -172,7 +172,7 @@ export class JsonReader {
       longer.set(this.#closers);
       this.#closers = longer;
     }
-    this.#closers[this.#openCount++] = bracket === openList ? closeList : closeObject;
+    this.#closers[this.#openCount++] = bracket === openListByte ? closeList : closeObject;
     this.#expectChild();
   }
 
@@ -207,7 +207,7 @@ export function compactBeginning(json: Uint8Array, bytesMax: number): Uint8Array
   for (let at = 0; at < json.length && kept.length < bytesMax; ) {
     const byte = json[at]!;
     const until = Math.min(json.length, at + bytesMax - kept.length);
-    const end = byte === quote ? endOfCharacters(json, at + 1, until) + 1 : at + 1;
+    const end = byte === quoteByte ? endOfCharacters(json, at + 1, until) + 1 : at + 1;
     kept.push(...json.subarray(at, end));
     depth += Number(isOpening(byte)) - Number(isClosing(byte));
     if (depth === 0) {
@@ -240,7 +240,7 @@ function endOfCharacters(json: Uint8Array, start: number, until: number): number
   let at = start;
   while (at < until) {
     const byte = json[at]!;
-    if (byte === quote || byte < space) {
+    if (byte === quoteByte || byte < space) {
       break;
     }
     const length = byte === backslash ? lengthOfEscape(json, at) : 1;

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../bytes.ts';
 
 /** A range of bytes from `start` to `end` (exclusive). */
-export interface Span {
+export interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
@@ -120,7 +120,7 @@ function endOfWord(json: Uint8Array, start: number): number {
  * The parts of valid JSON text, without the white space between them: brackets, colons, commas, and
  * each string, number or word as a whole.
  */
-export function* tokensOf(json: Uint8Array): Generator<string, void, undefined> {
+export function* jsonTokensOf(json: Uint8Array): Generator<string, void, undefined> {
   for (let at = afterSpace(json, 0); at < json.length; ) {
     const end = endOfToken(json, at);
     yield decodeUtf8(json, at, end);
@@ -170,7 +170,7 @@ export function countParts(json: Uint8Array): number {
 
 /** Scans JSON text for the byte ranges of all values at one field path. */
 class ValueFinder {
-  readonly found: (Span | undefined)[] = [];
+  readonly found: (ByteRange | undefined)[] = [];
   readonly #json: Uint8Array;
   readonly #path: readonly string[];
   readonly #depthMax: number;
@@ -301,7 +301,7 @@ export function findValues(
   json: Uint8Array,
   path: readonly string[],
   depthMax = Number.POSITIVE_INFINITY,
-): readonly (Span | undefined)[] | undefined {
+): readonly (ByteRange | undefined)[] | undefined {
   const finder = new ValueFinder(json, path, depthMax);
   return finder.read(0, 0) < 0 ? undefined : finder.found;
 }

@@ -1,4 +1,4 @@
-import { type Health, hasConsumers } from '../diagnosis/health.ts';
+import { type GroupHealth, hasConsumers } from '../diagnosis/health.ts';
 import { nameMatcher } from './name-matcher.ts';
 
 /** The values by which queues and subscriptions can be sorted. */
@@ -20,7 +20,7 @@ export const oldestScore = (publishedAt: number | undefined): number =>
 /** The most seconds of traffic that a list can add to its items. */
 export const trafficSecondsMax = 120;
 
-const stateTests = new Map<string, (health: Health) => boolean>([
+const stateTests = new Map<string, (health: GroupHealth) => boolean>([
   ['is:dead', ({ counts }) => counts.dead > 0],
   ['is:paused', ({ paused }) => paused],
   ['is:full', ({ symptoms }) => (symptoms.full ?? symptoms.diskFull) !== undefined],
@@ -40,7 +40,7 @@ export interface ListSearch {
   /** Why the search is invalid. It then matches no name. */
   readonly problem?: string | undefined;
   matches(name: string): boolean;
-  hasStates(health: Health): boolean;
+  hasStates(health: GroupHealth): boolean;
 }
 
 /**

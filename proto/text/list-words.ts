@@ -1,5 +1,5 @@
 /** Joins words as a sentence does: `a, b and c`. */
-export function listWords(words: readonly (string | number)[]): string {
+export function joinWords(words: readonly (string | number)[]): string {
   if (words.length < 2) {
     return words.join('');
   }
@@ -14,5 +14,5 @@ export function listText(names: readonly (string | number)[]): string {
     names.length > listedMax
       ? [...names.slice(0, listedMax), `${names.length - listedMax} more`]
       : names;
-  return listWords(listed);
+  return joinWords(listed);
 }

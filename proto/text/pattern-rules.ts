@@ -48,7 +48,7 @@ const charactersText = ({ lengthMax, signs, more = '' }: NameRule): string =>
   `1 to ${lengthMax} characters: English letters, digits and signs (${[...signs].join(' ')})${more}`;
 
 /** Rewrites a validator's `must match pattern "…"` in words. Any other message stays. */
-export function withoutPattern(message: string): string {
+export function withPatternInWords(message: string): string {
   const [, pattern = ''] = /^must match pattern "(.*)"$/s.exec(message) ?? [];
   const rule = nameRules.get(pattern);
   return rule ? `must have ${charactersText(rule)}` : (otherRules.get(pattern) ?? message);
@@ -57,7 +57,7 @@ export function withoutPattern(message: string): string {
 /** A sentence for each invalid field, after a space. An older node quotes a regular expression. */
 export const issuesText = (issues: readonly { path: string; message: string }[]): string =>
   issues
-    .map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${withoutPattern(message)}.`)
+    .map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${withPatternInWords(message)}.`)
     .join('');
 
 /**

@@ -1,5 +1,5 @@
 // A CA is given as the name of a file, or as PEM text for platforms that have only variables.
-import { textOf } from './text-file.ts';
+import { fileTextOf } from './text-file.ts';
 
 const certificateStart = /-----BEGIN [A-Z0-9 ]*CERTIFICATE/g;
 const certificate = /-----BEGIN ([A-Z0-9 ]*CERTIFICATE)-----([^-]+)-----END \1-----/g;
@@ -47,7 +47,7 @@ class PemTextError extends Error {
 
 /** The PEM text in a setting, or in the file that it names. Throws if there is none. */
 export function readPemSetting(setting: string, readFile: (file: string) => Uint8Array): string {
-  const pem = isPemText(setting) ? certificatesOf(setting) : textOf(readFile(setting));
+  const pem = isPemText(setting) ? certificatesOf(setting) : fileTextOf(readFile(setting));
   if (pem === undefined) {
     throw new PemTextError(brokenPemText);
   }

@@ -1,14 +1,14 @@
-import { type AccessRule, type Action, accessTable } from '../access-table.ts';
+import { type AccessAction, type AccessRule, accessTable } from '../access-table.ts';
 
 /** The facts about a queue, topic, subscription or schedule that a refused user may know. */
-export interface RefusedThing {
+export interface DeniedResource {
   readonly name: string;
   /** Absent if the user may not see the thing. */
   readonly owner?: string | undefined;
 }
 
 /** Tells a logged-in user why an action is refused, and whom to ask. */
-export function refusalText(action: Action, { name, owner }: RefusedThing): string {
+export function accessDeniedText(action: AccessAction, { name, owner }: DeniedResource): string {
   const { who, right }: AccessRule = accessTable[action];
   if (who === 'admin') {
     return 'Only an admin may do this.';
@@ -32,7 +32,7 @@ export function refusalText(action: Action, { name, owner }: RefusedThing): stri
 }
 
 /** Tells the holder of a token who may do an action that no token may do. */
-export function noTokenText(action: Action): string {
+export function noTokenText(action: AccessAction): string {
   const { who }: AccessRule = accessTable[action];
   const whom = { everyone: 'a user', owner: 'the owner or an admin', admin: 'an admin' }[who];
   return `No token may do this. It needs the login of ${whom}.`;

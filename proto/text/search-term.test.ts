@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseSearch } from '../../broker/core/search/parse-search.ts';
 import type { IMessage } from '../log/log-messages.ts';
-import { meantJsonTerm, searchTerm } from './search-term.ts';
+import { guessJsonTerm, searchTerm } from './search-term.ts';
 
 const finds = (term: string, message: IMessage) =>
   parseSearch(term, 0)({ id: '1-1', timestamp: 0, message });
@@ -91,7 +91,7 @@ test('other ways to write a field lead to its json term', () => {
     '12:30': undefined,
   };
   for (const [typed, term] of Object.entries(meant)) {
-    assert.is(meantJsonTerm(typed), term, typed);
+    assert.is(guessJsonTerm(typed), term, typed);
   }
 });
 

@@ -8,7 +8,7 @@ import { limits } from '../limits.ts';
 import { decimalOf, decimalText } from './decimal.ts';
 
 /** One term of a search, as typed. */
-export interface Term {
+export interface ParsedTerm {
   /** The term's position in the search text, from 0. */
   readonly at: number;
   /** The whole term. */
@@ -25,8 +25,8 @@ export interface Term {
 const termPattern = /(!?)(?:([a-z]+(?:\.[^\s:"]*)?):)?(?:"((?:[^"\\]|\\.)*)"(?!\S)|([^\s"]\S*))?/iy;
 
 /** Splits a search into its terms. The list ends at the first term without a value. */
-export function termsOf(search: string): Term[] {
-  const terms: Term[] = [];
+export function termsOf(search: string): ParsedTerm[] {
+  const terms: ParsedTerm[] = [];
   for (let at = search.search(/\S/); at >= 0; ) {
     termPattern.lastIndex = at;
     const [text, negation, field, quoted, plain] = termPattern.exec(search)!;
@@ -322,7 +322,7 @@ const fieldLike =
  * The `json.` term that was probably meant by the start of `typed`: `id=42`, `id:42`, `"id": 42` or
  * `total>9`. Undefined if the text does not look like a field and a value.
  */
-export function meantJsonTerm(typed: string): string | undefined {
+export function guessJsonTerm(typed: string): string | undefined {
   const [, negation, name = '', comparison, value] = fieldLike.exec(typed) ?? [];
   if (value === undefined || value.startsWith('//')) {
     return undefined;
@@ -331,7 +331,7 @@ export function meantJsonTerm(typed: string): string | undefined {
 }
 
 /** Writes the term that selects the messages which a negated term excludes. */
-export function withoutNegation({ text, value = '' }: Term): string {
+export function withoutNegation({ text, value = '' }: ParsedTerm): string {
   return text.startsWith('!!') ? quote(value, 'key') : text.slice(1);
 }
 
@@ -339,7 +339,7 @@ export function withoutNegation({ text, value = '' }: Term): string {
  * Joins two searches into one that needs both to hold. A first search that ends in an unfinished
  * term stays alone, so that it is refused: the second could close its quotation mark.
  */
-export function bothSearches(first: string, second: string): string {
+export function joinSearches(first: string, second: string): string {
   const isUnfinished = termsOf(first).some(({ value }) => value === undefined);
   return isUnfinished ? first : `${first} ${second}`;
 }

@@ -10,7 +10,7 @@ const utf16 = {
 };
 /** Bytes at the start of a file that tell its encoding. */
 export const signatureBytes = 4;
-export const notText = 'This is neither UTF-8 nor UTF-16. Save the file as UTF-8.';
+export const notTextMessage = 'This is neither UTF-8 nor UTF-16. Save the file as UTF-8.';
 
 /**
  * Detects the encoding by the byte order mark, or by the zero bytes between the first letters of
@@ -42,16 +42,17 @@ export function utf16TextOf(bytes: Uint8Array): string | undefined {
  * The text of a file with its own line ends, which may belong to a secret. An invalid byte becomes
  * U+FFFD.
  */
-export const exactTextOf = (bytes: Uint8Array): string =>
+export const exactFileTextOf = (bytes: Uint8Array): string =>
   utf16TextOf(bytes) ?? new TextDecoder().decode(bytes);
 
 /** The text of a file, with a line feed for each line end. An invalid byte becomes U+FFFD. */
-export const textOf = (bytes: Uint8Array): string => exactTextOf(bytes).replace(/\r\n?/g, '\n');
+export const fileTextOf = (bytes: Uint8Array): string =>
+  exactFileTextOf(bytes).replace(/\r\n?/g, '\n');
 
 /** The number of the first line that is not text. 0 if the whole file is text. */
 export function invalidLineOf(bytes: Uint8Array): number {
   const invalid = decodeStrictly(bytes) === undefined ? /[\0\ufffd]/ : /\0/;
-  return lineMatching(textOf(bytes), invalid);
+  return lineMatching(fileTextOf(bytes), invalid);
 }
 
 /** The number of the first line that matches, or 0. */

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseRate, rateOf, smoothRate } from './typed-rate.ts';
+import { parseRate, parseRatePerSecond, smoothRate } from './typed-rate.ts';
 
 test('a rate is a count per second, minute or hour', () => {
-  assert.equal(['100/s', '30/m', '36/h'].map(rateOf), [100, 0.5, 0.01]);
+  assert.equal(['100/s', '30/m', '36/h'].map(parseRatePerSecond), [100, 0.5, 0.01]);
 });
 
 test('other texts and a count of 0 are invalid', () => {
@@ -24,7 +24,7 @@ test('other texts and a count of 0 are invalid', () => {
     ' 1/s',
     '9999999999/s',
   ]) {
-    assert.is(rateOf(typed), undefined, typed);
+    assert.is(parseRatePerSecond(typed), undefined, typed);
   }
 });
 
@@ -41,7 +41,7 @@ test('an even rate has a short period, and is a valid rate that is at most 5 % s
   for (const period of ['s', '7s', 'm', '13m', 'h', 'd', '31d']) {
     for (let count = 1; count < 300; count++) {
       const rate = `${count}/${period}`;
-      const share = rateOf(smoothRate(rate))! / rateOf(rate)!;
+      const share = parseRatePerSecond(smoothRate(rate))! / parseRatePerSecond(rate)!;
       assert.ok(share > 0.949 && share < 1.000_001, `${rate} becomes ${smoothRate(rate)}`);
     }
   }

@@ -58,7 +58,7 @@ function periodText(seconds: number): string {
 export const hasFreePeriod = (rate: string): boolean => /\/[\dd]/.test(rate);
 
 /** Parses the same texts as `parseRate` into a rate per second. */
-export function rateOf(typed: string): number | undefined {
+export function parseRatePerSecond(typed: string): number | undefined {
   const rate = parseRate(typed);
   return rate && rate.count / (rate.periodMs / 1000);
 }

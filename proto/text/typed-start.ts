@@ -1,5 +1,5 @@
 import type { SubscriptionStart } from '../http/subscriptions.ts';
-import { timeOf } from './typed-time.ts';
+import { parseTimeOrAge } from './typed-time.ts';
 
 const offsets = /^\d+:\d+(?:,\d+:\d+)*$/;
 
@@ -7,7 +7,7 @@ export const startRule =
   'latest, earliest, a time like 2030-01-31T12:00:00Z, 2h for two hours ago, or offsets like 3:1200,4:0';
 
 /** Parses a subscription's start position, as `startRule` describes it. Undefined if invalid. */
-export function startOf(typed: string, now: number): SubscriptionStart | undefined {
+export function parseStartPosition(typed: string, now: number): SubscriptionStart | undefined {
   if (typed === 'latest' || typed === 'earliest') {
     return typed;
   }
@@ -18,6 +18,6 @@ export function startOf(typed: string, now: number): SubscriptionStart | undefin
     };
   }
 
-  const ms = timeOf(typed, now);
+  const ms = parseTimeOrAge(typed, now);
   return ms === undefined ? undefined : { time: new Date(ms).toISOString() };
 }

@@ -16,7 +16,7 @@ const dateTime =
  * Parses `30s`, `1h30m`, `250ms`, `2d` or `0` into milliseconds. Undefined if invalid, Infinity if
  * too long.
  */
-export function durationOf(typed: string): number | undefined {
+export function parseDurationMs(typed: string): number | undefined {
   if (typed === '0') {
     return 0;
   }
@@ -50,8 +50,8 @@ export function parseTime(text: string, allowsNoZone?: (isDay: boolean) => boole
  * Parses a date-time with a zone, a day (UTC), or a duration meaning "that long ago", into ms.
  * Undefined if invalid.
  */
-export function timeOf(typed: string, now: number): number | undefined {
-  const ago = durationOf(typed);
+export function parseTimeOrAge(typed: string, now: number): number | undefined {
+  const ago = parseDurationMs(typed);
   const ms = ago === undefined ? parseTime(typed, (isDay) => isDay) : new Date(now - ago).getTime();
   return Number.isNaN(ms) ? undefined : ms;
 }

@@ -4,11 +4,11 @@ import { limits } from '../../proto/limits.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from '../dialects/database-server.ts';
 import { runTransaction, runUncommitted } from '../dialects/run-transaction.ts';
 import { readSize, reserveBytesFor, ServerDisk } from '../dialects/server-disk.ts';
-import { ServerError, storageError } from '../dialects/server-errors.ts';
+import { ServerError, toStorageError } from '../dialects/server-errors.ts';
 import { checkSchema, hasAllTables } from '../dialects/server-schema.ts';
 import { sql } from '../generated/sql.ts';
 import { invalid } from '../partition-rules.ts';
-import { readNode } from '../queries/node-row.ts';
+import { readNodeIdentity } from '../queries/node-row.ts';
 import { mebibyte, type StoreDisk } from './backup-room.ts';
 import { DraftTables } from './draft-tables.ts';
 import {
@@ -38,7 +38,7 @@ export async function withSession<T>(
     connection = await server.connect((opened) => server.requirePrimary(opened));
     return await body(connection);
   } catch (error) {
-    throw error instanceof ServerError ? storageError(error) : error;
+    throw error instanceof ServerError ? toStorageError(error) : error;
   } finally {
     await connection?.close();
   }
@@ -103,7 +103,7 @@ async function requireStore(server: DatabaseServer, connection: ServerConnection
 /** Begins the backup's transaction, and rejects if its snapshot is no usable store. */
 async function beginSnapshot(server: DatabaseServer, connection: ServerConnection): Promise<void> {
   // A restore drops the table `node` first, and cannot do that once this transaction has read it.
-  const node = await runUncommitted(connection, server.beginRead, readNode());
+  const node = await runUncommitted(connection, server.beginRead, readNodeIdentity());
   await requireStore(server, connection);
   if (node === undefined) {
     throw invalid(`No node has started on ${server.location} yet.`);

@@ -4,15 +4,15 @@ import { extname, join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
 import {
-  isLogTooLong,
+  fromSqliteError,
+  isWalTooLong,
   lastStartSignal,
-  logBytesOf,
   openReader,
-  openUnchanged,
+  openWithoutChanges,
   pageSize,
   requireDatabase,
   shareLock,
-  sqliteError,
+  walBytesOf,
   walFileBytesMax,
 } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
@@ -32,7 +32,7 @@ export async function backUpSqlite(
 
   const bytes = usedPages(path, openReader) * pageSize;
   const startsBefore = lastStartSignal(path);
-  const logBytesBefore = logBytesOf(path);
+  const logBytesBefore = walBytesOf(path);
   const check = () => {
     if (lastStartSignal(path) !== startsBefore) {
       throw new StorageError(
@@ -61,7 +61,7 @@ export async function copyStoppedSqlite(
   options: BackupOptions,
 ): Promise<void> {
   using _lock = shareLock(path);
-  const bytes = usedPages(path, openUnchanged) * pageSize;
+  const bytes = usedPages(path, openWithoutChanges) * pageSize;
   const copy = (draft: string, signal: AbortSignal) => vacuumInto(path, draft, 'stopped', signal);
   await writeBackup({ bytes, isSizeKnown: true, disk: undefined, copy }, to, options);
 }
@@ -80,7 +80,7 @@ async function vacuumInto(
 
   let failure: StorageError | undefined;
   child.on('message', (error: { code?: string }) => {
-    failure = sqliteError(error, error.code === 'SQLITE_FULL' ? draft : path);
+    failure = fromSqliteError(error, error.code === 'SQLITE_FULL' ? draft : path);
   });
 
   using _abort = addAbortListener(signal, () => child.kill('SIGKILL'));
@@ -98,8 +98,8 @@ const logTooLong =
   'Free some space there, or back up when fewer messages arrive.';
 
 function hasLogGrownTooLong(path: string, bytesBefore: number): boolean {
-  const bytes = logBytesOf(path);
-  return bytes > bytesBefore && isLogTooLong(bytes, diskFreeBytesSync(path));
+  const bytes = walBytesOf(path);
+  return bytes > bytesBefore && isWalTooLong(bytes, diskFreeBytesSync(path));
 }
 
 /** Counts the pages of the database that hold data. @throws StorageError */
@@ -109,7 +109,7 @@ function usedPages(path: string, open: typeof openReader): number {
     const count = (what: string) => Number(database.pragma(what, { simple: true }));
     return count('page_count') - count('freelist_count');
   } catch (error) {
-    throw sqliteError(error, path);
+    throw fromSqliteError(error, path);
   } finally {
     database.close();
   }

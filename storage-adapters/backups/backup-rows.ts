@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Database as Connection } from 'better-sqlite3';
 import { tablesOfStore } from '../../migrations/migrations.ts';
-import { bytesOf } from '../dialects/run-transaction.ts';
-import { openUnchanged, shareLock, sqliteError } from '../dialects/sqlite-connection.ts';
+import { rowBytesOf } from '../dialects/run-transaction.ts';
+import { fromSqliteError, openWithoutChanges, shareLock } from '../dialects/sqlite-connection.ts';
 import type { Insertion, SqlValue } from '../queries/query.ts';
 import { mebibyte } from './backup-room.ts';
 import { insertionOf } from './draft-tables.ts';
@@ -13,13 +13,13 @@ const transactionMax = { rows: 4096, bytes: 4 * mebibyte };
 /** Reads all rows of a backup file, as one insertion for each transaction. */
 export function* readBackup(path: string): Generator<Insertion> {
   using _lock = shareLock(path);
-  const backup = openUnchanged(path);
+  const backup = openWithoutChanges(path);
   try {
     for (const table of tablesOfStore) {
       yield* readTable(backup, table);
     }
   } catch (error) {
-    throw sqliteError(error, path);
+    throw fromSqliteError(error, path);
   } finally {
     backup.close();
   }
@@ -47,7 +47,7 @@ function* readTable(backup: Connection, table: string): Generator<Insertion> {
   let bytes = 0;
   for (const row of select.iterate()) {
     rows.push(row);
-    bytes += bytesOf(row);
+    bytes += rowBytesOf(row);
     if (rows.length === transactionMax.rows || bytes >= transactionMax.bytes) {
       yield { insert, rows };
       rows = [];

@@ -1,6 +1,6 @@
 import Database, { type Database as Connection, type Statement } from 'better-sqlite3';
 import type { ServerConnection } from '../dialects/database-server.ts';
-import { migrateSqlite, pageSize, sqliteError } from '../dialects/sqlite-connection.ts';
+import { fromSqliteError, migrateSqlite, pageSize } from '../dialects/sqlite-connection.ts';
 import { sql } from '../generated/sql.ts';
 import type { SqlRow } from '../queries/query.ts';
 
@@ -42,7 +42,7 @@ export class DraftTables implements Disposable {
       return new DraftTables(database);
     } catch (error) {
       database.close();
-      throw sqliteError(error, draft);
+      throw fromSqliteError(error, draft);
     }
   }
 
@@ -79,7 +79,7 @@ export class DraftTables implements Disposable {
     try {
       action();
     } catch (error) {
-      throw sqliteError(error, this.#database.name);
+      throw fromSqliteError(error, this.#database.name);
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
-import { hasKind, isRetryable, serverError } from '../dialects/server-errors.ts';
+import { hasKind, isRetryable, toServerError } from '../dialects/server-errors.ts';
 import { allTables, migrate } from '../dialects/server-schema.ts';
 import { migrateStore } from '../migrate-store.ts';
 import { createTables, type TableReplacement } from './table-replacement.ts';
@@ -20,7 +20,7 @@ const probesOf = (table: string) => [
  * Replaces the tables in MySQL or MariaDB, which cannot roll that back. Their grants belong to a
  * table's name, so they stay.
  */
-export class MysqlReplacement implements TableReplacement {
+export class MysqlTableReplacement implements TableReplacement {
   readonly #server: DatabaseServer;
   readonly #lockHolder: ServerConnection;
 
@@ -31,7 +31,7 @@ export class MysqlReplacement implements TableReplacement {
 
   rehearse(): Promise<void> {
     const rethrowObstacle = (cause: unknown) => {
-      const error = serverError(cause, this.#server.location);
+      const error = toServerError(cause, this.#server.location);
       if (hasKind(error, 'refused') || isRetryable(error)) {
         throw error;
       }

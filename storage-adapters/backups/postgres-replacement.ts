@@ -41,7 +41,7 @@ const selectDatabaseOwner = `select datdba::regrole::text as "owner" from pg_dat
  * Replaces the tables in PostgreSQL, where owners and grants are lost with a table. One transaction
  * drops the tables, creates them and restores their permissions, so no interruption loses those.
  */
-export class PostgresReplacement implements TableReplacement {
+export class PostgresTableReplacement implements TableReplacement {
   readonly #server: DatabaseServer;
   readonly #lockHolder: ServerConnection;
 

@@ -5,9 +5,9 @@ import { sumOf } from '../../proto/sum.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
 import { PostgresServer } from '../dialects/postgres-server.ts';
-import { bytesOf, runTransaction } from '../dialects/run-transaction.ts';
+import { rowBytesOf, runTransaction } from '../dialects/run-transaction.ts';
 import { floorBytes } from '../dialects/server-disk.ts';
-import { hasKind, isLockTimeout, ServerError, storageError } from '../dialects/server-errors.ts';
+import { hasKind, isLockTimeout, ServerError, toStorageError } from '../dialects/server-errors.ts';
 import { ServerLock } from '../dialects/server-lock.ts';
 import { readSchema } from '../dialects/server-schema.ts';
 import { sql } from '../generated/sql.ts';
@@ -18,8 +18,8 @@ import { measureServer, type ServerSpace, withSession } from './back-up-server.t
 import { mebibytesText } from './backup-room.ts';
 import { readBackup } from './backup-rows.ts';
 import { DraftTables } from './draft-tables.ts';
-import { MysqlReplacement } from './mysql-replacement.ts';
-import { PostgresReplacement } from './postgres-replacement.ts';
+import { MysqlTableReplacement } from './mysql-replacement.ts';
+import { PostgresTableReplacement } from './postgres-replacement.ts';
 import { storeInSession } from './session-store.ts';
 import type { TableReplacement } from './table-replacement.ts';
 import { isRestoreMarker, restoreMarker } from './unfinished-restore.ts';
@@ -61,7 +61,7 @@ function withWayAroundDamage(error: unknown, recreateSql: string): unknown {
     return error;
   }
 
-  const { code, message } = storageError(error);
+  const { code, message } = toStorageError(error);
   const sentences = [
     `The old contents could not be saved, so nothing was restored: ${withPeriod(message)}`,
     'Run the restore again when the server is up.',
@@ -97,7 +97,8 @@ export class LockedDatabase {
     this.#tables = tables;
     this.earlierMarker = earlierMarker;
 
-    const Replacement = server instanceof PostgresServer ? PostgresReplacement : MysqlReplacement;
+    const Replacement =
+      server instanceof PostgresServer ? PostgresTableReplacement : MysqlTableReplacement;
     this.#replacement = new Replacement(server, connection);
   }
 
@@ -194,7 +195,7 @@ export class LockedDatabase {
       }
 
       await this.#write(insertion);
-      loadedBytes += sumOf(insertion.rows, bytesOf);
+      loadedBytes += sumOf(insertion.rows, rowBytesOf);
       onProgress(loadedBytes, size);
     }
   }

@@ -3,7 +3,7 @@ import type { DatabaseServer, ServerConnection } from '../dialects/database-serv
 import type { Dialect } from '../dialects/dialect.ts';
 import { runTransaction } from '../dialects/run-transaction.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
-import { LogStore } from '../queries/log-store.ts';
+import { LogWriter } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';
@@ -20,13 +20,13 @@ export function storeInSession(
 ): StorageAdapter {
   const write = <T>(query: Query<T>) => runTransaction(connection, server.beginWrite, query);
   const read = <T>(query: Query<T>) => runTransaction(connection, server.beginRead, query);
-  let store: LogStore;
+  let store: LogWriter;
 
   const dialect: Dialect = {
     supports: { freeBytes: false, exactBytes: false, onServer: true },
     async open() {
       const node = await write(beginBoot(randomUUID(), randomUUID()));
-      store = new LogStore(node, await read(readPartitions()));
+      store = new LogWriter(node, await read(readPartitions()));
       return store.identity;
     },
     async write(operation) {

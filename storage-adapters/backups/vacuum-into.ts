@@ -5,14 +5,14 @@
  */
 import { constants, setPriority } from 'node:os';
 import Database from 'better-sqlite3';
-import { canShrink, openUnchanged } from '../dialects/sqlite-connection.ts';
+import { canShrink, openWithoutChanges } from '../dialects/sqlite-connection.ts';
 
 const [path = '', file = '', state] = process.argv.slice(2);
 setPriority(constants.priority.PRIORITY_LOW); // The node's sends come first.
 try {
   const database =
     state === 'stopped'
-      ? openUnchanged(path)
+      ? openWithoutChanges(path)
       : new Database(path, { fileMustExist: true, timeout: 5000 });
   database.pragma('wal_autocheckpoint = 0');
   // If incremental vacuum is already enabled, this pragma would write to the source database.

@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import Database from 'better-sqlite3';
-import { sqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
+import { fromSqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { BackupSpaceGuard, type StoreDisk } from './backup-room.ts';
 import { createDraft, deleteKilledDrafts } from './draft.ts';
@@ -132,7 +132,7 @@ async function syncWhile(path: string, writing: Promise<void>): Promise<void> {
     throw written.reason;
   }
   if (synced.status === 'rejected') {
-    throw sqliteError(synced.reason, path);
+    throw fromSqliteError(synced.reason, path);
   }
 }
 

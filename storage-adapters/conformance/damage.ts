@@ -45,7 +45,7 @@ async function fill({ adapter }: OpenStore): Promise<void> {
 
 const entry = (offset: number) => sampleRows({ partition, from: offset })[0]!.bytes;
 
-export function registerDamage(suite: Suite): void {
+export function registerCorruption(suite: Suite): void {
   if (suite.kind.findsDamage === 'untested') {
     return;
   }

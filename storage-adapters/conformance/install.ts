@@ -90,7 +90,7 @@ async function assertInstalled(
   assert.deepEqual(plainBlocks(await adapter.readBlocks(partition, 1, 0, 0, 9)), blocks);
 }
 
-export function registerInstall(suite: Suite): void {
+export function registerInstallSnapshot(suite: Suite): void {
   registerWhole(suite);
   registerUnfinished(suite);
   registerMismatch(suite);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { setImmediate as turn } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import {
   emptySlice,
@@ -249,7 +249,7 @@ function registerConcurrent(suite: Suite): void {
         assert.equal(rows.length % 25, 0, 'a batch is there whole or not at all');
         assert.ok(rows.every(({ offset }, i) => offset === i));
         // A store that reads from memory would leave the appends no time for their disk.
-        await turn();
+        await nextTurn();
       }
       await appends;
     },

@@ -30,14 +30,14 @@ interface Known {
  * One step of a randomized test: a store call, and the update of the test's model if the call
  * succeeds.
  */
-export interface Step {
+export interface RandomStep {
   readonly text: string;
   call(adapter: StorageAdapter): Promise<unknown>;
   succeeded?(): void;
 }
 
 /** The random numbers from which one store call of a randomized test is generated. */
-export interface Seed {
+export interface StepSeed {
   readonly kind: keyof typeof stepKinds;
   readonly partition: number;
   readonly numbers: readonly [number, number, number];
@@ -45,7 +45,7 @@ export interface Seed {
 
 const partitionCount = 3;
 
-export class StepMaker {
+export class StepGenerator {
   readonly #basePartition: number;
   readonly #known: Known[];
 
@@ -59,7 +59,7 @@ export class StepMaker {
     }));
   }
 
-  make({ kind, partition, numbers }: Seed): Step {
+  make({ kind, partition, numbers }: StepSeed): RandomStep {
     const step = stepKinds[kind](
       this.#basePartition + partition,
       this.#known[partition]!,
@@ -75,7 +75,7 @@ type Maker = (
   a: number,
   b: number,
   c: number,
-) => Omit<Step, 'text'>;
+) => Omit<RandomStep, 'text'>;
 
 /** Turns a random number into a deliberate off-by-one error: usually 0, sometimes 1 or -1. */
 const slip = (n: number): number => (n % 11 === 0 ? 1 : n % 13 === 0 ? -1 : 0);
@@ -196,12 +196,12 @@ const stepKinds = {
   }),
 } satisfies Record<string, Maker>;
 
-export const seeds: fc.Arbitrary<Seed[]> = fc.array(
+export const seeds: fc.Arbitrary<StepSeed[]> = fc.array(
   fc.record({
     kind: fc.oneof(
       { weight: 4, arbitrary: fc.constant('append' as const) },
       { weight: 2, arbitrary: fc.constantFrom('checkpoint' as const, 'prune' as const) },
-      { weight: 6, arbitrary: fc.constantFrom(...(Object.keys(stepKinds) as Seed['kind'][])) },
+      { weight: 6, arbitrary: fc.constantFrom(...(Object.keys(stepKinds) as StepSeed['kind'][])) },
     ),
     partition: fc.nat({ max: partitionCount - 1 }),
     numbers: fc.tuple(fc.nat({ max: 300 }), fc.nat({ max: 300 }), fc.nat({ max: 300 })),
@@ -219,7 +219,7 @@ function installStep(
   a: number,
   b: number,
   c: number,
-): Omit<Step, 'text'> {
+): Omit<RandomStep, 'text'> {
   const floor = a;
   const end = floor + (b % 40);
   const all = sampleRows({ partition, from: 0, count: end, leaderEpoch: 2 });

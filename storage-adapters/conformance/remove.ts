@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { setImmediate as turn } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { fillPartition, sampleBatch, sampleRows, unlimited } from './sample-rows.ts';
 import type { Suite } from './suite.ts';
@@ -132,7 +132,7 @@ function registerAround(suite: Suite): void {
       while (!isRemoved) {
         const rows = await adapter.read(partition, 3_000, 1e9, { rows: 2_000, bytes: 1e9 });
         seen.add(rows.length);
-        await turn(); // A store that reads from memory would leave the removal no time for its disk.
+        await nextTurn(); // A store that reads from memory would leave the removal no time for its disk.
       }
       await removed;
       assert.ok(

@@ -3,7 +3,7 @@ import { test as uvuTest } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../memory-storage-adapter.ts';
 import type { StorageAdapter, StorageIdentity } from '../storage-adapter.ts';
-import { contentsOf, type Seed, StepMaker, seeds } from './random-steps.ts';
+import { contentsOf, StepGenerator, type StepSeed, seeds } from './random-steps.ts';
 import { OpenStore, type RegisterTest, type StoreKind } from './suite.ts';
 
 const partitionsOfRun = 3;
@@ -66,9 +66,9 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
   const accepted = new Map<string, number>();
   // The comparison proves little unless every kind of write succeeds often.
   const rareKinds = () => writeKinds.filter((kind) => (accepted.get(kind) ?? 0) < runs / 6);
-  const compareSequence = async (sequence: readonly Seed[], restarts: boolean) => {
+  const compareSequence = async (sequence: readonly StepSeed[], restarts: boolean) => {
     base += partitionsOfRun;
-    const maker = new StepMaker(base);
+    const maker = new StepGenerator(base);
     for (const seed of sequence) {
       const step = maker.make(seed);
       const expected = await outcome(step.call(reference.adapter));

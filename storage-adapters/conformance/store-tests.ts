@@ -2,9 +2,9 @@
 import * as nodeTest from 'node:test';
 import { registerAppend } from './append.ts';
 import { registerCheckpoint } from './checkpoint.ts';
-import { registerDamage } from './damage.ts';
+import { registerCorruption } from './damage.ts';
 import { registerIndexBlocks } from './index-blocks.ts';
-import { registerInstall } from './install.ts';
+import { registerInstallSnapshot } from './install.ts';
 import { registerLifecycle } from './lifecycle.ts';
 import { registerPrune } from './prune.ts';
 import { registerRead } from './read.ts';
@@ -28,9 +28,9 @@ export function testStore(kind: StoreKind, runner: TestRunner = nodeTest): void 
   registerCheckpoint(suite);
   registerIndexBlocks(suite);
   registerPrune(suite);
-  registerInstall(suite);
+  registerInstallSnapshot(suite);
   registerRemove(suite);
   registerState(suite);
-  registerDamage(suite);
+  registerCorruption(suite);
   registerStats(suite);
 }

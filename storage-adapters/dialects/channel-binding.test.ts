@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
-import { refusal } from '../test/with-store.ts';
+import { openErrorOf } from '../test/with-store.ts';
 
 /** A message of PostgreSQL's protocol that asks for a kind of login. */
 function askFor(kind: number, rest = ''): Buffer {
@@ -48,7 +48,7 @@ function tryLogin(login: Buffer): Promise<{ message: string; reply: string }> {
     await once(server.listen(0, '127.0.0.1'), 'listening');
 
     const { port } = server.address() as AddressInfo;
-    const message = await refusal(`postgres://a:b@127.0.0.1:${port}/x?channel_binding=require`);
+    const message = await openErrorOf(`postgres://a:b@127.0.0.1:${port}/x?channel_binding=require`);
     await closed.promise;
     return { message, reply };
   });
@@ -63,7 +63,7 @@ for (const [name, login] of Object.entries(unboundLogins)) {
 }
 
 test('channel_binding=require is refused for MySQL before it connects', async () => {
-  const message = await refusal('mysql://a:b@localhost/x?socket=/none&channel_binding=require');
+  const message = await openErrorOf('mysql://a:b@localhost/x?socket=/none&channel_binding=require');
   assert.match(message, 'only PostgreSQL has channel binding');
 });
 

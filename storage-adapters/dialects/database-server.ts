@@ -6,9 +6,9 @@ import type { Knex } from 'knex';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
 import { StorageError, type StorageStats } from '../storage-adapter.ts';
 import type { StorageOptions } from './dialect.ts';
-import type { Endpoint, ServerFiles } from './local-server.ts';
-import { type ServerAddress, tlsOptions } from './server-address.ts';
-import { hasKind, ServerError, saysNoTls, serverError } from './server-errors.ts';
+import type { DatabaseEndpoint, ServerFiles } from './local-server.ts';
+import { type DatabaseAddress, tlsOptions } from './server-address.ts';
+import { hasKind, ServerError, saysNoTls, toServerError } from './server-errors.ts';
 
 /** The longest time for one statement, also while its data is still flowing. */
 export const queryTimeoutMs = 30_000;
@@ -65,7 +65,7 @@ export abstract class ServerConnection {
   }
 
   /** The two ports of the connection. Undefined if its other end has a foreign address. */
-  get localPorts(): Endpoint | undefined {
+  get localPorts(): DatabaseEndpoint | undefined {
     const { localAddress, localPort, remoteAddress = '', remotePort } = this.#socket;
     const isLocal = remoteAddress === localAddress || remoteAddress.startsWith('127.');
     return isLocal ? { ownPort: localPort!, serverPort: remotePort! } : undefined;
@@ -175,7 +175,7 @@ export abstract class ServerConnection {
   }
 
   protected classify(cause: unknown): ServerError {
-    return serverError(cause, this.location);
+    return toServerError(cause, this.location);
   }
 
   #markLost(): void {
@@ -235,11 +235,11 @@ export abstract class DatabaseServer {
   /** Whether the database reports an up-to-date size. MySQL updates its sizes only now and then. */
   abstract readonly knowsSize: boolean;
   readonly acceptsWeakDurability: boolean;
-  protected readonly address: ServerAddress;
+  protected readonly address: DatabaseAddress;
   /** Whether the last connection found no TLS on the server, which `sslmode=prefer` allows. */
   #lacksTls = false;
 
-  constructor(address: ServerAddress, options: StorageOptions = {}) {
+  constructor(address: DatabaseAddress, options: StorageOptions = {}) {
     this.acceptsWeakDurability = options.acceptWeakDurability === true;
     this.address = address;
     this.location = address.location;
@@ -322,7 +322,7 @@ export abstract class DatabaseServer {
   abstract endSession(connection: ServerConnection, session: number): Promise<void>;
 
   /** Returns the node's end of a connection. Undefined if it leads to another machine. */
-  endpointOf(connection: ServerConnection): Endpoint | undefined {
+  endpointOf(connection: ServerConnection): DatabaseEndpoint | undefined {
     return this.socketPath ?? connection.localPorts;
   }
 

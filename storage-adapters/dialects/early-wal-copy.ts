@@ -1,7 +1,7 @@
 import type { Database as Connection } from 'better-sqlite3';
 import type { DiskReserve } from './disk-reserve.ts';
 import { bytesMissingForCopy, diskFreeBytesSync } from './disk-space.ts';
-import { giveUpLog } from './sqlite-connection.ts';
+import { truncateWal } from './sqlite-connection.ts';
 
 /** The disk is measured each time the write-ahead log has grown by this much. */
 const stepBytes = 256 * 1024;
@@ -39,6 +39,6 @@ export class EarlyWalCopier {
     if (missingBytes > 0) {
       this.#reserve.releaseForEntries(missingBytes);
     }
-    return giveUpLog(this.#connection);
+    return truncateWal(this.#connection);
   }
 }

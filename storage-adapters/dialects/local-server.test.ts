@@ -5,12 +5,17 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { lacksLinux, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { type Endpoint, locateServer, type ServerFiles, unknownBecause } from './local-server.ts';
+import {
+  type DatabaseEndpoint,
+  locateServer,
+  type ServerFiles,
+  unknownDiskReasons,
+} from './local-server.ts';
 
 const test = testUnless(lacksLinux('its tables of sockets'));
 
 interface Scene {
-  readonly endpoint: Exclude<Endpoint, string>;
+  readonly endpoint: Exclude<DatabaseEndpoint, string>;
   readonly files: ServerFiles & { readonly directory: string; readonly socket: string };
 }
 
@@ -44,8 +49,8 @@ async function listening(server: Server): Promise<Server> {
   return server;
 }
 
-const isRemote = { unknown: unknownBecause.isRemote };
-const isHidden = { unknown: unknownBecause.isHidden };
+const isRemote = { unknown: unknownDiskReasons.isRemote };
+const isHidden = { unknown: unknownDiskReasons.isHidden };
 
 test("a server on this machine is found by TCP and by its socket, with its database's directory", () =>
   withServer(async ({ endpoint, files }) => {

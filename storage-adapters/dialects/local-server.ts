@@ -18,7 +18,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** The node's end of a database connection: the path of a Unix socket, or the two TCP ports. */
-export type Endpoint = string | { readonly ownPort: number; readonly serverPort: number };
+export type DatabaseEndpoint = string | { readonly ownPort: number; readonly serverPort: number };
 
 /** The facts that a server reports about itself. */
 export interface ServerFiles {
@@ -37,25 +37,28 @@ export interface ServerFiles {
 }
 
 /** A directory on the disk of a database, or the reason why none is known. */
-export type Location =
+export type DataLocation =
   | { readonly directory: string; readonly binaryLog: string | undefined }
   | { readonly unknown: string };
 
-export const unknownBecause = {
+export const unknownDiskReasons = {
   isRemote: 'The database is not shown to run on this machine',
   isUnnamed: 'The database does not name the directory of the store',
   isHidden: "The node cannot see the database's directory",
 } as const;
 
 /** Checks that a server runs on this machine, and finds the directory that has the store. */
-export async function locateServer(endpoint: Endpoint, files: ServerFiles): Promise<Location> {
+export async function locateServer(
+  endpoint: DatabaseEndpoint,
+  files: ServerFiles,
+): Promise<DataLocation> {
   const ownPort = typeof endpoint === 'string' ? undefined : endpoint.ownPort;
   const user = files.clientPort === ownPort ? await readServerUser(endpoint) : undefined;
   if (user === undefined) {
-    return { unknown: unknownBecause.isRemote };
+    return { unknown: unknownDiskReasons.isRemote };
   }
   if (files.directory === undefined) {
-    return { unknown: unknownBecause.isUnnamed };
+    return { unknown: unknownDiskReasons.isUnnamed };
   }
 
   const data = await statOf(files.directory);
@@ -63,7 +66,7 @@ export async function locateServer(endpoint: Endpoint, files: ServerFiles): Prom
   const databaseDirectory = join(files.directory, files.subdirectory);
   const database = await statOf(databaseDirectory);
   if (!isInUse || database === 'missing' || !(await isOnlySocket(files.socket))) {
-    return { unknown: unknownBecause.isHidden };
+    return { unknown: unknownDiskReasons.isHidden };
   }
 
   // A database may have a disk of its own. That shows only if the data directory may be entered.
@@ -76,7 +79,7 @@ function statOf(path: string): Promise<Stats | 'denied' | 'missing'> {
 }
 
 /** Reads the id of the user at the other end of a connection. Undefined if that end is not here. */
-async function readServerUser(endpoint: Endpoint): Promise<number | undefined> {
+async function readServerUser(endpoint: DatabaseEndpoint): Promise<number | undefined> {
   if (typeof endpoint === 'string') {
     const socket = await statOf(endpoint);
     return typeof socket === 'object' ? socket.uid : undefined;

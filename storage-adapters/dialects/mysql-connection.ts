@@ -50,7 +50,7 @@ const commitError = 1180;
 const driverOf = (connection: unknown): Driver => (connection as { connection: Driver }).connection;
 
 /** The socket of a connection of the driver's callback API. */
-export const socketOf = (driver: unknown): Socket => (driver as { stream: Socket }).stream;
+export const mysqlSocketOf = (driver: unknown): Socket => (driver as { stream: Socket }).stream;
 
 /**
  * A session with MySQL or MariaDB.
@@ -78,7 +78,7 @@ export class MysqlConnection extends ServerConnection {
   #groupWait: (typeof groupWaits)[string] | undefined;
 
   constructor(connection: Connection, location: string, asInteger: AsInteger) {
-    super(connection, socketOf(driverOf(connection)), location);
+    super(connection, mysqlSocketOf(driverOf(connection)), location);
     this.session = connection.threadId;
     this.#connection = connection;
     this.#asInteger = asInteger;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { ConnectionOptions } from 'mysql2/promise';
-import { ageWords } from '../../proto/diagnosis/words.ts';
+import { formatAge } from '../../proto/diagnosis/words.ts';
 import { StorageError } from '../storage-adapter.ts';
 import {
   connectMs,
@@ -16,8 +16,8 @@ import {
   sessionTimeoutSeconds,
 } from './database-server.ts';
 import type { ServerFiles } from './local-server.ts';
-import { MysqlConnection, socketOf } from './mysql-connection.ts';
-import { serverError } from './server-errors.ts';
+import { MysqlConnection, mysqlSocketOf } from './mysql-connection.ts';
+import { toServerError } from './server-errors.ts';
 
 /**
  * The smallest acceptable `max_allowed_packet`. It must fit the largest row: the checkpoint of a
@@ -131,7 +131,7 @@ export class MysqlServer extends DatabaseServer {
   }
 
   protected socketOf(session: DriverSession): Socket {
-    return socketOf(session);
+    return mysqlSocketOf(session);
   }
 
   protected async connectWith(tls: TlsOptions | undefined): Promise<ServerConnection> {
@@ -148,7 +148,7 @@ export class MysqlServer extends DatabaseServer {
       const connection = await createConnection(config);
       return new MysqlConnection(connection, this.location, TypedParameter.LONGLONG);
     } catch (error) {
-      throw serverError(error, this.location);
+      throw toServerError(error, this.location);
     }
   }
 
@@ -235,7 +235,7 @@ export class MysqlServer extends DatabaseServer {
     }
 
     const seconds = binaryLogSecondsOf(variables);
-    const time = seconds > 0 ? `for at least ${ageWords(seconds * 1000)}` : 'until it is purged';
+    const time = seconds > 0 ? `for at least ${formatAge(seconds * 1000)}` : 'until it is purged';
     return `The database's binary log keeps a copy of each message ${time}, also after its deletion. See binlog_expire_logs_seconds.`;
   }
 

@@ -1,4 +1,4 @@
-import { register } from '../conformance/conformance.ts';
+import { registerStoreTests } from '../conformance/conformance.ts';
 import { registerLongLog } from '../test/long-log.ts';
 import { registerScripts } from '../test/mysql-scripts.ts';
 import { registerPipelinedCommits } from '../test/pipelined-commits.ts';
@@ -13,7 +13,7 @@ import { MysqlServer } from './mysql-server.ts';
 
 const { kind, server, test } = mysqlStores('mysql');
 
-register(kind, test);
+registerStoreTests(kind, test);
 registerLongLog('mysql', test, server, MysqlServer);
 registerPipelinedCommits(test, server);
 registerScripts(test, server);

@@ -32,7 +32,7 @@ interface Numbered<Result> {
  * write. For a visible write, that is a commit of the guard alone. Replicas get commits in order,
  * so its response also covers all earlier ones.
  */
-export class NumberedWrite<Result> {
+export class IdempotentWrite<Result> {
   /** Whether the last attempt has found that an earlier one took effect. */
   isVisible = false;
   readonly #server: DatabaseServer;

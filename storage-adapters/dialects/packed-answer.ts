@@ -48,7 +48,7 @@ export function unpackResult(kind: ReadKind, value: unknown): ReadResult {
 /**
  * The buffers in a worker's read result that can be transferred to the main thread without copying.
  */
-export function buffersOf(value: unknown): ArrayBuffer[] {
+export function transferablesOf(value: unknown): ArrayBuffer[] {
   if (value instanceof Float64Array) {
     return [value.buffer as ArrayBuffer];
   }

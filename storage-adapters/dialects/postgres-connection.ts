@@ -5,7 +5,7 @@ import { ServerConnection } from './database-server.ts';
 import { hasKind, ServerError } from './server-errors.ts';
 
 /** Drops query plans. Plans from when the tables were short would scan whole tables later. */
-export const planAgain = 'discard plans';
+export const discardPlansSql = 'discard plans';
 const planAgainMs = 10_000;
 /** The longest time for a vacuum of the log's table. */
 const vacuumMs = 3_600_000;
@@ -37,7 +37,7 @@ export class PostgresConnection extends ServerConnection {
 
   /** Wraps a connected PostgreSQL client in pipeline mode. `place` names the database in errors. */
   constructor(client: Client, location: string) {
-    super(client, socketOf(client), location);
+    super(client, postgresSocketOf(client), location);
     this.#client = client;
     client.on('notice', ({ routine }) => {
       // The warning has no code of its own, and its text depends on the server's language.
@@ -143,7 +143,7 @@ export class PostgresConnection extends ServerConnection {
     this.#gather();
     if (performance.now() - this.#plannedAt > planAgainMs) {
       this.#plannedAt = performance.now();
-      this.#client.query(planAgain).catch(() => {}); // The next statement reports the same failure.
+      this.#client.query(discardPlansSql).catch(() => {}); // The next statement reports the same failure.
     }
     const query = { name, text, values: values.map(asParameter) };
     const { rows } = await this.awaitDriver(this.#client.query<SqlRow>(query));
@@ -196,7 +196,7 @@ const requiringOneRow = (update: string): string =>
   `with updated as (${update} returning ctid)
     select max(ctid)::text as "address", 1 / count(*) from updated`;
 
-export const socketOf = (client: Client) => client.connection.stream as Socket;
+export const postgresSocketOf = (client: Client) => client.connection.stream as Socket;
 
 /** Wraps bytes in a Buffer, because the driver treats other typed arrays as lists. */
 function asParameter(value: SqlValue): string | number | Buffer | null {

@@ -3,7 +3,7 @@ import { withPostgres } from '../../broker/test/rig/with-postgres.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { registerServerFailures } from '../test/server-failures.ts';
 import { postgresServer, type TestServer } from '../test/server-stores.ts';
-import { emptyDatabase, refusal, withProxiedStore, withStore } from '../test/with-store.ts';
+import { emptyDatabase, openErrorOf, withProxiedStore, withStore } from '../test/with-store.ts';
 
 const { server, test } = postgresServer();
 
@@ -74,7 +74,7 @@ test('a user who may not create tables gets advice, and no SQL', async () => {
   await rig.ask(database, "create user guest password 'of a test'");
   await rig.ask(database, 'revoke create on schema public from public');
   assert.match(
-    await refusal(url.replace('chasqui', 'guest')),
+    await openErrorOf(url.replace('chasqui', 'guest')),
     /^\S+ says: permission denied for schema public; the user of the store must own/,
   );
 });

@@ -15,8 +15,8 @@ import {
   sessionTimeoutSeconds,
 } from './database-server.ts';
 import type { ServerFiles } from './local-server.ts';
-import { PostgresConnection, socketOf, typeParsers } from './postgres-connection.ts';
-import { serverError } from './server-errors.ts';
+import { PostgresConnection, postgresSocketOf, typeParsers } from './postgres-connection.ts';
+import { toServerError } from './server-errors.ts';
 
 const oldestVersion = 14;
 
@@ -166,7 +166,7 @@ export class PostgresServer extends DatabaseServer {
   }
 
   protected socketOf(session: DriverSession): Socket {
-    return socketOf(session as Client);
+    return postgresSocketOf(session as Client);
   }
 
   protected async connectWith(tls: ConnectionOptions | undefined): Promise<ServerConnection> {
@@ -184,7 +184,7 @@ export class PostgresServer extends DatabaseServer {
       return new PostgresConnection(client, this.location);
     } catch (error) {
       client.end().catch(() => {});
-      throw serverError(error, this.location);
+      throw toServerError(error, this.location);
     }
   }
 

@@ -1,4 +1,4 @@
-import { register } from '../conformance/conformance.ts';
+import { registerStoreTests } from '../conformance/conformance.ts';
 import { registerLongLog } from '../test/long-log.ts';
 import { registerPipelinedCommits } from '../test/pipelined-commits.ts';
 import { registerRowAddress } from '../test/postgres-row-address.ts';
@@ -8,7 +8,7 @@ import { PostgresServer } from './postgres-server.ts';
 
 const { kind, server, test } = postgresStores();
 
-register(kind, test);
+registerStoreTests(kind, test);
 registerLongLog('postgres', test, server, PostgresServer);
 registerPipelinedCommits(test, server);
 registerRowAddress(test, server);

@@ -9,7 +9,7 @@ const idleMs = 200;
  * Sizes the transactions that prune. They are small while appends would wait for them, but stay
  * ahead of those appends.
  */
-export class PruneSteps {
+export class PruneStepSizer {
   #appendedBytes = 0;
   #appendedAt = Number.NEGATIVE_INFINITY;
 

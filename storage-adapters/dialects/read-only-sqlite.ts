@@ -9,10 +9,10 @@ import type { Dialect } from './dialect.ts';
 import { diskFreeBytes } from './disk-space.ts';
 import {
   appliedMigrations,
-  openUnchanged,
+  fromSqliteError,
+  openWithoutChanges,
   pageSize,
   shareLock,
-  sqliteError,
 } from './sqlite-connection.ts';
 import { SqliteSession } from './sqlite-session.ts';
 
@@ -37,14 +37,14 @@ export class ReadOnlySqlite implements Dialect {
     using opened = new DisposableStack();
     try {
       opened.use(shareLock(this.#path));
-      const connection = opened.adopt(openUnchanged(this.#path), (open) => open.close());
+      const connection = opened.adopt(openWithoutChanges(this.#path), (open) => open.close());
       requireUpToDate(appliedMigrations(connection, this.#path), this.#path);
       this.#session = new SqliteSession(connection, this.#path);
       const identity = this.#session.read(readIdentity());
       this.#opened = opened.move();
       return identity;
     } catch (error) {
-      throw sqliteError(error, this.#path);
+      throw fromSqliteError(error, this.#path);
     }
   }
 

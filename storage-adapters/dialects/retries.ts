@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '../storage-adapter.ts';
 import type { StorageOptions } from './dialect.ts';
-import { hasKind, isRetryable, type ServerError, storageError } from './server-errors.ts';
+import { hasKind, isRetryable, type ServerError, toStorageError } from './server-errors.ts';
 
 /** How long a `storage` command waits for the database: enough for a restart or a switch-over. */
 const commandWaitsMs = 30_000;
@@ -34,7 +34,7 @@ class Wait {
  * Retries temporary database failures. Only the writer's failures count as an outage, because a
  * node refuses sends during one.
  */
-export class Retries {
+export class OutageRetrier {
   /** The latest error of the current outage. Undefined if there is no outage. */
   outage: string | undefined;
   readonly #options: StorageOptions;
@@ -53,7 +53,7 @@ export class Retries {
    */
   async run<T>(
     attempt: () => Promise<T>,
-    { mayPass = mayPassWhileOpen, isRead = false } = {},
+    { mayPass = isRetryableWhileOpen, isRead = false } = {},
   ): Promise<T> {
     const wait = new Wait();
     try {
@@ -67,7 +67,7 @@ export class Retries {
         } catch (error) {
           wait.addFailure(error);
           if (!mayPass(error) || wait.unlistedMs > unlistedWaitsMs) {
-            throw storageError(error);
+            throw toStorageError(error);
           }
           this.#endIfOverdue(error, wait.totalMs);
           if (wait.totalMs >= outageMs && !isRead) {
@@ -92,7 +92,7 @@ export class Retries {
       throw new StorageError('unavailable', sentence, error);
     }
     if (waitsUntil?.aborted && waitedMs >= outageMs) {
-      this.#givenUp ??= storageError(error);
+      this.#givenUp ??= toStorageError(error);
       throw this.#givenUp;
     }
   }
@@ -115,6 +115,6 @@ export function isOutage(error: unknown): error is ServerError {
 }
 
 /** Whether an open store retries after this error. A failover may cause an unlisted one. */
-export function mayPassWhileOpen(error: unknown): error is ServerError {
+export function isRetryableWhileOpen(error: unknown): error is ServerError {
   return isOutage(error) || hasKind(error, 'unlisted');
 }

@@ -1,7 +1,7 @@
 import { mayHoldSecret } from '../../proto/log/encode-entries.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { sumOf } from '../../proto/sum.ts';
-import { OpenSegment, type StoredSegment } from '../log-segment.ts';
+import { SegmentReader, type StoredSegment } from '../log-segment.ts';
 import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
 import type { ServerConnection } from './database-server.ts';
 
@@ -131,7 +131,7 @@ function holdsSecret(segment: StoredSegment): boolean {
     return true;
   }
 
-  const open = new OpenSegment(segment);
+  const open = new SegmentReader(segment);
   for (let i = 0; i < open.count; i++) {
     const isMessage = open.streamAt(i) !== 0;
     if (!isMessage && mayHoldSecret(open.row(i).bytes)) {
@@ -153,9 +153,9 @@ function* insertions({ insert, rows }: Insertion): Generator<{ sql: string; valu
 
 function countThatFits(rows: Insertion['rows'], at: number): number {
   const countMax = Math.min(rowsMax, rows.length - at);
-  let bytes = bytesOf(rows[at]!);
+  let bytes = rowBytesOf(rows[at]!);
   for (let count = 1; count < countMax; count++) {
-    bytes += bytesOf(rows[at + count]!);
+    bytes += rowBytesOf(rows[at + count]!);
     if (bytes > insertBytesMax) {
       return count;
     }
@@ -164,6 +164,6 @@ function countThatFits(rows: Insertion['rows'], at: number): number {
 }
 
 /** The size of the binary values in a row. */
-export function bytesOf(row: readonly SqlValue[]): number {
+export function rowBytesOf(row: readonly SqlValue[]): number {
   return sumOf(row, (value) => (value instanceof Uint8Array ? value.length : 0));
 }

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { StorageError } from '../storage-adapter.ts';
-import { parseServerAddress } from './server-address.ts';
+import { parseDatabaseAddress } from './server-address.ts';
 
-const parse = (rest: string) => parseServerAddress('postgres:', rest, 5432);
+const parse = (rest: string) => parseDatabaseAddress('postgres:', rest, 5432);
 
 function refusal(rest: string): string {
   try {

@@ -7,7 +7,7 @@ import { StorageError } from '../storage-adapter.ts';
 import { parseUrlOptions, systemAuthorities, takesPath, type UrlOptions } from './url-options.ts';
 
 /** The parts of `SCHEME://USER:PASSWORD@HOST:PORT/DATABASE?OPTION=VALUE`. */
-export interface ServerAddress extends UrlOptions {
+export interface DatabaseAddress extends UrlOptions {
   readonly host: string;
   readonly port: number;
   readonly user: string;
@@ -24,11 +24,11 @@ const missingHost = /@(?=\/[^@]*[?&](?:host|socket|unix_socket)=[^@]*$)/;
  * Parses the URL of a database. @throws StorageError `invalid`, whose message never contains the
  * password
  */
-export function parseServerAddress(
+export function parseDatabaseAddress(
   scheme: string,
   rest: string,
   defaultPort: number,
-): ServerAddress {
+): DatabaseAddress {
   const example = `write ${scheme}//USER:PASSWORD@HOST:PORT/DATABASE, and in the password %40 for @, %2F for /, %23 for #, %3F for ?, %25 for %`;
   const url = URL.parse(scheme + rest.replace(missingHost, '@localhost'));
   if (!rest.startsWith('//') || url === null) {
@@ -73,7 +73,7 @@ function decode(text: string, example: string): string {
 }
 
 /** The driver's TLS options, or undefined without TLS. Throws `invalid` if the CA is unreadable. */
-export function tlsOptions({ tls, authority }: ServerAddress): ConnectionOptions | undefined {
+export function tlsOptions({ tls, authority }: DatabaseAddress): ConnectionOptions | undefined {
   if (tls === 'disable') {
     return undefined;
   }

@@ -2,12 +2,12 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreUnfinishedRestore } from '../backups/unfinished-restore.ts';
 import { sql } from '../generated/sql.ts';
-import { LogStore, type WriteOperation, type Written } from '../queries/log-store.ts';
+import { LogWriter, type WriteOperation, type WriteResult } from '../queries/log-store.ts';
 import {
   type Boot,
   checkBoot,
   endPreviousBoot,
-  missingStart,
+  missingStartText,
   readLoss,
   recordLoss,
 } from '../queries/loss-rows.ts';
@@ -28,12 +28,12 @@ import {
 } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import type { Dialect, StorageOptions } from './dialect.ts';
-import { NumberedWrite } from './numbered-write.ts';
-import { isOutage, mayPassWhileOpen, Retries } from './retries.ts';
+import { IdempotentWrite } from './numbered-write.ts';
+import { isOutage, isRetryableWhileOpen, OutageRetrier } from './retries.ts';
 import { ReusableSpace } from './reusable-space.ts';
 import { runTransaction } from './run-transaction.ts';
 import { readSize, ServerDisk } from './server-disk.ts';
-import { hasKind, isRetryable, ServerError, storageError } from './server-errors.ts';
+import { hasKind, isRetryable, ServerError, toStorageError } from './server-errors.ts';
 import { ServerLock } from './server-lock.ts';
 import { ServerReaders } from './server-readers.ts';
 import {
@@ -56,8 +56,8 @@ const countWaitsMs = 3_000;
  * time.
  *
  * The writing session holds the lock of the database. The lock ends with the connection, so every
- * transaction also checks that no other node has opened the store since: see `NumberedWrite`. Each
- * new session checks that the server still has all confirmed writes: see queries/loss-rows.ts.
+ * transaction also checks that no other node has opened the store since: see `IdempotentWrite`.
+ * Each new session checks that the server still has all confirmed writes: see queries/loss-rows.ts.
  *
  * A start or a takeover may find writes that are visible, but not durable yet. The response to the
  * commit that records the start covers them.
@@ -65,7 +65,7 @@ const countWaitsMs = 3_000;
 export class ServerDialect implements Dialect {
   readonly supports: Dialect['supports'];
   readonly #server: DatabaseServer;
-  readonly #retries: Retries;
+  readonly #retries: OutageRetrier;
   readonly #lock: ServerLock;
   readonly #options: StorageOptions;
   readonly #readers: ServerReaders;
@@ -74,7 +74,7 @@ export class ServerDialect implements Dialect {
   #reusable: ReusableSpace | undefined;
   /** The database connection that writes, and holds the exclusive lock. */
   #connection: ServerConnection | undefined;
-  #store: LogStore | undefined;
+  #store: LogWriter | undefined;
   /** The start of this process, and its last committed write. Undefined if it only reads. */
   #boot: Boot | undefined;
   /** The loss that `open` has reported. */
@@ -96,7 +96,7 @@ export class ServerDialect implements Dialect {
     this.#server = server;
     this.supports = { freeBytes: false, exactBytes: server.knowsSize, onServer: true };
     this.#options = options;
-    this.#retries = new Retries(options);
+    this.#retries = new OutageRetrier(options);
     this.#lock = new ServerLock(server);
     this.#disk = new ServerDisk(server);
     this.#readers = new ServerReaders({
@@ -129,7 +129,7 @@ export class ServerDialect implements Dialect {
       return await (waitsAtStart ? this.#retries.run(start, { mayPass: isRetryable }) : start());
     } catch (error) {
       await this.close();
-      throw storageError(error);
+      throw toStorageError(error);
     }
   }
 
@@ -258,7 +258,7 @@ export class ServerDialect implements Dialect {
     function* start() {
       yield* endPreviousBoot();
       const node = yield* beginBoot(randomUUID(), name);
-      const store = new LogStore(node, yield* readPartitions());
+      const store = new LogWriter(node, yield* readPartitions());
       return { store, position: yield* readWritePosition(), loss: yield* readLoss() };
     }
     const { store, position, loss } = await runTransaction(
@@ -289,7 +289,7 @@ export class ServerDialect implements Dialect {
    * Measures the space for the first time. On a short disk this waits a little for the count of
    * reusable space, because sends would be refused without it.
    */
-  async #watchSpace(store: LogStore): Promise<void> {
+  async #watchSpace(store: LogWriter): Promise<void> {
     // A refused count is ignored, so it must not hold up the writes with retries.
     const read = <T>(createQuery: () => Query<T>) =>
       this.#retries.run(
@@ -345,7 +345,9 @@ export class ServerDialect implements Dialect {
   };
 
   /** Commits a change of the logs. Returns the rest of it, if that needs another transaction. */
-  async #change(make: (guard: Query<void>) => Query<Written>): Promise<WriteOperation | undefined> {
+  async #change(
+    make: (guard: Query<void>) => Query<WriteResult>,
+  ): Promise<WriteOperation | undefined> {
     const { result, changes } = await this.#write((guard) => withChanges(make(guard)));
     this.#store!.keep(result);
     this.#reusable?.written(changes);
@@ -384,7 +386,7 @@ export class ServerDialect implements Dialect {
     try {
       await this.#checking;
     } catch (error) {
-      this.#failure = storageError(error);
+      this.#failure = toStorageError(error);
     } finally {
       this.#checking = undefined;
     }
@@ -400,7 +402,7 @@ export class ServerDialect implements Dialect {
     }
 
     const boot = this.#boot!;
-    const write = new NumberedWrite(this.#server, boot, make);
+    const write = new IdempotentWrite(this.#server, boot, make);
 
     const attempt = async () => {
       const { number, result } = await this.#attempt((connection) => write.attempt(connection));
@@ -410,7 +412,7 @@ export class ServerDialect implements Dialect {
 
     // A visible write waits for a full disk, because `full` would say that nothing was stored.
     const mayPass = (error: unknown): error is ServerError =>
-      mayPassWhileOpen(error) || (write.isVisible && hasKind(error, 'full'));
+      isRetryableWhileOpen(error) || (write.isVisible && hasKind(error, 'full'));
     return this.#retries.run(attempt, { mayPass }).catch((error: StorageError) => {
       // This write may still commit. A later write would then mistake that commit for its own.
       if (error.code === 'unavailable') {
@@ -477,7 +479,7 @@ export class ServerDialect implements Dialect {
     }
 
     const { missing, isTakenOver } = (await hasLostTable(server, connection))
-      ? { missing: missingStart, isTakenOver: false }
+      ? { missing: missingStartText, isTakenOver: false }
       : await runTransaction(connection, server.beginRead, checkBoot(boot));
     if (missing !== undefined) {
       this.#foundLoss ??= this.#recordLoss(boot, missing);

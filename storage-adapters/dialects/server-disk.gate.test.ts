@@ -25,7 +25,7 @@ import { assertCode } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { withStore } from '../test/with-store.ts';
-import { unknownBecause } from './local-server.ts';
+import { unknownDiskReasons } from './local-server.ts';
 
 const test = testUnless(
   missingPackage(...mariadbPackages, ...postgresPackages) ?? (await missingSmallDisk()),
@@ -48,7 +48,7 @@ async function checkProof(server: MysqlRig | PostgresRig, database: string): Pro
 
   await withProxy(`http://127.0.0.1:${server.port}`, async (proxy) => {
     const url = server.url(database, new URL(proxy.address).host);
-    assert.is(await whyUnknown(url), unknownBecause.isRemote);
+    assert.is(await whyUnknown(url), unknownDiskReasons.isRemote);
   });
 
   await withStore(server.url(database), async (adapter) => {
@@ -59,7 +59,7 @@ async function checkProof(server: MysqlRig | PostgresRig, database: string): Pro
     await adapter.forgetOlderBoots(); // A write waits for the new session.
 
     const { freeBytes, spaceUnknown } = await adapter.stats();
-    assert.equal([freeBytes, spaceUnknown], [undefined, unknownBecause.isHidden]);
+    assert.equal([freeBytes, spaceUnknown], [undefined, unknownDiskReasons.isHidden]);
   });
 }
 
@@ -126,7 +126,7 @@ test('PostgreSQL is measured likewise, if the user may read where its files are'
         await server.ask('postgres', "create user ana password 'of a test'");
         const database = await server.createDatabase('owner ana');
         const url = server.url(database).replace('chasqui:', 'ana:');
-        assert.is(await whyUnknown(url), unknownBecause.isUnnamed);
+        assert.is(await whyUnknown(url), unknownDiskReasons.isUnnamed);
 
         await server.ask('postgres', 'grant pg_read_all_settings to ana');
         await checkReuse(url);

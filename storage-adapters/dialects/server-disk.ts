@@ -23,7 +23,7 @@ import { type Query, selectFirst } from '../queries/query.ts';
 import type { DiskFacts, StorageStats } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import { diskFreeBytes, measureDisk } from './disk-space.ts';
-import { type Location, locateServer, unknownBecause } from './local-server.ts';
+import { type DataLocation, locateServer, unknownDiskReasons } from './local-server.ts';
 import type { ReusableSpace } from './reusable-space.ts';
 import { isRetryable } from './server-errors.ts';
 
@@ -65,7 +65,7 @@ export function freeBytesOn(disk: DiskFacts): number {
 /** Measures the disk of a database server, if the server is shown to be on this machine. */
 export class ServerDisk {
   readonly #server: DatabaseServer;
-  #location: Location = { unknown: unknownBecause.isRemote };
+  #location: DataLocation = { unknown: unknownDiskReasons.isRemote };
   #listing: { readonly at: number; readonly bytes: number | undefined } | undefined;
 
   constructor(server: DatabaseServer) {
@@ -73,13 +73,13 @@ export class ServerDisk {
   }
 
   /** The result of the last `locate`. */
-  get location(): Location {
+  get location(): DataLocation {
     return this.#location;
   }
 
   /** Finds the disk anew. Each new writing session needs this: it may lead to another machine. */
   async locate(connection: ServerConnection): Promise<void> {
-    this.#location = { unknown: unknownBecause.isRemote };
+    this.#location = { unknown: unknownDiskReasons.isRemote };
     const endpoint = this.#server.endpointOf(connection);
     if (endpoint === undefined) {
       return;
@@ -118,7 +118,7 @@ export class ServerDisk {
     }
     const measured = await measureDisk(location.directory).catch(() => undefined);
     if (measured === undefined) {
-      return { freeBytes: undefined, spaceUnknown: unknownBecause.isHidden };
+      return { freeBytes: undefined, spaceUnknown: unknownDiskReasons.isHidden };
     }
 
     const { binaryLog } = location;
@@ -151,7 +151,7 @@ export class ServerDisk {
 }
 
 /** Leaves out a binary log that is shown to be on another disk. */
-async function withoutDistantLog(location: Location): Promise<Location> {
+async function withoutDistantLog(location: DataLocation): Promise<DataLocation> {
   if ('unknown' in location || location.binaryLog === undefined) {
     return location;
   }

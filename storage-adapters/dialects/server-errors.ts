@@ -175,7 +175,7 @@ const quotedBytes = /\bx'[\da-f]*|(?:\\x[\da-f]+)+|[\da-f]{16,}/gi;
  * message. The result holds no payload. A driver's error may have the whole statement or the
  * refused row, so only its codes are kept.
  */
-export function serverError(error: unknown, location: string): ServerError {
+export function toServerError(error: unknown, location: string): ServerError {
   if (error instanceof ServerError) {
     return error;
   }
@@ -243,7 +243,7 @@ export const isDenied = (error: unknown): boolean => hasCode(error, '42501', 104
 export const isLockTimeout = (error: unknown): boolean => hasCode(error, '55P03', 1205);
 
 /** Converts the error that ends a call. Only the kind `damaged` puts the stored data in doubt. */
-export function storageError(error: unknown): StorageError {
+export function toStorageError(error: unknown): StorageError {
   if (error instanceof StorageError) {
     return error;
   }

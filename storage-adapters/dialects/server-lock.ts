@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { standbyPollMs } from './dialect.ts';
-import { isRetryable, ServerError, storageError } from './server-errors.ts';
+import { isRetryable, ServerError, toStorageError } from './server-errors.ts';
 
 /**
  * How long a starting node tries to take the lock. The server keeps a killed process's session and
@@ -64,7 +64,7 @@ export class ServerLock {
       } catch (error) {
         signal.throwIfAborted();
         if (!isRetryable(error)) {
-          throw storageError(error);
+          throw toStorageError(error);
         }
         onWaiting(error.message);
       } finally {

@@ -1,8 +1,8 @@
 import type { Query } from '../queries/query.ts';
-import { sideBySide } from '../queries/selects.ts';
+import { runQueriesTogether } from '../queries/selects.ts';
 import { StorageError } from '../storage-adapter.ts';
 import type { ServerConnection } from './database-server.ts';
-import type { Retries } from './retries.ts';
+import type { OutageRetrier } from './retries.ts';
 import { runUncommitted } from './run-transaction.ts';
 
 const sessionsMax = 3;
@@ -14,7 +14,7 @@ const reconnectDelayMs = 1_000;
 interface ReaderTools {
   /** SQL that begins a read transaction. */
   readonly begin: string;
-  readonly retries: Retries;
+  readonly retries: OutageRetrier;
   connect(): Promise<ServerConnection>;
   /** Runs `work` on the writer's session, between two writes. */
   withWriter(work: (session: ServerConnection) => Promise<void>): Promise<void>;
@@ -142,7 +142,7 @@ export class ServerReaders {
 
     this.#busy.add(session);
     try {
-      await runUncommitted(session, this.#tools.begin, sideBySide(reads.map(settle)));
+      await runUncommitted(session, this.#tools.begin, runQueriesTogether(reads.map(settle)));
       // The next transaction need not wait for this commit.
       session.command('commit').catch(() => session.destroy());
     } catch (error) {

@@ -14,7 +14,7 @@ import { StorageError } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import type { StorageOptions } from './dialect.ts';
 import { runTransaction } from './run-transaction.ts';
-import { hasKind, ServerError, serverError } from './server-errors.ts';
+import { hasKind, ServerError, toServerError } from './server-errors.ts';
 
 /** The tables of an open store, without those of Knex. */
 export const allTables = [...tablesOfStore, ...Object.keys(lossTables)];
@@ -77,7 +77,7 @@ export async function migrate(
     await change(database);
   } catch (error) {
     const isOwn = error instanceof StorageError || error instanceof ServerError;
-    throw isOwn ? error : serverError(cause ?? error, server.location);
+    throw isOwn ? error : toServerError(cause ?? error, server.location);
   } finally {
     await database.destroy();
   }

@@ -5,10 +5,10 @@ import type { SqlRow } from '../queries/query.ts';
 import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { MysqlServer } from './mysql-server.ts';
 import { PostgresServer } from './postgres-server.ts';
-import { parseServerAddress } from './server-address.ts';
-import { serverError, storageError } from './server-errors.ts';
+import { parseDatabaseAddress } from './server-address.ts';
+import { toServerError, toStorageError } from './server-errors.ts';
 
-const address = parseServerAddress('db:', '//ana:secret@localhost/chasqui', 1);
+const address = parseDatabaseAddress('db:', '//ana:secret@localhost/chasqui', 1);
 const postgres = {
   server: new PostgresServer(address),
   sound: {
@@ -117,19 +117,19 @@ test('an error keeps no bytes that the server, a proxy or the driver quotes', ()
   ];
   for (const message of quotes) {
     const failure = { errno: 1064, sqlState: '42000', message, sql: hex, detail: hex };
-    const error = storageError(serverError(failure, 'db'));
+    const error = toStorageError(toServerError(failure, 'db'));
     assert.not.match(inspect(error, { depth: null }), hex.slice(0, 8));
   }
 
   const ordinary = "Duplicate entry '1-123456789' for key 'PRIMARY'";
-  assert.match(serverError({ sqlState: '23000', message: ordinary }, 'db').message, ordinary);
+  assert.match(toServerError({ sqlState: '23000', message: ordinary }, 'db').message, ordinary);
 });
 
 test('temporary and permanent errors are told apart on each server', () => {
   const kindsOf = (errors: readonly object[]) =>
-    errors.map((error) => serverError(error, 'db').kind);
+    errors.map((error) => toServerError(error, 'db').kind);
   const mysqlKinds = (numbers: readonly number[]) =>
-    numbers.map((errno) => serverError({ errno, sqlState: 'HY000', message: '' }, 'db').kind);
+    numbers.map((errno) => toServerError({ errno, sqlState: 'HY000', message: '' }, 'db').kind);
   const [cancelled, stopping, readOnly, unknown] = ['57014', '57P01', '25006', '42601'].map(
     (code) => ({ code }),
   );
@@ -153,7 +153,7 @@ test('temporary and permanent errors are told apart on each server', () => {
 test('only an error about damaged files puts a store in doubt', () => {
   const ofPostgres = (code: string, message = '') => ({ code, severity: 'FATAL', message });
   const ofMysql = (errno: number) => ({ errno, sqlState: 'HY000', message: '' });
-  const codeOf = (error: object) => storageError(serverError(error, 'db')).code;
+  const codeOf = (error: object) => toStorageError(toServerError(error, 'db')).code;
 
   for (const error of [ofPostgres('58030'), ofPostgres('XX001'), ofMysql(1030)]) {
     assert.is(codeOf(error), 'failed');
@@ -165,7 +165,7 @@ test('only an error about damaged files puts a store in doubt', () => {
 
 test("a password that PgBouncer refuses is not waited for, although its code is a broken connection's", () => {
   const refusal = { code: '08P01', severity: 'FATAL', message: 'SASL authentication failed' };
-  assert.is(serverError(refusal, 'db').kind, 'refused');
+  assert.is(toServerError(refusal, 'db').kind, 'refused');
 });
 
 test.run();

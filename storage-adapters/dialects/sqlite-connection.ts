@@ -14,8 +14,8 @@ import { migrateStore, migrationsTable, requireOwnDatabase } from '../migrate-st
 import { StorageError } from '../storage-adapter.ts';
 import { bytesMissingForCopy } from './disk-space.ts';
 
-// `openUnchanged` needs file names in the form of URIs. SQLite reads this variable once, when it
-// opens its first file.
+// `openWithoutChanges` needs file names in the form of URIs. SQLite reads this variable once, when
+// it opens its first file.
 process.env.SQLITE_USE_URI = '1';
 
 /**
@@ -89,7 +89,7 @@ export function lastStartSignal(path: string): number | undefined {
 }
 
 /** The size of the file of a database's write-ahead log. */
-export function logBytesOf(path: string): number {
+export function walBytesOf(path: string): number {
   return statSync(`${path}-wal`, { throwIfNoEntry: false })?.size ?? 0;
 }
 
@@ -97,7 +97,7 @@ export function logBytesOf(path: string): number {
  * Whether a write-ahead log is longer than usual, and above half of the free space. Its copy needs
  * as much space again.
  */
-export function isLogTooLong(logBytes: number, diskFreeBytes: number): boolean {
+export function isWalTooLong(logBytes: number, diskFreeBytes: number): boolean {
   return logBytes > Math.max(walFileBytesMax, diskFreeBytes / 2);
 }
 
@@ -124,7 +124,7 @@ export function retryOnFullDisk<Result>(
         throw error;
       }
     }
-    giveUpLog(connection);
+    truncateWal(connection);
   }
 }
 
@@ -132,17 +132,17 @@ export function retryOnFullDisk<Result>(
  * Copies the write-ahead log and returns its space to the disk, if that is possible now. Returns
  * whether it was.
  */
-export const giveUpLog = (connection: Connection): boolean => copyLogNow(connection, 'TRUNCATE');
+export const truncateWal = (connection: Connection): boolean => copyLogNow(connection, 'TRUNCATE');
 
 /**
  * Copies the write-ahead log, so that the next commit uses its file from the start, if that is
  * possible now.
  */
-export function restartLog(connection: Connection): boolean {
+export function restartWal(connection: Connection): boolean {
   // That commit also cuts the file, and waits for it. So a file that a backup has made long gets
   // shorter in steps.
   connection.pragma(
-    `journal_size_limit = ${Math.max(walFileBytesMax, logBytesOf(connection.name) - walCutBytesMax)}`,
+    `journal_size_limit = ${Math.max(walFileBytesMax, walBytesOf(connection.name) - walCutBytesMax)}`,
   );
   return copyLogNow(connection, 'RESTART');
 }
@@ -186,7 +186,7 @@ function copyLog(connection: Connection, mode: CopyMode): 'copied' | 'busy' | 'n
     const [result] = connection.pragma(`wal_checkpoint(${mode})`) as { readonly busy: number }[];
     return result?.busy === 0 ? 'copied' : 'busy';
   } catch (error) {
-    const failure = sqliteError(error, connection.name);
+    const failure = fromSqliteError(error, connection.name);
     if (failure.code === 'full') {
       return 'no room';
     }
@@ -219,7 +219,7 @@ export function openReader(path: string): Connection {
     connection.pragma(`cache_size = ${-readerCacheBytes / 1024}`);
     return connection;
   } catch (error) {
-    throw sqliteError(error, path);
+    throw fromSqliteError(error, path);
   }
 }
 
@@ -237,7 +237,7 @@ export function takeLock(path: string): Connection {
     return lock;
   } catch (error) {
     lock?.close();
-    throw isLocked(error) ? inUse(path) : sqliteError(error, path);
+    throw isLocked(error) ? inUse(path) : fromSqliteError(error, path);
   }
 }
 
@@ -277,7 +277,7 @@ const inUse = (path: string) =>
  * Opens a database for reading, without changing or creating any file. SQLite's own locks are off,
  * because they need a file beside the database: hold `shareLock` instead.
  */
-export function openUnchanged(path: string): Connection {
+export function openWithoutChanges(path: string): Connection {
   try {
     const file = realpathSync(path);
     // `immutable` ignores the write-ahead log, which has the last commits of a killed node.
@@ -286,7 +286,7 @@ export function openUnchanged(path: string): Connection {
     connection.pragma('locking_mode = EXCLUSIVE'); // Keeps the index of that log in memory.
     return connection;
   } catch (error) {
-    throw sqliteError(error, path);
+    throw fromSqliteError(error, path);
   }
 }
 
@@ -325,7 +325,7 @@ export function openingError(error: unknown, path: string): StorageError {
   const { code } = ((error instanceof StorageError ? error.cause : error) ?? {}) as {
     code?: string;
   };
-  const failure = sqliteError(error, path);
+  const failure = fromSqliteError(error, path);
   if (failure.code !== 'full' && code !== 'SQLITE_IOERR_SHMSIZE' && code !== 'ENOSPC') {
     return failure;
   }
@@ -341,7 +341,7 @@ export function openingError(error: unknown, path: string): StorageError {
  * before the last frame of the commit is in the log. After an I/O error, especially of fsync, the
  * outcome is unknown.
  */
-export function sqliteError(error: unknown, path: string): StorageError {
+export function fromSqliteError(error: unknown, path: string): StorageError {
   if (error instanceof StorageError) {
     return error;
   }

@@ -15,8 +15,8 @@ import {
 import { assertCode, OpenStore } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 import type { WriteOperation } from '../queries/log-store.ts';
-import { logBytesOf } from './sqlite-connection.ts';
-import { SqliteThread, type Writer } from './sqlite-thread.ts';
+import { walBytesOf } from './sqlite-connection.ts';
+import { SqliteThread, type WriterThread } from './sqlite-thread.ts';
 
 /** An open store on a disk of a few MiB. */
 const withSmallStore = (body: (store: OpenStore, directory: string) => Promise<void>) =>
@@ -141,7 +141,7 @@ test('a log that a backup has made long returns its space without a further writ
         await adapter.append([{ ...batch, baseOffset }]);
       }
       backup.close();
-      await waitUntil('the log is empty', () => adapter.stats().then(() => logBytesOf(path) === 0));
+      await waitUntil('the log is empty', () => adapter.stats().then(() => walBytesOf(path) === 0));
     } finally {
       await adapter.close();
     }
@@ -151,7 +151,7 @@ test('a store that is low on space returns the space of its write-ahead log with
   withSmallDisk('100m', (disk) =>
     withStore(disk, async ({ adapter }) => {
       await adapter.append([sampleBatch({ partition: 1, from: 0, count: 10, size: 1_000_000 })]);
-      const isEmpty = () => logBytesOf(join(disk, 'store.db')) === 0;
+      const isEmpty = () => walBytesOf(join(disk, 'store.db')) === 0;
       await waitUntil('the log is empty', () => adapter.stats().then(isEmpty));
     }),
   ));
@@ -183,7 +183,7 @@ for (const floors of [[50], [25, 50], [10, 20, 30, 40, 45, 47, 48, 49, 50]]) {
     withSmallDisk('200m', async (disk) => {
       const path = join(disk, 'store.db');
       await strandLog(disk, path);
-      const writer: Writer = new SqliteThread('writer');
+      const writer: WriterThread = new SqliteThread('writer');
       try {
         await writer.call('open', [path, new SharedArrayBuffer(0)]);
         for (const [stage, floor] of floors.entries()) {

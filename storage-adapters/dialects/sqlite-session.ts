@@ -1,10 +1,10 @@
 import type { Database, Statement as Prepared } from 'better-sqlite3';
 import type { Query, SqlRow, SqlValue, Step } from '../queries/query.ts';
 import { bytesMissingForCopy } from './disk-space.ts';
-import { pageSize, sqliteError } from './sqlite-connection.ts';
+import { fromSqliteError, pageSize } from './sqlite-connection.ts';
 
 /** The length of a step that shrinks the file. */
-export const releaseMs = 3;
+export const shrinkStepMs = 3;
 /**
  * The pages of one statement. Their number doubles within a step, because the time for a page
  * varies a hundredfold.
@@ -80,7 +80,7 @@ export class SqliteSession {
    * Shrinks the SQLite file by about `pages` free pages, and returns how many it removed. It stops
    * after `forMs`, because writes wait meanwhile.
    */
-  releasePages(pages: number, forMs = releaseMs): number {
+  releasePages(pages: number, forMs = shrinkStepMs): number {
     // A used page at the end of the file is moved first, which takes longer the more free pages
     // there are.
     const before = this.freePages();
@@ -169,7 +169,7 @@ export class SqliteSession {
     try {
       return action();
     } catch (error) {
-      throw sqliteError(error, this.#path);
+      throw fromSqliteError(error, this.#path);
     }
   }
 }

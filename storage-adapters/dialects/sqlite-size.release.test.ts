@@ -8,9 +8,9 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { PruneSteps } from './prune-steps.ts';
+import { PruneStepSizer } from './prune-steps.ts';
 import { SparePages } from './sqlite.ts';
-import { configureWriter, logBytesOf, pageSize, walFileBytesMax } from './sqlite-connection.ts';
+import { configureWriter, pageSize, walBytesOf, walFileBytesMax } from './sqlite-connection.ts';
 import { SqliteSession } from './sqlite-session.ts';
 
 async function withOpen(
@@ -110,20 +110,20 @@ test('a write-ahead log that a backup has made long gets short again under furth
     await append();
     const backup = new Database(path, { readonly: true });
     backup.exec('begin; select count(*) from partitions');
-    while (logBytesOf(path) < 1.5 * walFileBytesMax) {
+    while (walBytesOf(path) < 1.5 * walFileBytesMax) {
       await append();
     }
     backup.close();
     await waitUntil(
       'the log is short',
-      () => append().then(() => logBytesOf(path) <= walFileBytesMax),
+      () => append().then(() => walBytesOf(path) <= walFileBytesMax),
       { everyMs: 0 },
     );
     assert.is((await adapter.readStreams(1, 0, end, end)).length, end);
   }));
 
 test('pruning takes small steps between appends, keeps ahead of large ones, and takes large steps in an idle store', () => {
-  const steps = new PruneSteps();
+  const steps = new PruneStepSizer();
   const kibibytesAfter = (appendedBytes: number, ms: number) => {
     steps.appended(appendedBytes, 0);
     return steps.next(ms) / 1024;

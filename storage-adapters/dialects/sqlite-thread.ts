@@ -1,15 +1,15 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { StorageError } from '../storage-adapter.ts';
-import type { Calls, ReaderCalls, ThreadResponse, WriterCalls } from './sqlite-worker.ts';
+import type { ReaderCalls, ThreadCalls, ThreadResponse, WriterCalls } from './sqlite-worker.ts';
 
-export type Writer = SqliteThread<WriterCalls>;
-export type Reader = SqliteThread<ReaderCalls>;
+export type WriterThread = SqliteThread<WriterCalls>;
+export type ReaderThread = SqliteThread<ReaderCalls>;
 
 /**
  * A worker thread that runs `sqlite-worker.ts`. It responds to calls in the order they were made.
  */
-export class SqliteThread<Api extends Calls> {
+export class SqliteThread<Api extends ThreadCalls> {
   readonly worker: Worker;
   readonly #pending: ((response: ThreadResponse) => void)[] = [];
   #ended = false;

@@ -4,27 +4,27 @@ import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite, { type Database } from 'better-sqlite3';
 import { isUpToDate } from '../migrate-store.ts';
-import { LogStore, pruneBytesMax, type WriteOperation } from '../queries/log-store.ts';
+import { LogWriter, pruneBytesMax, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { EarlyWalCopier } from './early-wal-copy.ts';
-import { buffersOf, packResult } from './packed-answer.ts';
-import { PruneSteps } from './prune-steps.ts';
+import { packResult, transferablesOf } from './packed-answer.ts';
+import { PruneStepSizer } from './prune-steps.ts';
 import {
   appliedMigrations,
   closeWriter,
   configureWriter,
-  giveUpLog,
   migrateSqlite,
   openingError,
   openReader,
   pageSize,
-  restartLog,
+  restartWal,
   retryOnFullDisk,
   takeLock,
+  truncateWal,
 } from './sqlite-connection.ts';
 import { SqliteSession, type WalLength } from './sqlite-session.ts';
 import { WalPreallocator } from './wal-room.ts';
@@ -119,9 +119,9 @@ const isFull = (error: unknown) => error instanceof StorageError && error.code =
 function beginStore(
   session: SqliteSession,
   withReserve: <Result>(transact: () => Result) => Result,
-): LogStore {
+): LogWriter {
   const node = withReserve(() => session.write(beginBoot(randomUUID(), randomUUID())));
-  const store = new LogStore(node, session.read(readPartitions()));
+  const store = new LogWriter(node, session.read(readPartitions()));
   while (store.hasLeftovers) {
     store.keep(withReserve(() => session.write(store.dropLeftover())));
   }
@@ -168,7 +168,7 @@ function shrinkUntilLogFits(
     released += step;
   } while (step > 0);
   reserve.release(session.bytesMissingForCopy() + copyMarginBytes);
-  giveUpLog(connection);
+  truncateWal(connection);
   return released;
 }
 
@@ -191,7 +191,7 @@ function writerCalls(connection: Database, path: string, appendBuffer: SharedArr
   const earlyCopier = new EarlyWalCopier(connection, reserve);
   const bytes = new Uint8Array(appendBuffer);
   const unmeasured = { commits: 0, bytes: 0 };
-  const pruneSteps = new PruneSteps();
+  const pruneStepSizer = new PruneStepSizer();
   const measureWal = () => {
     const wal = session.walLength();
     preallocator.committed(wal.bytes, unmeasured.commits + 1);
@@ -219,12 +219,12 @@ function writerCalls(connection: Database, path: string, appendBuffer: SharedArr
       throw new StorageError('full', 'an earlier write found the disk full');
     }
     if (operation.kind === 'append') {
-      pruneSteps.appended(appendedBytes, performance.now());
+      pruneStepSizer.appended(appendedBytes, performance.now());
     }
     if (operation.kind === 'prune') {
       // On a full disk, each transaction uses up some of the reserve.
       store.pruneBytes =
-        session.bytesMissingForCopy() > 0 ? pruneBytesMax : pruneSteps.next(performance.now());
+        session.bytesMissingForCopy() > 0 ? pruneBytesMax : pruneStepSizer.next(performance.now());
     }
     try {
       const written = retryOnFullDisk(
@@ -251,8 +251,8 @@ function writerCalls(connection: Database, path: string, appendBuffer: SharedArr
     ...readerCalls(session),
     identity: () => store.identity,
     releasePages: (pages: number) => ({ pages: releasePages(pages), wal: session.walLength() }),
-    giveUpLog: () => giveUpLog(connection),
-    restartWal: () => restartLog(connection),
+    giveUpLog: () => truncateWal(connection),
+    restartWal: () => restartWal(connection),
     fillReserve: (storeBytes: number) => reserve.fill(storeBytes),
     write: (operation: WriteOperation, fullSeen: number): WriteResponse => ({
       continueWith: write(
@@ -288,10 +288,10 @@ interface WriteResponse {
 type Opening = { open(path: string, appendBuffer?: SharedArrayBuffer): void };
 export type WriterCalls = Awaited<ReturnType<typeof openForWriting>> & Opening;
 export type ReaderCalls = ReturnType<typeof openForReading> & Opening;
-export type Calls = Record<string, (...args: never[]) => unknown>;
+export type ThreadCalls = Record<string, (...args: never[]) => unknown>;
 export type ThreadResponse = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
 
-const callsWhileClosed: Calls = {
+const callsWhileClosed: ThreadCalls = {
   async open(path: string, appendBuffer: SharedArrayBuffer) {
     calls =
       workerData === 'writer' ? await openForWriting(path, appendBuffer) : openForReading(path);
@@ -313,7 +313,7 @@ async function handleCall(name: string, args: never[]): Promise<void> {
     if (name === 'close') {
       calls = callsWhileClosed;
     }
-    parentPort?.postMessage({ value } satisfies ThreadResponse, buffersOf(value));
+    parentPort?.postMessage({ value } satisfies ThreadResponse, transferablesOf(value));
   } catch (error) {
     const { code, message } =
       error instanceof StorageError ? error : new StorageError('failed', String(error));

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
-import { register } from '../conformance/conformance.ts';
+import { registerStoreTests } from '../conformance/conformance.ts';
 import { sqliteStore } from '../test/sqlite-store.ts';
 
-register(sqliteStore);
+registerStoreTests(sqliteStore);
 
 test.run();

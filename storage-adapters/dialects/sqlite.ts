@@ -13,15 +13,15 @@ import { DiskReserve } from './disk-reserve.ts';
 import { measureDisk } from './disk-space.ts';
 import { unpackResult } from './packed-answer.ts';
 import {
+  fromSqliteError,
   isInUse,
-  isLogTooLong,
+  isWalTooLong,
   openingError,
   pageSize,
-  sqliteError,
   syncDirectory,
 } from './sqlite-connection.ts';
-import { releaseMs } from './sqlite-session.ts';
-import { type Reader, SqliteThread, type Writer } from './sqlite-thread.ts';
+import { shrinkStepMs } from './sqlite-session.ts';
+import { type ReaderThread, SqliteThread, type WriterThread } from './sqlite-thread.ts';
 import { WalCopier } from './wal-copier.ts';
 
 const readerCount = 2;
@@ -42,7 +42,7 @@ const shortWalBytes = 4 * 1024 * 1024;
  * The delay between two steps of shrinking. It leaves at least half of the time to appends, and
  * nearly all in a flood.
  */
-const shrinkDelayMs = (appendedBytes: number) => Math.min(50, releaseMs + appendedBytes / 4_096);
+const shrinkDelayMs = (appendedBytes: number) => Math.min(50, shrinkStepMs + appendedBytes / 4_096);
 const pruning = {
   /** A deletion counts as running for this long after its last transaction. */
   gapMs: 200,
@@ -62,7 +62,7 @@ const remainsMsDefault = 300_000;
  * The threads of a cleanly closed store. The next store reuses them, because new threads cost about
  * 0.3 s of CPU.
  */
-let idleThreads: { readonly writer: Writer; readonly readers: Reader[] } | undefined;
+let idleThreads: { readonly writer: WriterThread; readonly readers: ReaderThread[] } | undefined;
 
 /**
  * Runs a store on SQLite, with one writer thread and, once it is busy, several reader threads.
@@ -78,9 +78,9 @@ export class SqliteDialect implements Dialect {
    * after the threads, because closing a file drops all locks that the process has on it.
    */
   #file: number | undefined;
-  #writer: Writer | undefined;
+  #writer: WriterThread | undefined;
   /** The reader threads that have opened the store. */
-  #readers: Reader[] = [];
+  #readers: ReaderThread[] = [];
   #startingReaders: Promise<unknown> | undefined;
   #reads = 0;
   #durability: StorageStats['durability'] = {};
@@ -89,7 +89,7 @@ export class SqliteDialect implements Dialect {
     writer: () => this.#openWriter(),
     reader: () => this.#startReaders().then(() => this.#idlestReader()),
     syncDatabase: () => promisify(fdatasync)(this.#file!),
-    onError: (error) => this.#failUnlessFull(sqliteError(error, this.#path)),
+    onError: (error) => this.#failUnlessFull(fromSqliteError(error, this.#path)),
   });
   readonly #sparePages = new SparePages();
   #releasing: Promise<void> | undefined;
@@ -244,7 +244,7 @@ export class SqliteDialect implements Dialect {
       // A long log gets shorter only under further writes, and a node that is short of space
       // refuses those.
       const holdsNeededSpace = isLowOnSpace(freeBytes) && wal.size > shortWalBytes;
-      if (holdsNeededSpace || isLogTooLong(wal.size, diskFree)) {
+      if (holdsNeededSpace || isWalTooLong(wal.size, diskFree)) {
         this.#releasing ??= this.#releasePages(0, true);
       }
       const bytes = file.size + wal.size;
@@ -254,7 +254,7 @@ export class SqliteDialect implements Dialect {
       const disk = { ...size, reusableBytes, usedBytes: Math.max(0, bytes - reusableBytes) };
       return { bytes, freeBytes, disk, durability: this.#durability };
     } catch (error) {
-      throw sqliteError(error, this.#path);
+      throw fromSqliteError(error, this.#path);
     }
   }
 
@@ -336,7 +336,7 @@ export class SqliteDialect implements Dialect {
     }
   }
 
-  #openWriter(): Writer {
+  #openWriter(): WriterThread {
     if (this.#failure !== undefined) {
       throw this.#failure;
     }
@@ -352,7 +352,7 @@ export class SqliteDialect implements Dialect {
    */
   #startReaders(): Promise<unknown> {
     const start = async () => {
-      const reader: Reader = new SqliteThread('reader');
+      const reader: ReaderThread = new SqliteThread('reader');
       await reader.call('open', [this.#path]).then(
         () => this.#readers.push(reader),
         () => reader.worker.terminate(),
@@ -364,7 +364,7 @@ export class SqliteDialect implements Dialect {
     return this.#startingReaders;
   }
 
-  #idlestReader(): Reader {
+  #idlestReader(): ReaderThread {
     const writer = this.#openWriter();
     if (this.#readers.length === 0) {
       return writer;

@@ -15,7 +15,7 @@
 // log grows meanwhile, and `back-up-sqlite.ts` ends a backup before that fills the disk.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WalLength } from './sqlite-session.ts';
-import type { Reader, Writer } from './sqlite-thread.ts';
+import type { ReaderThread, WriterThread } from './sqlite-thread.ts';
 
 /** A copy is due when this much of the log is new. */
 const uncopiedBytesDue = 8 * 1024 * 1024;
@@ -32,9 +32,9 @@ const passesMax = 4;
 const heldRetryDelayMs = 100;
 
 export interface CopyingThreads {
-  writer(): Writer;
+  writer(): WriterThread;
   /** Returns the idlest reader. */
-  reader(): Promise<Reader>;
+  reader(): Promise<ReaderThread>;
   syncDatabase(): Promise<void>;
   onError(error: unknown): void;
 }

@@ -18,7 +18,7 @@ import {
 } from '../storage-adapter.ts';
 import { readPartitionOffsets } from './partition-rows.ts';
 import { inLists, type Query, select, selectFirst } from './query.ts';
-import { sideBySide } from './selects.ts';
+import { runQueriesTogether } from './selects.ts';
 
 /**
  * Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one
@@ -80,7 +80,7 @@ export function* deleteSuperseded({
 
   const newest = { partition, checkpoint: newestCheckpoint };
   const previous = { partition, checkpoint: previousCheckpoint ?? -1 };
-  const [blocks, groups] = yield* sideBySide<[BlockKey[], { group: number }[]]>([
+  const [blocks, groups] = yield* runQueriesTogether<[BlockKey[], { group: number }[]]>([
     select(sql.readSavedBlocks(newest)),
     select(sql.readSavedGroups(previous)),
   ]);

@@ -2,10 +2,10 @@ import { sql } from '../generated/sql.ts';
 import {
   headsChecksum,
   type LogSegment,
-  OpenHeads,
-  OpenSegment,
   type PackedBatches,
   packRows,
+  SegmentHeadsReader,
+  SegmentReader,
   type StoredHeads,
   type StoredSegment,
   segmentBytesOf,
@@ -47,7 +47,7 @@ import { guardBootSequence, type NodeIdentity } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
 import { type Query, select, selectFirst } from './query.ts';
 import { selectSegment } from './read-operation.ts';
-import { HeadsAhead, visitSegments } from './segment-batches.ts';
+import { HeadsPrefetcher, visitSegments } from './segment-batches.ts';
 
 /** The most bytes that one transaction prunes. All other writes wait for it. */
 export const pruneBytesMax = 2 * 1024 * 1024;
@@ -55,7 +55,7 @@ export const pruneBytesMax = 2 * 1024 * 1024;
 const segmentBytesMin = 4 * 1024;
 
 /** Turns store writes into SQL statements, and caches each partition's committed metadata. */
-export class LogStore {
+export class LogWriter {
   /** The most bytes that the next transaction prunes. */
   pruneBytes = pruneBytesMax;
   readonly #node: NodeIdentity;
@@ -107,7 +107,7 @@ export class LogStore {
   *write(
     operation: WriteOperation,
     guard = guardBootSequence(this.#node.bootSequence),
-  ): Query<Written> {
+  ): Query<WriteResult> {
     yield* guard;
 
     if (operation.kind === 'append') {
@@ -133,7 +133,7 @@ export class LogStore {
    * Updates the cached partition metadata with a write's result. Call it after the transaction has
    * committed.
    */
-  keep({ records }: Written): void {
+  keep({ records }: WriteResult): void {
     for (const record of records) {
       this.#records.set(record.partition, record);
       if (record.unfinished === undefined) {
@@ -158,7 +158,7 @@ export class LogStore {
   }
 
   /** Deletes one batch of the rows that an interrupted snapshot or removal has left. */
-  *dropLeftover(guard = guardBootSequence(this.#node.bootSequence)): Query<Written> {
+  *dropLeftover(guard = guardBootSequence(this.#node.bootSequence)): Query<WriteResult> {
     yield* guard;
 
     const [partition] = this.#leftovers;
@@ -215,7 +215,7 @@ type PartitionOperation = Exclude<WriteOperation, NodeOperation | { kind: 'appen
 
 type PartitionRecords = ReadonlyMap<number, PartitionRecord>;
 
-export interface Written {
+export interface WriteResult {
   /** The new metadata of the written partitions. It is valid once the transaction has committed. */
   readonly records: readonly PartitionRecord[];
   /** The rest of a long operation, to run in the next transaction. */
@@ -227,7 +227,7 @@ interface PartitionWritten {
   readonly continueWith?: WriteOperation;
 }
 
-function* append(records: PartitionRecords, packed: PackedBatches): Query<Written> {
+function* append(records: PartitionRecords, packed: PackedBatches): Query<WriteResult> {
   const batches = unpackBatches(packed);
 
   const next = new Map<number, PartitionRecord>();
@@ -386,7 +386,11 @@ function* deleteRows(
 ): Query<number> {
   const doomed = new Set(offsets);
   const segmentsMax = Math.ceil(bytesMax / segmentBytesMin);
-  const ahead = new HeadsAhead(partition, { offsets }, { read: sql.readHeadsToPrune, segmentsMax });
+  const ahead = new HeadsPrefetcher(
+    partition,
+    { offsets },
+    { read: sql.readHeadsToPrune, segmentsMax },
+  );
   const deleted: StoredHeads[] = [];
   /** The deleted segments that keep some of their entries. */
   const rewritten: StoredHeads[] = [];
@@ -400,7 +404,7 @@ function* deleteRows(
       break;
     }
 
-    const open = new OpenHeads(heads);
+    const open = new SegmentHeadsReader(heads);
     const found = countIn(open, doomed);
     bytes += costOfDeleting(heads);
     while (at < offsets.length && offsets[at]! <= heads.lastOffset) {
@@ -442,7 +446,7 @@ function adjacentRuns(segments: readonly StoredHeads[]): StoredHeads[][] {
 
 const costOfDeleting = (heads: StoredHeads) => Math.max(segmentBytesMin, segmentBytesOf(heads));
 
-function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
+function countIn(open: SegmentHeadsReader, offsets: ReadonlySet<number>): number {
   let count = 0;
   for (let i = 0; i < open.count; i++) {
     if (offsets.has(open.offsetAt(i))) {
@@ -465,7 +469,7 @@ function* deleteSegments(partition: number, deleted: readonly StoredHeads[]): Qu
 
 /** Packs the entries of a log segment for which `isKept` is true into new rows of the table. */
 function keptOf(segment: StoredSegment, isKept: (offset: number) => boolean): StoredSegment[] {
-  const open = new OpenSegment(segment);
+  const open = new SegmentReader(segment);
   const rows: LogRow[] = [];
   for (let i = 0; i < open.count; i++) {
     if (isKept(open.offsetAt(i))) {

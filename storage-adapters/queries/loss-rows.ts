@@ -12,7 +12,7 @@
 import { sql } from '../generated/sql.ts';
 import { bootsMax } from '../known-boots.ts';
 import type { SeenLoss } from '../storage-adapter.ts';
-import { readNode, readWritePosition, type WritePosition } from './node-row.ts';
+import { readNodeIdentity, readWritePosition, type WritePosition } from './node-row.ts';
 import { type Query, selectFirst } from './query.ts';
 
 /**
@@ -38,7 +38,7 @@ export interface Boot extends WritePosition {
 
 /** The start of the process that opened the store last. Undefined for a new store. */
 function* readCurrentBoot(): Query<Boot | undefined> {
-  const node = yield* readNode();
+  const node = yield* readNodeIdentity();
   if (node === undefined) {
     return undefined;
   }
@@ -74,13 +74,13 @@ export interface BootCheck {
   readonly isTakenOver: boolean;
 }
 
-export const missingStart = 'the start of this node, and all writes since';
+export const missingStartText = 'the start of this node, and all writes since';
 
 /** Compares the store with the start and the confirmed writes of this process. */
 export function* checkBoot(mine: Boot): Query<BootCheck> {
   const current = yield* readCurrentBoot();
   if (current === undefined || current.bootSequence < mine.bootSequence) {
-    return { missing: missingStart, isTakenOver: false };
+    return { missing: missingStartText, isTakenOver: false };
   }
 
   const isTakenOver = current.bootSequence > mine.bootSequence;
@@ -88,7 +88,7 @@ export function* checkBoot(mine: Boot): Query<BootCheck> {
     ? yield* selectFirst<Pick<Boot, 'name' | 'lastWrite'>>(sql.readEndedBoot(mine))
     : current;
   if (recorded !== undefined && recorded.name !== mine.name) {
-    return { missing: missingStart, isTakenOver };
+    return { missing: missingStartText, isTakenOver };
   }
 
   // A successor of release 0.5.0 or older records nothing.

@@ -8,7 +8,7 @@ import { type Query, select, selectFirst } from './query.ts';
 type NodeRow = Pick<StorageIdentity, 'storageId' | 'bootSequence'>;
 export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
-export function* readNode(): Query<NodeIdentity | undefined> {
+export function* readNodeIdentity(): Query<NodeIdentity | undefined> {
   const found = yield* selectFirst<NodeRow>(sql.readNode());
   const rows = yield* select<{ name: string }>(sql.readBoots());
   return found && { ...found, boots: rows.map(({ name }) => name) };
@@ -16,7 +16,7 @@ export function* readNode(): Query<NodeIdentity | undefined> {
 
 /** Reads a store's identity without recording a start. */
 export function* readIdentity(): Query<StorageIdentity> {
-  const node = yield* readNode();
+  const node = yield* readNodeIdentity();
   if (node === undefined) {
     throw new StorageError('invalid', 'No node has started on this store yet.');
   }
@@ -28,7 +28,7 @@ export function* readIdentity(): Query<StorageIdentity> {
  * the storage id.
  */
 export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
-  const found = yield* readNode();
+  const found = yield* readNodeIdentity();
   const storageId = found?.storageId ?? newStorageId;
   const bootSequence = (found?.bootSequence ?? 0) + 1;
   if (found) {

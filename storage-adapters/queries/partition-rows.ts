@@ -3,7 +3,7 @@ import { emptyPartition, type PartitionRecord, partitionStates } from '../partit
 import { rowChecksum, type StoredChecksum } from '../row-checksum.ts';
 import { type PartitionState, StorageError } from '../storage-adapter.ts';
 import { type Query, select, selectFirst } from './query.ts';
-import { sideBySide } from './selects.ts';
+import { runQueriesTogether } from './selects.ts';
 
 interface PartitionRow {
   readonly partition: number;
@@ -30,7 +30,7 @@ const unfinishedStates = [undefined, 'installation', 'removal'] as const;
  */
 export function* readPartitions(): Query<PartitionRecord[]> {
   const rows = yield* select<PartitionRow>(sql.readPartitions());
-  return yield* sideBySide(rows.map(readRecord));
+  return yield* runQueriesTogether(rows.map(readRecord));
 }
 
 export function* readState(partition: number): Query<PartitionState | undefined> {

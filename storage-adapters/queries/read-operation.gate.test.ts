@@ -10,7 +10,7 @@ import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.t
 import { packBatches } from '../log-segment.ts';
 import { openStorage } from '../open-storage.ts';
 import type { AppendBatch, LogRow } from '../storage-adapter.ts';
-import { LogStore, type WriteOperation, type Written } from './log-store.ts';
+import { LogWriter, type WriteOperation, type WriteResult } from './log-store.ts';
 import { readIdentity } from './node-row.ts';
 import { readPartitions } from './partition-rows.ts';
 import type { Query, SqlRow, Statement, Step } from './query.ts';
@@ -97,10 +97,10 @@ function runCounting<Result>(database: Database.Database, query: Query<Result>):
 
 /** Runs a write with all its transactions. Returns the round trips of the selects in each. */
 function write(ask: Ask, operation: WriteOperation): number[] {
-  const store = new LogStore(ask(readIdentity()).result, ask(readPartitions()).result);
+  const store = new LogWriter(ask(readIdentity()).result, ask(readPartitions()).result);
   const roundTrips: number[] = [];
   for (let next: WriteOperation | undefined = operation; next !== undefined; ) {
-    const asked: Asked<Written> = ask(store.write(next, noGuard()));
+    const asked: Asked<WriteResult> = ask(store.write(next, noGuard()));
     store.keep(asked.result);
     roundTrips.push(asked.roundTrips);
     next = asked.result.continueWith;

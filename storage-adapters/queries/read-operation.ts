@@ -1,12 +1,17 @@
 import { sql } from '../generated/sql.ts';
-import { OpenHeads, OpenSegment, type StoredHeads, type StoredSegment } from '../log-segment.ts';
-import { type RowSum, retainedChecksum } from '../retained-checksum.ts';
+import {
+  SegmentHeadsReader,
+  SegmentReader,
+  type StoredHeads,
+  type StoredSegment,
+} from '../log-segment.ts';
+import { type RowSummary, retainedChecksum } from '../retained-checksum.ts';
 import type { LogRow, ReadLimit } from '../storage-adapter.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readPartitionOffsets, readState } from './partition-rows.ts';
 import { type Query, selectFirst } from './query.ts';
-import { HeadsAhead, visitSegments, type WantedEntries } from './segment-batches.ts';
-import { sideBySide } from './selects.ts';
+import { HeadsPrefetcher, visitSegments, type WantedEntries } from './segment-batches.ts';
+import { runQueriesTogether } from './selects.ts';
 
 /** Maps each kind of store read to the function that generates its SQL statements. */
 const reads = {
@@ -97,10 +102,10 @@ class Tally {
  * Opens the segment that contains an offset, or else the next segment. Offsets ascend from call to
  * call.
  */
-type Find<Open extends OpenHeads> = (offset: number) => Query<Open | undefined>;
+type Find<Open extends SegmentHeadsReader> = (offset: number) => Query<Open | undefined>;
 
 /** Takes entry `i` of a segment. Returns whether the scan goes on. */
-type Visit<Open extends OpenHeads> = (open: Open, i: number) => boolean;
+type Visit<Open extends SegmentHeadsReader> = (open: Open, i: number) => boolean;
 
 /** Opens the row that a query finds, if there is one. */
 function* opened<Row, Open>(
@@ -111,17 +116,20 @@ function* opened<Row, Open>(
   return row === undefined ? undefined : new Opened(row);
 }
 
-function segmentsOneByOne(partition: number): Find<OpenSegment> {
-  return (offset) => opened(selectSegment(partition, offset), OpenSegment);
+function segmentsOneByOne(partition: number): Find<SegmentReader> {
+  return (offset) => opened(selectSegment(partition, offset), SegmentReader);
 }
 
-function headsOneByOne(partition: number): Find<OpenHeads> {
+function headsOneByOne(partition: number): Find<SegmentHeadsReader> {
   return (offset) =>
-    opened(selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset })), OpenHeads);
+    opened(
+      selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset })),
+      SegmentHeadsReader,
+    );
 }
 
 /** Open heads that keep the row from which they were opened. */
-class KeptHeads extends OpenHeads {
+class KeptHeads extends SegmentHeadsReader {
   readonly stored: StoredHeads;
 
   constructor(stored: StoredHeads) {
@@ -131,12 +139,12 @@ class KeptHeads extends OpenHeads {
 }
 
 function headsAhead(partition: number, wanted: WantedEntries): Find<KeptHeads> {
-  const ahead = new HeadsAhead(partition, wanted);
+  const ahead = new HeadsPrefetcher(partition, wanted);
   return (offset) => opened(ahead.reaching(offset), KeptHeads);
 }
 
 /** Visits each log entry in [from, until). */
-function* scanRange<Open extends OpenHeads>(
+function* scanRange<Open extends SegmentHeadsReader>(
   find: Find<Open>,
   { from, until }: Range,
   visit: Visit<Open>,
@@ -158,7 +166,7 @@ function* scanRange<Open extends OpenHeads>(
 }
 
 /** Visits the log entries at these ascending offsets, and skips missing ones. */
-function* scanOffsets<Open extends OpenHeads>(
+function* scanOffsets<Open extends SegmentHeadsReader>(
   find: Find<Open>,
   offsets: readonly number[],
   visit: Visit<Open>,
@@ -178,7 +186,7 @@ function* scanOffsets<Open extends OpenHeads>(
   }
 }
 
-const lastOffsetOf = (open: OpenHeads): number => open.offsetAt(open.count - 1);
+const lastOffsetOf = (open: SegmentHeadsReader): number => open.offsetAt(open.count - 1);
 
 /** A read of entries with their bodies. */
 interface RowsRead {
@@ -186,7 +194,7 @@ interface RowsRead {
   readonly wanted: WantedEntries;
   readonly limit: ReadLimit;
   /** Visits the wanted entries. */
-  scan<Open extends OpenHeads>(find: Find<Open>, visit: Visit<Open>): Query<void>;
+  scan<Open extends SegmentHeadsReader>(find: Find<Open>, visit: Visit<Open>): Query<void>;
 }
 
 /** Reads entries with one select for each segment. */
@@ -209,7 +217,7 @@ function* readOneByOne({ partition, limit, scan }: RowsRead): Query<LogRow[]> {
  * into one buffer, because a view would keep its segment and the driver's packet alive.
  */
 function* readInBatches(read: RowsRead): Query<LogRow[]> {
-  const [partitionOffsets, chosen] = yield* sideBySide([
+  const [partitionOffsets, chosen] = yield* runQueriesTogether([
     readPartitionOffsets(read.partition),
     chooseEntries(read),
   ]);
@@ -221,7 +229,7 @@ function* readInBatches(read: RowsRead): Query<LogRow[]> {
   const buffer = new Uint8Array(chosen.bytes);
   let end = 0;
   yield* visitSegments(chosen.segments, (segment) => {
-    const open = new OpenSegment(segment);
+    const open = new SegmentReader(segment);
     for (const i of chosen.indexes.get(segment.lastOffset)!) {
       const row = open.verifiedRow(i);
       const bytes = buffer.subarray(end, end + row.bytes.length);
@@ -317,7 +325,7 @@ function* summarizeRows(
   partition: number,
   range: Range,
   find = headsOneByOne(partition),
-): Query<RowSum> {
+): Query<RowSummary> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
   yield* scanRange(find, range, (open, i) => {
     summary.rows += 1;

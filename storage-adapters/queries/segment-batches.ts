@@ -25,7 +25,7 @@ export type WantedEntries =
   | { readonly until: number; readonly rows: number };
 
 /** Fetches the heads of the log segments that hold the wanted entries, many in a round trip. */
-export class HeadsAhead {
+export class HeadsPrefetcher {
   readonly #partition: number;
   readonly #read: typeof sql.readHeads;
   readonly #segmentsMax: number;

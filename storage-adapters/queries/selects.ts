@@ -40,7 +40,7 @@ class Run {
  * Runs queries that only select, and returns their results. Together they take as many round trips
  * as the longest of them. A query may itself yield several selects at once.
  */
-export function* sideBySide<Results extends readonly unknown[]>(
+export function* runQueriesTogether<Results extends readonly unknown[]>(
   queries: { readonly [Index in keyof Results]: Query<Results[Index]> },
 ): Query<Results> {
   const runs = queries.map((query) => new Run(query));

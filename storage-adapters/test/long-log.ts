@@ -3,11 +3,11 @@ import * as assert from 'uvu/assert';
 import { emptySlice, sampleBatch, sampleBlock } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
-import { planAgain } from '../dialects/postgres-connection.ts';
+import { discardPlansSql } from '../dialects/postgres-connection.ts';
 import { runTransaction } from '../dialects/run-transaction.ts';
-import { parseServerAddress, type ServerAddress } from '../dialects/server-address.ts';
+import { type DatabaseAddress, parseDatabaseAddress } from '../dialects/server-address.ts';
 import { packBatches } from '../log-segment.ts';
-import { LogStore, type WriteOperation } from '../queries/log-store.ts';
+import { LogWriter, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import {
@@ -83,7 +83,7 @@ export function registerLongLog(
   kind: keyof typeof rowsRead,
   test: RegisterTest,
   server: () => Promise<TestServer>,
-  Server: new (address: ServerAddress) => DatabaseServer,
+  Server: new (address: DatabaseAddress) => DatabaseServer,
 ): void {
   registerBacklog(test, server);
 
@@ -97,7 +97,7 @@ export function registerLongLog(
     await withStore(url, (adapter) => adapter.append(append), { acceptWeakDurability: true });
     const scheme = url.slice(0, url.indexOf(':') + 1);
     const rest = url.slice(url.indexOf(':') + 1);
-    const databaseServer = new Server(parseServerAddress(scheme, rest, 0));
+    const databaseServer = new Server(parseDatabaseAddress(scheme, rest, 0));
     const connection = await databaseServer.connect();
     try {
       const run: Run = (what, query) =>
@@ -111,7 +111,7 @@ export function registerLongLog(
         await rig.ask(database, sql);
       }
       if (scheme !== 'mysql:') {
-        await connection.command(planAgain);
+        await connection.command(discardPlansSql);
       }
       await tryAll(run, 1, length + 1);
     } finally {
@@ -154,7 +154,7 @@ async function tryAll(run: Run, partition: number, end: number): Promise<void> {
     await run(operation.kind, performReadAhead(operation));
   }
   const node = await run('open', beginBoot(randomUUID(), randomUUID()));
-  const store = new LogStore(node, await run('open', readPartitions()));
+  const store = new LogWriter(node, await run('open', readPartitions()));
   for (const operation of writesTo(partition, end)) {
     store.keep(await run(operation.kind, store.write(operation)));
   }

@@ -9,7 +9,7 @@ import type { mysqlServer, TestServer } from './server-stores.ts';
 import {
   emptyDatabase,
   lastingFailure,
-  refusal,
+  openErrorOf,
   withProxiedStore,
   withStore,
 } from './with-store.ts';
@@ -75,7 +75,7 @@ function registerOwnFailures(
     await rig.ask(database, "create user guest@'127.0.0.1' identified by 'of a test'");
     await rig.ask(database, `grant select, insert on ${database}.* to guest@'127.0.0.1'`);
     assert.match(
-      await refusal(url.replace('chasqui', 'guest')),
+      await openErrorOf(url.replace('chasqui', 'guest')),
       /^\S+ says: CREATE command denied .*; give the user all privileges/,
     );
   });
@@ -151,7 +151,7 @@ function registerOwnFailures(
     await rig.process.restart('--max-allowed-packet=16M');
     try {
       assert.match(
-        await refusal(url),
+        await openErrorOf(url),
         'has max_allowed_packet=16777216 and must have 67108864 (64M) or more',
       );
     } finally {

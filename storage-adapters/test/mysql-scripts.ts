@@ -13,8 +13,8 @@ import {
   assertNoPayload,
   countIn,
   failureOf,
-  hasty,
   takeovers,
+  weakDurability,
 } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, lastingFailure, withProxiedStore, withStore } from './with-store.ts';
@@ -55,7 +55,7 @@ export function registerScripts(test: RegisterTest, server: () => Promise<TestSe
       assert.not.ok(await usesHex(proxy, () => adapter.saveCheckpointSlice(1, 2, parts, [])));
       assert.not.ok(await usesHex(proxy, () => adapter.completeCheckpoint(1, 2, key)));
     };
-    return withProxiedStore(server, use, hasty);
+    return withProxiedStore(server, use, weakDurability);
   });
 
   test('a store that has lost its lock commits nothing, also if a proxy changes the SQL mode', async () => {
@@ -65,7 +65,7 @@ export function registerScripts(test: RegisterTest, server: () => Promise<TestSe
 
     for (const mode of ['ANSI_QUOTES', isMariadb ? 'ORACLE' : 'ANSI']) {
       const { database, url } = await emptyDatabase(server);
-      await withStore(url, async () => {}, hasty);
+      await withStore(url, async () => {}, weakDurability);
       await withProxy(`http://127.0.0.1:${rig.port}`, async (proxy) => {
         const use = async (adapter: StorageAdapter) => {
           assert.ok(proxy.hasMatched);
@@ -74,7 +74,7 @@ export function registerScripts(test: RegisterTest, server: () => Promise<TestSe
           assert.match((await failureOf(appendToTwo(adapter, 1))).message, 'has taken over');
         };
         proxy.replaceOnce(`'${ownMode}'`, `'${mode}'`);
-        await withStore(rig.url(database, new URL(proxy.address).host), use, hasty);
+        await withStore(rig.url(database, new URL(proxy.address).host), use, weakDurability);
       });
 
       assert.is(await countIn(rig, database, 'select count(*) from log_segments'), 2, mode);
@@ -92,7 +92,7 @@ export function registerScripts(test: RegisterTest, server: () => Promise<TestSe
         proxy.cutAll();
         assert.is((await adapter.read(2, 0, 9, unlimited)).length, 1);
       },
-      hasty,
+      weakDurability,
     ));
 
   test('an error that quotes the statement has no payload', async () => {

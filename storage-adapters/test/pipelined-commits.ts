@@ -8,7 +8,7 @@ import type { AppendBatch, StorageAdapter } from '../storage-adapter.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, lastingFailure, withStore } from './with-store.ts';
 
-export const hasty = { acceptWeakDurability: true };
+export const weakDurability = { acceptWeakDurability: true };
 
 /** Appends to two partitions, so that a write has several statements. */
 export const appendToTwo = (adapter: StorageAdapter, from: number) =>
@@ -42,7 +42,7 @@ export function registerPipelinedCommits(
 ): void {
   test('an append of up to 128 KiB takes one round trip', async () => {
     const { rig, database, url } = await emptyDatabase(server);
-    await withStore(url, async () => {}, hasty);
+    await withStore(url, async () => {}, weakDurability);
 
     const partitions = Array.from({ length: 100 }, (_, index) => index + 3);
     const appends: Record<string, AppendBatch[]> = {
@@ -68,10 +68,14 @@ export function registerPipelinedCommits(
         const extra = Object.values(counts).reduce((sum, trips) => sum + trips - 1, 0);
         assert.ok(extra <= checks, inspect(counts));
       };
-      return withStore(rig.url(database, host), measure, hasty);
+      return withStore(rig.url(database, host), measure, weakDurability);
     });
 
-    const stored = await withStore(url, (adapter) => adapter.read(1, 1, 2, unlimited), hasty);
+    const stored = await withStore(
+      url,
+      (adapter) => adapter.read(1, 1, 2, unlimited),
+      weakDurability,
+    );
     assert.equal(stored, sampleRows({ partition: 1, from: 1, size: 128 * 1024 }));
   });
 
@@ -84,7 +88,7 @@ export function registerPipelinedCommits(
         return failureOf(appendToTwo(adapter, 1));
       };
 
-      const error = await withStore(url, use, hasty);
+      const error = await withStore(url, use, weakDurability);
       assert.is(await countIn(rig, database, 'select count(*) from log_segments'), 2, takeover);
       // The other changes are reported as a takeover, or as lost writes.
       assert.is(error instanceof OpenedByAnother, takeover.endsWith('last_write + 1'), takeover);

@@ -3,7 +3,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { appendToTwo, countIn, hasty } from './pipelined-commits.ts';
+import { appendToTwo, countIn, weakDurability } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withProxiedStore, withStore } from './with-store.ts';
 
@@ -17,7 +17,7 @@ export function registerRowAddress(test: RegisterTest, server: () => Promise<Tes
         await appendToTwo(adapter, from);
       }
     };
-    await withStore(url, use, hasty);
+    await withStore(url, use, weakDurability);
 
     // A session reports its statistics when it ends.
     const statistic = (column: string) =>
@@ -41,7 +41,7 @@ export function registerRowAddress(test: RegisterTest, server: () => Promise<Tes
       }
       assert.is((await adapter.read(2, 0, 9, unlimited)).length, moves.length);
     };
-    await withStore(url, use, hasty);
+    await withStore(url, use, weakDurability);
   });
 
   test('a `commit` that the server turns into a rollback confirms nothing, and is repeated', () =>
@@ -53,6 +53,6 @@ export function registerRowAddress(test: RegisterTest, server: () => Promise<Tes
         assert.ok(proxy.hasMatched);
         assert.is((await adapter.read(2, 0, 9, unlimited)).length, 1);
       },
-      hasty,
+      weakDurability,
     ));
 }

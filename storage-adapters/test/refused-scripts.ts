@@ -4,7 +4,7 @@ import { refusals, withSingleStatements } from '../../broker/test/rig/with-singl
 import { sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { appendToTwo, hasty } from './pipelined-commits.ts';
+import { appendToTwo, weakDurability } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 
@@ -32,10 +32,10 @@ export function registerRefusedScripts(
           await rig.ask(database, 'update node set boot_sequence = boot_sequence + 1');
           await assertCode(appendToTwo(adapter, 2), 'unavailable');
         };
-        return withStore(rig.url(database, host), use, hasty);
+        return withStore(rig.url(database, host), use, weakDurability);
       });
 
-      await withStore(url, (adapter) => assertEntries(adapter, 2), hasty);
+      await withStore(url, (adapter) => assertEntries(adapter, 2), weakDurability);
     });
   }
 
@@ -58,7 +58,7 @@ export function registerRefusedScripts(
           }
           await assertEntries(adapter, end);
         };
-        return withStore(rig.url(database, new URL(proxy.address).host), use, hasty);
+        return withStore(rig.url(database, new URL(proxy.address).host), use, weakDurability);
       }),
     );
   });

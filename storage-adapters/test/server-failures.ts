@@ -8,10 +8,10 @@ import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { registerContention } from './server-contention.ts';
 import { registerLosses } from './server-losses.ts';
-import { registerSilences } from './server-silences.ts';
+import { registerUnresponsive } from './server-silences.ts';
 import type { TestServer } from './server-stores.ts';
 import { registerTls, type TlsTraits } from './server-tls.ts';
-import { emptyDatabase, refusal, withStore } from './with-store.ts';
+import { emptyDatabase, openErrorOf, withStore } from './with-store.ts';
 
 /** The parts of the failure tests that differ between servers. */
 export interface ServerTraits {
@@ -62,7 +62,7 @@ export function registerServerFailures(
   traits: ServerTraits,
 ) {
   registerLostConnections(test, server);
-  registerSilences(test, server);
+  registerUnresponsive(test, server);
   registerContention(test, server);
   registerChangedSettings(test, server, traits);
   registerOtherNodes(test, server);
@@ -161,7 +161,7 @@ function registerOtherNodes(test: RegisterTest, server: () => Promise<TestServer
   test('a second node on the same database is refused in one sentence, and the first goes on', async () => {
     const { url } = await emptyDatabase(server);
     await withStore(url, async (adapter) => {
-      assert.match(await refusal(url), 'is in use by another node; stop that node first');
+      assert.match(await openErrorOf(url), 'is in use by another node; stop that node first');
       await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
     });
   });
@@ -192,7 +192,7 @@ function registerOtherNodes(test: RegisterTest, server: () => Promise<TestServer
       "insert into knex_migrations (name, batch, migration_time) values ('9999-newer', 9, now())";
     await rig.ask(database, newer);
     assert.match(
-      await refusal(url),
+      await openErrorOf(url),
       'written by a newer version of Chasqui (it has the migration "9999-newer")',
     );
     await rig.ask(database, "delete from knex_migrations where name = '9999-newer'");
@@ -223,20 +223,23 @@ function registerRefusals(
   test('a user who cannot use the database is told why, and nothing is created', async () => {
     const { url, database, rig } = await emptyDatabase(server);
     assert.match(
-      await refusal(url.replace('of%20a%20test', 'wrong')),
+      await openErrorOf(url.replace('of%20a%20test', 'wrong')),
       'the URL of the store has the password',
     );
-    assert.match(await refusal(rig.url('store_of_nobody')), /store_of_nobody.*; create it first/);
     assert.match(
-      await refusal(rig.url(database, '127.0.0.1:1')),
+      await openErrorOf(rig.url('store_of_nobody')),
+      /store_of_nobody.*; create it first/,
+    );
+    assert.match(
+      await openErrorOf(rig.url(database, '127.0.0.1:1')),
       'cannot be reached: connect ECONNREFUSED 127.0.0.1:1',
     );
     await rig.ask(database, 'create table recipes (name integer)');
-    assert.match(await refusal(url), 'is a database of another program');
+    assert.match(await openErrorOf(url), 'is a database of another program');
     await rig.ask(database, 'create table knex_migrations (name text)');
-    assert.match(await refusal(url), 'is a database of another program');
+    assert.match(await openErrorOf(url), 'is a database of another program');
     await rig.ask(database, "insert into knex_migrations values ('20240101_recipes.js')");
-    assert.match(await refusal(url), 'is a database of another program');
+    assert.match(await openErrorOf(url), 'is a database of another program');
   });
 
   test('settings that may lose what was confirmed are refused by name, unless they are accepted, which shows', async () => {
@@ -244,7 +247,7 @@ function registerRefusals(
     const { args, says } = traits.weak;
     await rig.process.restart(...args);
     try {
-      assert.match(await refusal(url), `may lose what it has confirmed: ${says}`);
+      assert.match(await openErrorOf(url), `may lose what it has confirmed: ${says}`);
       const accept = { acceptWeakDurability: true };
       await withStore(
         url,
@@ -263,7 +266,7 @@ function registerRefusals(
     const { url, rig } = await emptyDatabase(server);
     await rig.process.restart(...traits.readOnly);
     try {
-      assert.match(await refusal(url), 'is read-only');
+      assert.match(await openErrorOf(url), 'is read-only');
     } finally {
       await rig.process.restart();
     }

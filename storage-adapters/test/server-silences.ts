@@ -14,7 +14,7 @@ const append = (adapter: StorageAdapter, from = 0) =>
 const stepsOfStart = { login: 'chasqui', settings: '_timeout', migration: 'create table' };
 
 /** Registers the tests for a connection that stays open, but gets no more responses. */
-export function registerSilences(test: RegisterTest, server: () => Promise<TestServer>): void {
+export function registerUnresponsive(test: RegisterTest, server: () => Promise<TestServer>): void {
   test('a start goes on after a connection went silent in its login, its settings or a migration', async () => {
     const starts = Object.entries(stepsOfStart).map(async ([step, text]) => {
       const { rig, database } = await emptyDatabase(server);

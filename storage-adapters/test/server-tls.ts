@@ -10,7 +10,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.t
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { TestServer } from './server-stores.ts';
-import { emptyDatabase, refusal, withStore } from './with-store.ts';
+import { emptyDatabase, openErrorOf, withStore } from './with-store.ts';
 
 export interface TlsTraits {
   /** The arguments that make the server use this certificate. */
@@ -31,14 +31,14 @@ export function registerTls(
   test('a server without TLS is refused when TLS is required', async () => {
     const { url } = await emptyDatabase(server);
     assert.match(
-      await refusal(`${url}?sslmode=require`),
+      await openErrorOf(`${url}?sslmode=require`),
       'add ?sslmode=disable if you trust the network',
     );
   });
 
   test('a server without TLS is used when TLS is only preferred', async () => {
     const { url } = await emptyDatabase(server);
-    assert.is(await refusal(`${url}?sslmode=prefer`), 'opened');
+    assert.is(await openErrorOf(`${url}?sslmode=prefer`), 'opened');
   });
 
   test('the connection is encrypted, and the server must match its certificate', async () => {
@@ -78,22 +78,22 @@ async function tryCertificates(
       assert.is((await adapter.read(partition, 0, 9, unlimited)).length, 1);
     });
   }
-  assert.match(await refusal(url('localhost', 'sslmode=disable')), traits.refusal);
+  assert.match(await openErrorOf(url('localhost', 'sslmode=disable')), traits.refusal);
   const wrongCa = `sslrootcert=${other.nodes.get('db.example')!.cert}`;
   for (const query of ['sslaccept=strict', 'sslrootcert=system', `sslmode=require&${wrongCa}`]) {
     assert.match(
-      await refusal(url('localhost', query)),
+      await openErrorOf(url('localhost', query)),
       'the authority of its certificate with ?sslrootcert',
     );
   }
-  assert.is(await refusal(url('127.0.0.1', `sslmode=verify-ca&sslrootcert=${ca}`)), 'opened');
+  assert.is(await openErrorOf(url('127.0.0.1', `sslmode=verify-ca&sslrootcert=${ca}`)), 'opened');
   assert.match(
-    await refusal(url('127.0.0.1', trusted)),
+    await openErrorOf(url('127.0.0.1', trusted)),
     /write its name|name the server in the URL as/,
   );
   await rig.process.restart(...traits.args(other.nodes.get('db.example')!));
   assert.match(
-    await refusal(url('localhost', trusted)),
+    await openErrorOf(url('localhost', trusted)),
     'name the server in the URL as its certificate does',
   );
 }

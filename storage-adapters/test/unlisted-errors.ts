@@ -11,7 +11,7 @@ import {
 import { sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { appendToTwo, countIn, failureOf, hasty } from './pipelined-commits.ts';
+import { appendToTwo, countIn, failureOf, weakDurability } from './pipelined-commits.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 
@@ -63,10 +63,14 @@ async function withInjector(
       await body({ adapter, injector, rig, database });
       assert.equal(injector.planned, []);
     };
-    return withStore(rig.url(database, injector.host), use, hasty);
+    return withStore(rig.url(database, injector.host), use, weakDurability);
   });
 
-  const stored = await withStore(url, (adapter) => adapter.read(2, 0, 99, unlimited), hasty);
+  const stored = await withStore(
+    url,
+    (adapter) => adapter.read(2, 0, 99, unlimited),
+    weakDurability,
+  );
   assert.equal(stored, sampleRows({ partition: 2, from: 0, count }));
 }
 
@@ -141,7 +145,7 @@ export function registerUnlistedErrors(
         assert.equal(injector.planned, []);
         await appendToTwo(adapter, 0);
       };
-      return withStore(rig.url(database, injector.host), use, hasty);
+      return withStore(rig.url(database, injector.host), use, weakDurability);
     });
   });
 }
@@ -172,7 +176,10 @@ export function registerMysqlFailovers(
       injector.greetings.push(...[2003, 2013, 9001, 9501].map((errno) => mysqlError(errno, 0)));
 
       const url = rig.url(database, injector.host);
-      await withStore(url, (adapter) => appendToTwo(adapter, 0), { ...hasty, waitsAtStart: true });
+      await withStore(url, (adapter) => appendToTwo(adapter, 0), {
+        ...weakDurability,
+        waitsAtStart: true,
+      });
       assert.equal(injector.greetings, []);
     });
   });

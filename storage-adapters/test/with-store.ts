@@ -40,7 +40,7 @@ export async function withProxiedStore(
 }
 
 /** The error message of a store that refuses to open. */
-export async function refusal(url: string): Promise<string> {
+export async function openErrorOf(url: string): Promise<string> {
   const adapter = openStorage(url);
   const message = await adapter.open().then(
     () => 'opened',

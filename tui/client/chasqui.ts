@@ -430,7 +430,7 @@ export class Chasqui implements AsyncDisposable {
    */
   async moveLeader(partition: number, node: string, options: CallOptions = {}): Promise<void> {
     const path = clusterPaths.leader(partition);
-    const body = encodeJson({ node } satisfies api.LeaderWish);
+    const body = encodeJson({ node } satisfies api.LeaderRequest);
     await this.#calls.call({ ...options, method: 'PUT', path, body, repeatable: true });
   }
 

@@ -1,4 +1,4 @@
-import type { Action } from '../../proto/access-table.ts';
+import type { AccessAction } from '../../proto/access-table.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { type CommonValues, commonOptions, outputOptions } from './common-options.ts';
 import type { ArgumentSet, ArgumentsOf, OptionSet, ValuesOf } from './option.ts';
@@ -66,7 +66,7 @@ export interface Progress {
 
 /** A permission that a command needs, and the queue, subscription or topic that it applies to. */
 export interface Need {
-  readonly action: Action;
+  readonly action: AccessAction;
   readonly kind?: 'queue' | 'subscription' | 'topic';
   readonly name?: string | undefined;
 }

@@ -1,4 +1,4 @@
-import { bothSearches } from '../../proto/text/search-term.ts';
+import { joinSearches } from '../../proto/text/search-term.ts';
 import { duration, flag, type OptionSet, text, type ValuesOf } from './option.ts';
 
 /** Options of every command. */
@@ -40,7 +40,7 @@ export const namesOptions = {
 export const searchOption = text(
   'search',
   'Only messages that match every term: words, "two words", json.customer.id:4711, json.total:>1000, !json.note:* (missing), exact.json.id:4711 (not "4711"), exact.json.total:100..200, size:>64KiB, name:resize, dedup:remind-42, error:timeout, key:order-*, header.NAME:value, address:orders/#, sender:ana, after:2h, before:2030-01-31; a leading ! negates a term. JSON in base64, such as a Celery task, is searched too. Given twice, both must match',
-  { join: bothSearches },
+  { join: joinSearches },
 );
 
 /** The --search option of the commands that list names. Given twice, both must match. */

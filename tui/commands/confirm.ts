@@ -1,5 +1,5 @@
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
-import { noTokenText, refusalText } from '../../proto/text/refusal-text.ts';
+import { accessDeniedText, noTokenText } from '../../proto/text/refusal-text.ts';
 import { safeText } from '../text/safe-text.ts';
 import type { AnyCommand, CommandContext, Invocation, Need } from './command.ts';
 import { CommandError } from './command-error.ts';
@@ -82,7 +82,7 @@ export async function refusalOf(
   if (permissions.token === undefined) {
     // The node leaves the owner out if there is none, or if the user may not see the thing.
     const owner = permissions.owner ?? (permissions.actions.includes('see') ? '' : undefined);
-    return refusalText(action, { name: name ?? '', owner });
+    return accessDeniedText(action, { name: name ?? '', owner });
   }
   return right === undefined
     ? noTokenText(action)

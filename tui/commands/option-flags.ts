@@ -11,7 +11,7 @@ import {
   withoutPercentSign,
 } from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
-import { notText, textOf } from '../../proto/text/text-file.ts';
+import { fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
 import {
   flagKey,
   optionLabel,
@@ -158,9 +158,9 @@ function readSecret(typed: string): string {
 
 function readSecretFile(file: string): string {
   try {
-    const text = textOf(readFileSync(file));
+    const text = fileTextOf(readFileSync(file));
     if (text.includes('\0')) {
-      throw new Error(`${file}: ${notText}`);
+      throw new Error(`${file}: ${notTextMessage}`);
     }
     return text;
   } catch (error) {

@@ -1,6 +1,6 @@
 // The commands that queues, subscriptions and topics share.
 
-import type { Action } from '../../proto/access-table.ts';
+import type { AccessAction } from '../../proto/access-table.ts';
 import type { OptionTable } from '../../proto/option-spec.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/text/list-search.ts';
 import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
@@ -121,7 +121,7 @@ export const deletedView = (word: string, Word: string) =>
  * Declares that a command needs a permission for the queue, subscription or topic that it names.
  */
 export const needsPermission =
-  ({ word }: ResourceKind, action: Action) =>
+  ({ word }: ResourceKind, action: AccessAction) =>
   (args: NamedValues): Need => ({ action, kind: word, name: nameIn(args) });
 
 export const create = ({ word, Word, create: { table, examples } }: ResourceKind & Creatable) =>

@@ -1,4 +1,4 @@
-import { unsteadyNodes } from '../../proto/diagnosis/node-problems.ts';
+import { flappingNodes } from '../../proto/diagnosis/node-problems.ts';
 import type { CallOptions, Chasqui, Cluster } from '../client/client.ts';
 import { causesIn, type Finding, findingOf } from './cluster-findings.ts';
 
@@ -66,7 +66,7 @@ export function compareViews(
   const named = [first, ...later].filter(({ id, node }) => id === first.id && node !== undefined);
   const views = [...new Map(named.map((view) => [view.node, view])).values()];
   const [best = first] = views.toSorted(widestFirst);
-  const unsteady = unsteadyNodes(best.nodes);
+  const unsteady = flappingNodes(best.nodes);
   const nodes = best.nodes.map((node) => {
     if (node.intermittent || unsteady.includes(node.name)) {
       return node;
@@ -106,7 +106,7 @@ function withReach(node: ReportedNode, view: Cluster | undefined): ReportedNode 
 /** Orders views by how much of the cluster they see. */
 function widestFirst(a: Cluster, b: Cluster): number {
   const measures = [
-    ({ node = '', nodes }: Cluster) => Number(!unsteadyNodes(nodes).includes(node)),
+    ({ node = '', nodes }: Cluster) => Number(!flappingNodes(nodes).includes(node)),
     ({ node, nodes }: Cluster) =>
       Number(!nodes.some(({ name, cutOff }) => name === node && cutOff)),
     ({ nodes }: Cluster) => nodes.filter(({ live }) => live).length,

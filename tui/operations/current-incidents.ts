@@ -2,7 +2,7 @@
 
 import { groupCount, groupKey } from '../../proto/diagnosis/affected-groups.ts';
 import { devicesText } from '../../proto/diagnosis/client-causes.ts';
-import { groupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
 import { byHarm } from '../../proto/diagnosis/effects.ts';
 import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import type {
@@ -98,7 +98,7 @@ const namesWidthMax = 20;
 /** The queues, subscriptions, devices or user of an incident. Empty if it has none. */
 export function scopeText(incident: CurrentIncident): string {
   const { queues, subscriptions, causes } = incident;
-  const names = groupsOf(incident).map(({ name }) => name);
+  const names = incidentGroupsOf(incident).map(({ name }) => name);
   if (groupCount(incident) <= 1) {
     const { facts } = causes[0]!;
     return names[0] ?? devicesText(facts) ?? String(facts.user ?? '');

@@ -4,13 +4,18 @@
 // must not say "33 dead letters" above "All 32 have currency JPY". So the verdict replaces all that
 // the list has said about its queue.
 
-import { adviceOf, comparedLines, findingsOf, type Named } from '../../proto/diagnosis/advice.ts';
+import {
+  adviceOf,
+  comparedLines,
+  findingLinesOf,
+  type NamedGroup,
+} from '../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../proto/diagnosis/cause-row.ts';
 import { clientRowOf } from '../../proto/diagnosis/client-causes.ts';
 import type { FailureCause } from '../../proto/diagnosis/failure-causes.ts';
 import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
 import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
-import { messagesOf, shortOf } from '../../proto/diagnosis/verdict.ts';
+import { messageCountOf, shortSentenceOf } from '../../proto/diagnosis/verdict.ts';
 import { failedCountText } from '../../proto/diagnosis/words.ts';
 import { sumOf } from '../../proto/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
@@ -27,7 +32,7 @@ export interface Examined {
 }
 
 export const groupNameOf = ({ kind, name }: Pick<AffectedGroup, 'kind' | 'name'>) =>
-  ({ noun: kind === 'queue' ? 'queue' : 'sub', name }) as const satisfies Named;
+  ({ noun: kind === 'queue' ? 'queue' : 'sub', name }) as const satisfies NamedGroup;
 
 /**
  * The advice for a cause that lies in the broker. Undefined if it lies in its queues, whose
@@ -49,12 +54,12 @@ export function examine(
   if (reason === undefined) {
     return undefined;
   }
-  const messages = messagesOf(reason);
+  const messages = messageCountOf(reason);
   const isCounted = group.messages !== undefined && typeof messages === 'number';
-  const short = group.short && { short: shortOf(reason) };
+  const short = group.short && { short: shortSentenceOf(reason) };
   return {
     group: { ...group, sentence: reason.sentence, ...short, ...(isCounted && { messages }) },
-    findings: findingsOf(reason),
+    findings: findingLinesOf(reason),
     examinedAt: reason.examinedAt,
     advice: [adviceOf(reason, groupNameOf(group), undefined, reasons)],
   };

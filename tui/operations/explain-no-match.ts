@@ -1,10 +1,10 @@
 import { decodeUtf8 } from '../../proto/bytes.ts';
 import { payloadJson } from '../../proto/text/json-in-base64.ts';
 import {
+  guessJsonTerm,
   jsonField,
   jsonPathOf,
-  meantJsonTerm,
-  type Term,
+  type ParsedTerm,
   termsOf,
 } from '../../proto/text/search-term.ts';
 import { type PayloadJson, payloadBytes } from '../client/internal.ts';
@@ -28,7 +28,7 @@ export async function explainNoMatch(search: string, ask: AskPage): Promise<stri
     return undefined;
   }
   for (const term of termsOf(search).filter(({ isInverse }) => !isInverse)) {
-    const meant = jsonPathOf(term.field) ? term.text : meantJsonTerm(search.slice(term.at));
+    const meant = jsonPathOf(term.field) ? term.text : guessJsonTerm(search.slice(term.at));
     const path = jsonPathOf(termsOf(meant ?? '')[0]?.field);
     if (path === undefined) {
       continue;
@@ -46,7 +46,7 @@ export async function explainNoMatch(search: string, ask: AskPage): Promise<stri
   return undefined;
 }
 
-const isAboutPayload = ({ field }: Term): boolean =>
+const isAboutPayload = ({ field }: ParsedTerm): boolean =>
   field === undefined || jsonPathOf(field) !== undefined;
 
 async function firstMessage(ask: AskPage): Promise<PayloadJson | undefined> {

@@ -1,6 +1,6 @@
 // A negated term with a typo excludes nothing, and its search then selects too much. So the verbs
 // that change messages name such terms first.
-import { type Term, termsOf, withoutNegation } from '../../proto/text/search-term.ts';
+import { type ParsedTerm, termsOf, withoutNegation } from '../../proto/text/search-term.ts';
 import type { CallOptions, Matches } from '../client/client.ts';
 import { type GroupMessages, matchPages } from '../client/internal.ts';
 import { hasCode } from './has-code.ts';
@@ -51,13 +51,13 @@ export async function idleTermsText(
     : `The terms ${idle.join(' and ')} exclude no message.`;
 }
 
-async function idleTerms(terms: readonly Term[], count: Count): Promise<string[]> {
+async function idleTerms(terms: readonly ParsedTerm[], count: Count): Promise<string[]> {
   if (terms.some(({ value }) => value === undefined)) {
     return [];
   }
   const selecting = terms.filter(({ isInverse }) => !isInverse).map(({ text }) => text);
 
-  const excludesAny = async (term: Term) => {
+  const excludesAny = async (term: ParsedTerm) => {
     if ((await count([...selecting, withoutNegation(term)], 1)) > 0) {
       return true;
     }

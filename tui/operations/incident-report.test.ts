@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTotals } from '../../proto/diagnosis/affected-groups.ts';
-import { groupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
 import type { FailureCause } from '../../proto/diagnosis/failure-causes.ts';
 import type { AffectedGroup, Reason } from '../client/client.ts';
 import { reportOn } from './incident-report.ts';
@@ -40,7 +40,11 @@ function compared(count: number, sentence: string, more: Partial<FailureCause> =
 
 function report(groups: AffectedGroup[], verdict: Reason[]) {
   const [incident] = incidentsOf([withTotals(error, groups)]);
-  const { fact, culprits, advice, evidence } = reportOn(incident!, groupsOf(incident!)[0], verdict);
+  const { fact, culprits, advice, evidence } = reportOn(
+    incident!,
+    incidentGroupsOf(incident!)[0],
+    verdict,
+  );
   return { fact, culprit: culprits[0]?.sentence, advice: advice[0]!, evidence };
 }
 

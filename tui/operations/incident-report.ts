@@ -4,16 +4,20 @@
 // The counts come from the list of incidents. The culprits come from a comparison, which is read
 // less often. So a culprit's sentence gives up its own count while the two differ.
 
-import { adviceOf, findingsOf } from '../../proto/diagnosis/advice.ts';
+import { adviceOf, findingLinesOf } from '../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../proto/diagnosis/cause-row.ts';
 import { isThrottling } from '../../proto/diagnosis/error-pattern.ts';
-import { failureKey, throttlingAdvice } from '../../proto/diagnosis/failure-advice.ts';
+import { repairKeyOf, throttlingAdvice } from '../../proto/diagnosis/failure-advice.ts';
 import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
 import { withoutCount } from '../../proto/diagnosis/share-text.ts';
-import { rowOf } from '../../proto/diagnosis/verdict.ts';
+import { queueRowOf } from '../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../proto/diagnosis/wait-findings.ts';
-import { capitalized, deadLetterWords, splitFirstSentence } from '../../proto/diagnosis/words.ts';
+import {
+  capitalized,
+  deadLetterCountText,
+  splitFirstSentence,
+} from '../../proto/diagnosis/words.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
 import { counted, thousandsText } from '../text/numbers.ts';
 import { groupsText } from './broker-causes.ts';
@@ -99,7 +103,7 @@ const namesCulprit = ({ kind }: WaitFinding): boolean => kind !== 'alike' && kin
 
 /** The culprits that a comparison names. Without any, the change that made a queue late is one. */
 function culpritsOfReason({ findings = [], ...reason }: Reason, { messages }: AffectedGroup) {
-  const details = findingsOf(reason);
+  const details = findingLinesOf(reason);
   const remarks = findings.filter((one) => !namesCulprit(one)).map(({ sentence }) => sentence);
   const culprits = findings.filter(namesCulprit).map((finding): Culprit => {
     const { state, sentence, search, having = 0, of } = finding;
@@ -110,7 +114,11 @@ function culpritsOfReason({ findings = [], ...reason }: Reason, { messages }: Af
     };
   });
 
-  if (culprits.length === 0 && details[0] && rowOf(reason.cause)?.namesCulprit?.(reason.facts)) {
+  if (
+    culprits.length === 0 &&
+    details[0] &&
+    queueRowOf(reason.cause)?.namesCulprit?.(reason.facts)
+  ) {
     return { culprits: [{ sentence: details[0] }], evidence: [...remarks, ...details.slice(1)] };
   }
   return { culprits, evidence: [...remarks, ...details] };
@@ -166,7 +174,7 @@ function adviceOnError(cause: BrokerCause, own?: Advice, isForAll = false): Advi
     return own ?? { text: cause.advice };
   }
 
-  const key = failureKey(dead ? 'dead' : 'retrying', dead || retrying, estimated);
+  const key = repairKeyOf(dead ? 'dead' : 'retrying', dead || retrying, estimated);
   if (isAlone && own?.repair) {
     return { ...own, key };
   }
@@ -226,8 +234,8 @@ function errorTotals(cause: BrokerCause): string {
   const amounts = [
     retrying && `${thousandsText(retrying)} waiting for a retry`,
     lastAttempt && `${thousandsText(lastAttempt)} on the last attempt`,
-    dead && deadLetterWords(dead),
-    moved > 0 && deadLetterWords(moved, target),
+    dead && deadLetterCountText(dead),
+    moved > 0 && deadLetterCountText(moved, target),
   ].filter(Boolean);
 
   if (amounts.length === 0) {

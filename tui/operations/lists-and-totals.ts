@@ -1,8 +1,8 @@
 // Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches
 // or traffic.
 
-import { fullness, type Health, healthOf } from '../../proto/diagnosis/health.ts';
-import { type Reason, verdict } from '../../proto/diagnosis/verdict.ts';
+import { type GroupHealth, healthOf, reachedSizeLimitOf } from '../../proto/diagnosis/health.ts';
+import { type Reason, verdictOf } from '../../proto/diagnosis/verdict.ts';
 import type { PartialPagePosition } from '../../proto/http/shared.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
@@ -115,7 +115,7 @@ export async function listWindow<Noun extends keyof Listed>(
       return [item];
     }
     const health = healthFromCounts(item as GroupView);
-    return hasStates(health) ? [{ ...item, why: verdict(health, false) }] : [];
+    return hasStates(health) ? [{ ...item, why: verdictOf(health, false) }] : [];
   });
   return isSimple ? { ...page, items } : { ...page, items, start: 0, total: items.length };
 }
@@ -159,10 +159,10 @@ function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Ite
  * Estimates the facts for diagnosing a stuck queue or subscription from its counts, for nodes too
  * old to report them.
  */
-export function healthFromCounts(view: GroupView): Health {
+export function healthFromCounts(view: GroupView): GroupHealth {
   // Limits apply to each partition.
   const shares = 'partitions' in view ? view.partitions.length : 1;
-  const full = fullness(
+  const full = reachedSizeLimitOf(
     view.options,
     Math.ceil(waitingIn(view) / shares),
     Math.ceil(view.bytes / shares),

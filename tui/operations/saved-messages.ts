@@ -2,7 +2,7 @@
 // REST API. The terminal UI writes such a file, and `--saved` sends it.
 import { limits } from '../../proto/limits.ts';
 import { deliveryOptions } from '../../proto/options.ts';
-import { escapeBare } from '../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 import { findValues, isJsonContent } from '../../proto/text/json-text.ts';
 import type { OutgoingJson } from '../client/client.ts';
 import { encodeMessage, isMapping } from '../client/internal.ts';
@@ -62,7 +62,7 @@ function payloadField({ contentType, bytes }: Content): string {
     return `"payloadBase64":"${bytes.toString('base64')}"`;
   }
 
-  const fitsInLine = !/[\t\n\r]/.test(text) && text === escapeBare(text.trim());
+  const fitsInLine = !/[\t\n\r]/.test(text) && text === escapeForTerminal(text.trim());
   return isJsonContent(contentType) && fitsInLine
     ? `"payload":${text}`
     : `"payloadText":${safeJson(text)}`;

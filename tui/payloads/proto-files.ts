@@ -4,7 +4,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import type { IParserResult, Root } from 'protobufjs';
-import { textOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/text/text-file.ts';
 import { protobuf, protobufDirectory } from './libraries.ts';
 
 /** Parses the files and their imports. Throws a sentence that names the file and its mistake. */
@@ -52,7 +52,7 @@ function realPathOf(typed: string): string {
 
 function parseFile(file: string, root: Root): IParserResult {
   try {
-    return protobuf().parse(textOf(readFileSync(file)), root, { keepCase: true });
+    return protobuf().parse(fileTextOf(readFileSync(file)), root, { keepCase: true });
   } catch (error) {
     const reason = (error as Error).message.slice(0, 200);
     throw new Error(`Cannot read ${file} as a .proto file: ${reason}.`);

@@ -1,12 +1,12 @@
 import { generalAdvice } from '../../proto/diagnosis/advice.ts';
-import type { NodeRow, QueueRow } from '../../proto/diagnosis/cause-row.ts';
+import type { NodeCauseRow, QueueCauseRow } from '../../proto/diagnosis/cause-row.ts';
 import { clientFactsText, clientRows } from '../../proto/diagnosis/client-causes.ts';
 import { nodeRows } from '../../proto/diagnosis/node-causes.ts';
 import { failureRows } from '../../proto/diagnosis/queue-failures.ts';
 import { queueRows } from '../../proto/diagnosis/verdict.ts';
 import { code, page, prose, table } from './markdown.ts';
 
-function factsCell({ facts }: QueueRow | NodeRow): string {
+function factsCell({ facts }: QueueCauseRow | NodeCauseRow): string {
   const names = Object.keys(facts).map(
     (name) => `${code(name)}${facts[name] === 'public' ? '' : ' (private)'}`,
   );

@@ -1,5 +1,5 @@
 import type { MessageEvent } from '../../proto/http/messages.ts';
-import { escapeBare } from '../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 
 type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 
@@ -61,4 +61,5 @@ export function reasonText(reason: string | undefined): string {
 }
 
 /** Formats a consumer's progress as JSON that is safe on a terminal. */
-export const progressText = (progress: unknown): string => escapeBare(JSON.stringify(progress));
+export const progressText = (progress: unknown): string =>
+  escapeForTerminal(JSON.stringify(progress));

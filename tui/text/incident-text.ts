@@ -4,7 +4,7 @@
 import { comparedLines } from '../../proto/diagnosis/advice.ts';
 import { changeLines, inLocalTime } from '../../proto/diagnosis/change-lines.ts';
 import type { Incident } from '../../proto/diagnosis/incidents.ts';
-import { ageWords, runTimeWords } from '../../proto/diagnosis/words.ts';
+import { formatAge, formatRunTime } from '../../proto/diagnosis/words.ts';
 import { limits } from '../../proto/limits.ts';
 import { clockText, dayText, minuteText } from './numbers.ts';
 
@@ -27,7 +27,7 @@ function periodText({ since, until }: Incident): string {
 /** The worst value of an incident. Undefined if none is known. */
 function worstText({ worstWaitMs, worstFailedPercent }: Incident): string | undefined {
   if (worstWaitMs !== undefined) {
-    return `by up to ${runTimeWords(worstWaitMs)}`;
+    return `by up to ${formatRunTime(worstWaitMs)}`;
   }
   return worstFailedPercent ? `in up to ${worstFailedPercent}% of attempts` : undefined;
 }
@@ -65,5 +65,5 @@ export function incidentLines(incident: Incident): string[] {
 /** The age of a finding that comes from the record of an incident. Undefined within a minute. */
 export function findingAgeText(examinedAt: string | undefined, now: number): string | undefined {
   const ageMs = examinedAt === undefined ? 0 : now - Date.parse(examinedAt);
-  return ageMs < 60_000 ? undefined : `This finding is ${ageWords(ageMs)} old.`;
+  return ageMs < 60_000 ? undefined : `This finding is ${formatAge(ageMs)} old.`;
 }

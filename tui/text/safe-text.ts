@@ -1,4 +1,4 @@
-import { escapeBare } from '../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 
 /**
  * Characters that a terminal would execute or hide: controls, bidi controls, invisible characters
@@ -43,5 +43,5 @@ export function safeLines(text: string): string {
 
 /** Encodes a value as one JSON line that is safe on a terminal. */
 export function safeJson(value: unknown): string {
-  return escapeBare(JSON.stringify(value) ?? 'null');
+  return escapeForTerminal(JSON.stringify(value) ?? 'null');
 }

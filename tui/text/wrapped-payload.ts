@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8 } from '../../proto/bytes.ts';
 import { limits } from '../../proto/limits.ts';
-import { finishAtOnce } from '../../proto/steps.ts';
+import { runAllSteps } from '../../proto/steps.ts';
 import { childrenOf } from '../../proto/text/json-children.ts';
 import {
   jsonInPayload,
@@ -8,8 +8,8 @@ import {
   payloadJson,
   unwrappedTokens,
 } from '../../proto/text/json-in-base64.ts';
-import { openList } from '../../proto/text/json-reader.ts';
-import { findValues, isNestedDeeper, tokensOf } from '../../proto/text/json-text.ts';
+import { openListByte } from '../../proto/text/json-reader.ts';
+import { findValues, isNestedDeeper, jsonTokensOf } from '../../proto/text/json-text.ts';
 
 /**
  * The JSON of a payload that is base64, with the JSON in its base64 strings unwrapped too. Its
@@ -51,12 +51,12 @@ export function celeryTaskOf(payload: Uint8Array): CeleryTask | undefined {
   const task = valueAt('headers', 'task');
   const wrappedBody = task && valueAt('body');
   const body = wrappedBody && jsonInString(wrappedBody);
-  if (task === undefined || body?.[0] !== openList) {
+  if (task === undefined || body?.[0] !== openListByte) {
     return undefined;
   }
   const name: unknown = JSON.parse(decodeUtf8(task));
-  const [args, kwargs] = finishAtOnce(childrenOf(body, 2)).map(([, value]) =>
-    [...tokensOf(value)].join(''),
+  const [args, kwargs] = runAllSteps(childrenOf(body, 2)).map(([, value]) =>
+    [...jsonTokensOf(value)].join(''),
   );
   return typeof name === 'string' && args && kwargs ? { name, args, kwargs } : undefined;
 }

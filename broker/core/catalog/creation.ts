@@ -2,7 +2,7 @@
 
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
-import { refusalText } from '../../../proto/text/refusal-text.ts';
+import { accessDeniedText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
@@ -29,7 +29,7 @@ export function requireMayUseName(catalog: CatalogState, actor: Actor, name: str
   if (mayUseName(catalog, actor, name)) {
     return;
   }
-  const closed = refusalText('create', { name });
+  const closed = accessDeniedText('create', { name });
   throw new BrokerError('forbidden', {
     detail: name === reservedTopic ? `Only an admin creates ${name}.` : closed,
   });

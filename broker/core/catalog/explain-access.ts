@@ -1,7 +1,7 @@
 // Explains by which rule a user may do an action. The decision is that of the checks themselves.
 import {
+  type AccessAction,
   type AccessRule,
-  type Action,
   accessTable,
   type Permission,
   permissionsText,
@@ -24,7 +24,7 @@ import { readableParts } from './readers.ts';
 import { authorized, requireMayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
 /** The action that a question about a permission stands for. */
-const actionOfPermission: Record<Permission, Action> = {
+const actionOfPermission: Record<Permission, AccessAction> = {
   publish: 'send',
   consume: 'receive',
   admin: 'alter',
@@ -39,7 +39,7 @@ export function explainAccess(
   by: Actor,
   query: AccessQuery,
 ): AccessExplanation {
-  const action = actionOfPermission[query.action as Permission] ?? (query.action as Action);
+  const action = actionOfPermission[query.action as Permission] ?? (query.action as AccessAction);
   const user = catalog.users.find(query.username)?.name;
   const address = addressOf(query.name);
   const name = firstLevel(address ?? query.name);
@@ -116,7 +116,7 @@ function addressOf(text: string): string | undefined {
 
 function verdictOf(
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   resource: Resource,
   address: string | undefined,
 ): AccessVerdict {
@@ -139,7 +139,7 @@ function verdictOf(
 
 function denial(
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   resource: Resource,
   address: string | undefined,
 ): AccessVerdict {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type AccessGrant, type Action, type Actor, may, type Permission } from './may.ts';
+import { type AccessAction, type AccessGrant, type Actor, may, type Permission } from './may.ts';
 
 const open = { name: 'orders.eu', owner: 'ada', options: { private: false } };
 const hidden = { ...open, options: { private: true } };
@@ -35,7 +35,7 @@ const consume = ['AOUPCMcauW', 'AOCca'];
 const change = ['AOMma', 'AOMma'];
 const owned = ['AO', 'AO'];
 const own = ['AOUPCMW', ''];
-const expected: Readonly<Record<Action, readonly string[]>> = {
+const expected: Readonly<Record<AccessAction, readonly string[]>> = {
   see: ['AOUPCMpcmauWw', 'AOPCMpcmaWw'],
   send: ['AOUPCMpauW', 'AOPpa'],
   receive: consume,
@@ -63,7 +63,10 @@ const expected: Readonly<Record<Action, readonly string[]>> = {
   manageNodes: ['A', ''],
 };
 
-for (const [action, [toOpen, toPrivate]] of Object.entries(expected) as [Action, string[]][]) {
+for (const [action, [toOpen, toPrivate]] of Object.entries(expected) as [
+  AccessAction,
+  string[],
+][]) {
   test(`${action} is permitted to those who are in the table of permissions, and to nobody else`, () => {
     const permitted = (resource?: typeof open) =>
       Object.keys(callers).filter((letter) => may(callers[letter]!, action, resource));
@@ -88,7 +91,7 @@ test('a grant is for its name or, with a star at the end, for every name that be
 
 test('a token does nothing outside its pattern, even to things of its owner', () => {
   const token = { ...owner, scope: { ...all, pattern: 'bills.*' } };
-  for (const action of Object.keys(expected) as Action[]) {
+  for (const action of Object.keys(expected) as AccessAction[]) {
     assert.not.ok(may(token, action, open), action);
   }
 });

@@ -1,17 +1,17 @@
 import {
+  type AccessAction,
   type AccessRule,
-  type Action,
   accessTable,
   type Permission,
   permissions,
 } from '../../../proto/access-table.ts';
 import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
-import { noTokenText, refusalText } from '../../../proto/text/refusal-text.ts';
+import { accessDeniedText, noTokenText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/filter.ts';
 import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';
 
-export type { Action, Permission } from '../../../proto/access-table.ts';
+export type { AccessAction, Permission } from '../../../proto/access-table.ts';
 
 export const isPermission = (text: string): text is Permission =>
   (permissions as readonly string[]).includes(text);
@@ -74,7 +74,7 @@ const cluster: Resource = { name: '', owner: '', options: { private: false } };
  */
 export function may(
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   resource: Resource = cluster,
   part?: string,
 ): boolean {
@@ -85,7 +85,7 @@ export function may(
 }
 
 /** The rule or grant that allows the actor's user an action. It ignores the limits of a token. */
-export function ruleFor(actor: Actor, action: Action, resource: Resource, part?: string) {
+export function ruleFor(actor: Actor, action: AccessAction, resource: Resource, part?: string) {
   const { who }: AccessRule = accessTable[action];
   if (who === 'everyone' && !resource.options.private) {
     return 'public';
@@ -99,7 +99,7 @@ export function ruleFor(actor: Actor, action: Action, resource: Resource, part?:
 }
 
 /** Throws BrokerError `forbidden` unless the actor may do the action. */
-export function requireAllowed(actor: Actor, action: Action, resource?: Resource): void {
+export function requireAllowed(actor: Actor, action: AccessAction, resource?: Resource): void {
   if (!may(actor, action, resource)) {
     throw forbiddenError(actor, action, resource);
   }
@@ -112,7 +112,7 @@ export const forbiddenError = (...refused: Parameters<typeof may>): BrokerError 
 /** Explains why `may` has refused an action. It names the owner only if the actor may see it. */
 export function explainRefusal(
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   resource: Resource = cluster,
   part?: string,
 ): string {
@@ -121,10 +121,10 @@ export function explainRefusal(
     return whyTokenFails(scope, action);
   }
   const owner = may(actor, 'see', resource) ? resource.owner : undefined;
-  return refusalText(action, { name: part ?? resource.name, owner });
+  return accessDeniedText(action, { name: part ?? resource.name, owner });
 }
 
-function whyTokenFails(scope: AccessGrant, action: Action): string {
+function whyTokenFails(scope: AccessGrant, action: AccessAction): string {
   const { right }: AccessRule = accessTable[action];
   if (right === undefined) {
     return noTokenText(action);
@@ -140,7 +140,7 @@ function whyTokenFails(scope: AccessGrant, action: Action): string {
 export function grantAllows(
   grant: AccessGrant,
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   resource: Resource,
   part?: string,
 ): boolean {
@@ -174,7 +174,7 @@ function reaches([first]: Levels, actor: Actor, topic: string): boolean {
 }
 
 /** Whether a grant, or the scope of a token, has the permission that an action needs. */
-export function hasPermission({ rights }: AccessGrant, action: Action): boolean {
+export function hasPermission({ rights }: AccessGrant, action: AccessAction): boolean {
   const { right }: AccessRule = accessTable[action];
   if (right === undefined) {
     return false;

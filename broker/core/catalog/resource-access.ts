@@ -6,7 +6,7 @@ import { topicOfFilter } from '../routing/filter.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import {
-  type Action,
+  type AccessAction,
   type Actor,
   forbiddenError,
   hasPermission,
@@ -26,7 +26,7 @@ type AnyRecord = GroupRecord | TopicRecord;
 export function authorized<R extends AnyRecord>(
   catalog: Catalog,
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   record: R,
 ): R {
   const known = withTopicPrivacy(catalog, record);
@@ -44,7 +44,7 @@ export function authorized<R extends AnyRecord>(
 export function isAllowed(
   catalog: Catalog,
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   record: AnyRecord,
 ): boolean {
   try {
@@ -62,7 +62,12 @@ export function isVisibleTo(catalog: Catalog, actor: Actor): (record: AnyRecord)
   return (record) => passesTable(catalog, actor, 'see', record);
 }
 
-function passesTable(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
+function passesTable(
+  catalog: Catalog,
+  actor: Actor,
+  action: AccessAction,
+  record: AnyRecord,
+): boolean {
   const resource = withTopicPrivacy(catalog, record) as Resource;
   // The maker of a `$share` group may see and delete it, but read it only as a member.
   const maker = (action === 'see' || action === 'delete') && 'maker' in record && record.maker;
@@ -99,7 +104,7 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
 function mustStillReadTopic(
   catalog: Catalog,
   actor: Actor,
-  action: Action,
+  action: AccessAction,
   subscription: GroupRecord,
 ): void {
   const { filter, routes } = subscription;

@@ -5,14 +5,14 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { CatalogState } from './catalog-fold.ts';
 import { type GroupRecord, versionBumpEntry } from './catalog-record.ts';
-import type { Action, Actor } from './may.ts';
+import type { AccessAction, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 import { delegationOf, setterProblem } from './standing-orders.ts';
 
 function mayAll(
   catalog: CatalogState,
   actor: Actor | undefined,
-  actions: readonly Action[],
+  actions: readonly AccessAction[],
   record: GroupRecord,
 ) {
   return (

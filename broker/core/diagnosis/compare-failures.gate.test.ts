@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { parseSearch } from '../search/parse-search.ts';
 import { pValueOf } from './chance.ts';
@@ -36,7 +36,7 @@ function causesOf(jobs: readonly Job[], isComplete = true): readonly FailureCaus
       end === 'acked'
         ? ({ state: end, cause: undefined } as const)
         : ({ state: 'dead', cause: end } as const);
-    return { ...finishAtOnce(traitsOf(message)), ...outcome, sentAt: start + index };
+    return { ...runAllSteps(traitsOf(message)), ...outcome, sentAt: start + index };
   });
   const failed = Map.groupBy(
     messages.filter(({ cause }) => cause),
@@ -51,7 +51,7 @@ function causesOf(jobs: readonly Job[], isComplete = true): readonly FailureCaus
       isEstimate: !isComplete,
     } as const;
   });
-  return finishAtOnce(compareFailures([{ causes, messages, isComplete }])).dead;
+  return runAllSteps(compareFailures([{ causes, messages, isComplete }])).dead;
 }
 
 const searchesOf = (jobs: readonly Job[], id = 'bad'): string[] =>
@@ -359,14 +359,14 @@ test('a message matches each of its traits as a search, whatever its names and v
       address: '$shop/eu',
       headers: [{ name: 'X-Id', value: '' }],
     };
-    const terms = finishAtOnce(traitsOf(message)).terms.split('\n');
+    const terms = runAllSteps(traitsOf(message)).terms.split('\n');
     assert.ok(terms.length > 4);
     for (const term of terms) {
       assert.ok(parseSearch(term, 0)({ id: '', timestamp: 0, message }), term);
     }
   }
   assert.is(
-    finishAtOnce(traitsOf({ contentType: 'text/plain', payload: Buffer.from('{"a":') })).terms,
+    runAllSteps(traitsOf({ contentType: 'text/plain', payload: Buffer.from('{"a":') })).terms,
     'size:5',
   );
 });

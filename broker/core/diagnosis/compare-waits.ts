@@ -1,7 +1,7 @@
 // Answers "who makes the messages wait?" from the samples of all partitions of a queue or
 // subscription.
 
-import type { Share } from '../../../proto/diagnosis/share-text.ts';
+import type { SampleShare } from '../../../proto/diagnosis/share-text.ts';
 import {
   culpritsIn,
   priorityTerm,
@@ -319,7 +319,7 @@ function findingOf(
 /**
  * Counts the messages with a trait. A message whose unread part may have it is not counted at all.
  */
-function shareIn({ messages, total }: Counted, term: string): Share {
+function shareIn({ messages, total }: Counted, term: string): SampleShare {
   const known = messages.filter((message) => !mayMatchUnread(message, term));
   return { having: countHaving(known, term), of: known.length, isAll: known.length === total };
 }

@@ -1,17 +1,17 @@
 // The start of each effect in a queue or subscription. A verdict cannot tell it: its dates are those
 // of the oldest or the newest message, and move on. Only late and failing queues have a record, so
 // the leader also remembers when a survey first saw each effect.
-import type { Effect } from '../../../proto/diagnosis/effects.ts';
-import type { Health } from '../../../proto/diagnosis/health.ts';
+import type { CauseEffect } from '../../../proto/diagnosis/effects.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import { effectOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
-import { lateness } from '../../../proto/diagnosis/waiting-messages.ts';
+import { groupLatenessOf } from '../../../proto/diagnosis/waiting-messages.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 
 /** Trouble that returns within this time continues its incident. */
 export const gapMsMax = 60_000;
 
 export interface EffectStart {
-  readonly effect: Effect;
+  readonly effect: CauseEffect;
   readonly since: number;
   /** The time of the last survey that saw the effect. */
   readonly seenAt: number;
@@ -21,7 +21,7 @@ export interface EffectStart {
 export function startsAfter(
   before: readonly EffectStart[],
   troubles: readonly Reason[],
-  health: Health,
+  health: GroupHealth,
 ): EffectStart[] {
   const { now } = health;
   const starts = new Map(before.map((start) => [start.effect, start]));
@@ -36,13 +36,13 @@ export function startsAfter(
 }
 
 /** The start of a trouble, as far as the group's present state shows it. */
-export function apparentStart(reason: Reason, health: Health): number | undefined {
+export function apparentStart(reason: Reason, health: GroupHealth): number | undefined {
   const lateAt = effectOf(reason) === 'late' ? lateSince(health) : undefined;
   return lateAt ?? (reason.since === null ? undefined : msOf(reason.since));
 }
 
 /** The time at which the oldest ready message became late. Undefined if the group is not late. */
-export function lateSince(health: Health): number | undefined {
-  const late = lateness(health);
+export function lateSince(health: GroupHealth): number | undefined {
+  const late = groupLatenessOf(health);
   return late && Math.round(health.now - Math.max(0, late.waitedMs - late.lateAfterMs));
 }

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFailing } from '../../../proto/diagnosis/failed-attempts.ts';
-import type { Health } from '../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import { FailureRatio } from './failure-share.ts';
 import { shareOf } from './test/random-queues.ts';
 
@@ -15,7 +15,7 @@ function isFailingAfter(fails: () => boolean, everyMs: number, batch = 1): boole
   const tries = [
     { failed: 0, acked: 0, recent: share, hasAcked: true, isReturned: false, errors: [] },
   ];
-  return isFailing({ options: {}, retrying: 50, symptoms: { tries } } as unknown as Health);
+  return isFailing({ options: {}, retrying: 50, symptoms: { tries } } as unknown as GroupHealth);
 }
 
 for (const [name, everyMs, batch] of [

@@ -2,23 +2,23 @@
 
 import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
 import {
-  amountText,
-  type Compared,
   failuresText,
-  partText,
   percentText,
-  type Share,
-  type State,
+  type SampledState,
+  type SampleShare,
+  type SampleSize,
+  sampleShareText,
+  sampleSizeText,
 } from '../../../proto/diagnosis/share-text.ts';
 import {
-  ageWords,
   capitalized,
-  countWords,
-  errorWords,
-  runTimeWords,
+  errorPhrase,
+  formatAge,
+  formatCount,
+  formatRunTime,
 } from '../../../proto/diagnosis/words.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
-import { listWords } from '../../../proto/text/list-words.ts';
+import { joinWords } from '../../../proto/text/list-words.ts';
 import type { Flood } from './compare-arrivals.ts';
 import type { Starvation } from './compare-priorities.ts';
 import { isWorker, type RunTimes, type SlowJobs } from './compare-runs.ts';
@@ -30,17 +30,17 @@ import type { Shortage } from './wait-sample.ts';
 
 export function causeText({ state, error, count, isEstimate }: Omit<CausePart, 'id'>): string {
   const amount = isEstimate
-    ? `About ${countWords(Number(count.toPrecision(2)))}`
-    : countWords(count);
+    ? `About ${formatCount(Number(count.toPrecision(2)))}`
+    : formatCount(count);
   if (state === 'dead') {
-    return `${amount} dead letter${count === 1 ? '' : 's'}: ${errorWords(error)}.`;
+    return `${amount} dead letter${count === 1 ? '' : 's'}: ${errorPhrase(error)}.`;
   }
-  return `Failing: ${errorWords(error)}. ${amount} waiting for a retry.`;
+  return `Failing: ${errorPhrase(error)}. ${amount} waiting for a retry.`;
 }
 
-export function sharedText(term: string, failed: Share, acked: Share): string {
-  const count = acked.having === 0 ? 'none' : `only ${countWords(acked.having)}`;
-  const others = acked.isAll ? `${countWords(acked.of)} that succeeded` : successesText(acked);
+export function sharedText(term: string, failed: SampleShare, acked: SampleShare): string {
+  const count = acked.having === 0 ? 'none' : `only ${formatCount(acked.having)}`;
+  const others = acked.isAll ? `${formatCount(acked.of)} that succeeded` : successesText(acked);
   return `${shareText(term, failed, 'failed')}, but ${count} of the ${others} did.`;
 }
 
@@ -48,19 +48,21 @@ export function sharedText(term: string, failed: Share, acked: Share): string {
 export const commonText = (
   term: string,
   twins: readonly string[],
-  share: Share,
-  state: State,
+  share: SampleShare,
+  state: SampledState,
 ): string => `${shareText(term, share, state)}.${twinsText(twins)}`;
 
 export function floodText(
   { term, twins, earlierShare, goesOn, sender }: Flood,
-  ready: Share,
+  ready: SampleShare,
 ): string {
   const now =
     2 * ready.having > ready.of
       ? ''
       : `Much of the rise came from messages ${withTraitPhrase(term)}. `;
-  const waiting = now ? `They are ${partText(ready, 'ready')}` : shareText(term, ready, 'ready');
+  const waiting = now
+    ? `They are ${sampleShareText(ready, 'ready')}`
+    : shareText(term, ready, 'ready');
   const share = earlierShare === 0 ? 'none' : percentText(earlierShare);
   const isSenderNamed = [term, ...twins].some((one) => one.startsWith('sender:'));
   const from = sender === undefined || isSenderNamed ? '' : ` from ${sender}`;
@@ -85,19 +87,19 @@ export const urgentText = 'These jobs have a higher priority than others.';
 
 export function slowText(
   { term, twins, change, times, areRunning, others }: SlowJobs,
-  leased: Share,
+  leased: SampleShare,
 ): string {
   const jobs = `Jobs ${isWorker(term) ? `on ${valueIn(term)}` : withTraitPhrase(term)}`;
   const take = `${jobs} ${areRunning ? 'have run for' : 'take'}`;
   const asBefore = agree(times)
-    ? `${runTimeWords(times.now)} as before, but`
+    ? `${formatRunTime(times.now)} as before, but`
     : `${timesText(times)}, and`;
   const what = {
     slower: `${take} ${timesText(times)}.`,
     new: `${take} ${timesText(times)}. No job like that was seen before.`,
     commoner: `${take} ${asBefore} have become much more common.`,
   }[change];
-  const count = `${countWords(leased.having)} of ${amountText(leased)} worker slot${leased.of === 1 ? '' : 's'}`;
+  const count = `${formatCount(leased.having)} of ${sampleSizeText(leased)} worker slot${leased.of === 1 ? '' : 's'}`;
   const slots = leased.having === 0 ? '' : ` They use ${count}.`;
   return `${what}${slots}${twinsText(twins)} ${othersText(others)}`;
 }
@@ -115,7 +117,7 @@ const agree = ({ before, now }: RunTimes): boolean =>
   before !== undefined && runTimesAgree(before, now);
 
 const timesText = ({ before, now }: RunTimes): string =>
-  `${runTimeWords(now)}${before === undefined ? '' : ` instead of ${runTimeWords(before)}`}`;
+  `${formatRunTime(now)}${before === undefined ? '' : ` instead of ${formatRunTime(before)}`}`;
 
 /** The most workers that a sentence names. */
 const namesMax = 5;
@@ -124,15 +126,15 @@ const namesMax = 5;
 export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
   const { names, jobs, forMs, shared, successes } = stuck;
   const unnamed = names.length - namesMax;
-  const who = listWords(
-    unnamed > 1 ? [...names.slice(0, namesMax), `${countWords(unnamed)} more`] : names,
+  const who = joinWords(
+    unnamed > 1 ? [...names.slice(0, namesMax), `${formatCount(unnamed)} more`] : names,
   );
-  const count = `${countWords(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
+  const count = `${formatCount(jobs.length)} job${jobs.length === 1 ? '' : 's'}`;
   const leased = isAll ? count : `at least ${count}`;
   const areIdentified = jobs.some(({ worker }) => isIdentified(worker));
   const verbs =
     names.length === 1 && areIdentified ? `runs ${leased}, and has` : `run ${leased}, and have`;
-  const fact = `${areIdentified ? who : capitalized(who)} ${verbs} finished none for ${ageWords(forMs)}.`;
+  const fact = `${areIdentified ? who : capitalized(who)} ${verbs} finished none for ${formatAge(forMs)}.`;
   if (shared === undefined) {
     return fact;
   }
@@ -145,7 +147,7 @@ export function stuckText(stuck: StuckWorkers, isAll: boolean): string {
 
   const having = Math.round(shared.otherShare * successes);
   const others = successesText({ of: successes, isAll: false });
-  return `${all}, but ${having === 0 ? 'none' : `only ${countWords(having)}`} of ${others} did.`;
+  return `${all}, but ${having === 0 ? 'none' : `only ${formatCount(having)}`} of ${others} did.`;
 }
 
 /** The sentences of a comparison that names nobody. */
@@ -165,7 +167,7 @@ export const nobodyText = {
 } as const;
 
 /** The remark on a comparison that found nothing. Undefined after a full count. */
-export function remarkText(failed: Compared, acked: Compared): string | undefined {
+export function remarkText(failed: SampleSize, acked: SampleSize): string | undefined {
   if (acked.of === 0) {
     return 'No message from that time is known to have succeeded, so nothing could be compared.';
   }
@@ -175,15 +177,15 @@ export function remarkText(failed: Compared, acked: Compared): string | undefine
   return `Compared ${failuresText(failed)} with ${successesText(acked)} from the same time.`;
 }
 
-const successesText = (acked: Compared): string =>
-  `${amountText(acked)} success${acked.of === 1 ? '' : 'es'}`;
+const successesText = (acked: SampleSize): string =>
+  `${sampleSizeText(acked)} success${acked.of === 1 ? '' : 'es'}`;
 
-const verbFor = (verb: 'have' | 'lack', { having }: Share): string =>
+const verbFor = (verb: 'have' | 'lack', { having }: SampleShare): string =>
   having > 1 ? verb : { have: 'has', lack: 'lacks' }[verb];
 
-function shareText(term: string, share: Share, state: State): string {
+function shareText(term: string, share: SampleShare, state: SampledState): string {
   const { verb, object } = describeTrait(term);
-  return `${capitalized(partText(share, state))} ${verbFor(verb, share)} ${object}`;
+  return `${capitalized(sampleShareText(share, state))} ${verbFor(verb, share)} ${object}`;
 }
 
 const twinsText = (twins: readonly string[]): string =>

@@ -1,14 +1,18 @@
 // The rules that say when an incident begins and ends. They follow the live verdict from one survey
 // to the next, and need no store.
 
-import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
-import { failedPercent, isDying, isFailing } from '../../../proto/diagnosis/failed-attempts.ts';
-import type { Health } from '../../../proto/diagnosis/health.ts';
+import { changeDates, type LoadChanges } from '../../../proto/diagnosis/changes.ts';
+import {
+  failedPercent,
+  isDeadLettering,
+  isFailing,
+} from '../../../proto/diagnosis/failed-attempts.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import { type Cause, type Reason, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import {
+  groupLatenessOf,
   hasBacklog,
-  lateness,
-  unserved,
+  unservedCounts,
   waitingCount,
 } from '../../../proto/diagnosis/waiting-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
@@ -48,7 +52,7 @@ const problems: Record<IncidentKind, readonly Cause[]> = {
 export interface OpenIncident extends Pick<StoredIncident, 'kind' | 'since' | 'worst'> {
   /** The time for which each cause has explained the incident. The empty one has the rest. */
   readonly problemMs: Readonly<Record<string, number>>;
-  readonly changes?: Changes | undefined;
+  readonly changes?: LoadChanges | undefined;
   /** The cause in the record, as long as only an earlier leader has seen the incident. */
   readonly inheritedCause?: string;
 }
@@ -68,7 +72,7 @@ export interface GroupTrouble {
 
 /** The findings of one survey about a group. */
 export interface Observation {
-  readonly health: Health;
+  readonly health: GroupHealth;
   readonly reasons: readonly Reason[];
   /** The group's open records. */
   readonly stored: readonly StoredIncident[];
@@ -157,15 +161,16 @@ function problemAmong(causes: readonly string[], kind: IncidentKind): string {
  * The metric of a group's trouble: a wait in ms, a percentage of failed attempts, or a number of
  * messages. It is 0 if it is unknown, and undefined if the group has no trouble of this kind.
  */
-export function metricOf(kind: IncidentKind, health: Health): number | undefined {
+export function metricOf(kind: IncidentKind, health: GroupHealth): number | undefined {
   const { symptoms, counts } = health;
   if (kind === 'failing') {
-    const fails = isFailing(health) || isDying(health) || symptoms.webhookDown !== undefined;
+    const fails =
+      isFailing(health) || isDeadLettering(health) || symptoms.webhookDown !== undefined;
     return fails ? failedPercent(symptoms) || 0 : undefined;
   }
 
   // The wait that was foreseen does not count, because after a cure no message has it.
-  const late = lateness(health);
+  const late = groupLatenessOf(health);
   if (kind === 'late') {
     return late && Math.round(late.waitedMs);
   }
@@ -175,8 +180,8 @@ export function metricOf(kind: IncidentKind, health: Health): number | undefined
 }
 
 /** Whether the records need to know what has changed in a group. That is costly to find. */
-export const needsChanges = (health: Health): boolean =>
-  hasBacklog(health) || lateness(health) !== undefined;
+export const needsChanges = (health: GroupHealth): boolean =>
+  hasBacklog(health) || groupLatenessOf(health) !== undefined;
 
 /** Whether a new leader knows too little to end an incident that it has taken over. */
 function isLearning(open: OpenIncident, { health, leaderSince }: Observation): boolean {
@@ -186,7 +191,7 @@ function isLearning(open: OpenIncident, { health, leaderSince }: Observation): b
   }
 
   const isNew = now - leaderSince < learningMs;
-  const waiting = waitingCount(unserved(health));
+  const waiting = waitingCount(unservedCounts(health));
   if (open.kind === 'failing') {
     // An attempt may have failed just before the takeover. Dead letters are stored, and show anyway.
     const isUntried = waiting + retrying > 0 && symptoms.lastAck === undefined;

@@ -3,11 +3,11 @@
 
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
-import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
-import { rowOf, titleWords } from '../../../proto/diagnosis/verdict.ts';
+import { isWaitReason } from '../../../proto/diagnosis/missing-comparison.ts';
+import { queueRowOf, titleClauseOf } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn, starvationIn } from '../../../proto/diagnosis/wait-findings.ts';
-import { errorWords, instantOf, runTimeWords } from '../../../proto/diagnosis/words.ts';
-import { listWords } from '../../../proto/text/list-words.ts';
+import { errorPhrase, formatRunTime, instantOf } from '../../../proto/diagnosis/words.ts';
+import { joinWords } from '../../../proto/text/list-words.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
 import { type Findings, findingsIn, statsIn, termsOfCause } from './known-findings.ts';
 import { withTraitPhrase } from './trait-words.ts';
@@ -37,26 +37,26 @@ export function incidentView(incident: StoredIncident, mayRead: boolean): Incide
 
 function extentWords({ kind, worst }: StoredIncident): string {
   if (kind === 'late') {
-    return `Late by up to ${runTimeWords(worst)}`;
+    return `Late by up to ${formatRunTime(worst)}`;
   }
   return worst > 0 ? `Up to ${worst}% of attempts failed` : 'Messages failed';
 }
 
 /** Whether the live response names an incident's problem alone, without saying what has changed. */
 export function standsAlone({ problem }: StoredIncident): boolean {
-  return rowOf(problem) !== undefined && !isWait({ cause: problem, facts: {} });
+  return queueRowOf(problem) !== undefined && !isWaitReason({ cause: problem, facts: {} });
 }
 
 /** The cause of an incident in the words that every caller may see. */
 export function publicCauseText(incident: StoredIncident): string {
   const stats = standsAlone(incident) ? undefined : statsIn(incident);
   const causes = [
-    titleWords(incident.problem),
+    titleClauseOf(incident.problem),
     stats?.arrivalsRoseAt && 'more arrivals',
     stats?.runTimeRoseAt && 'slower jobs',
     stats?.workersFellAt && 'fewer workers',
   ];
-  return listWords(causes.filter((words) => words !== undefined));
+  return joinWords(causes.filter((words) => words !== undefined));
 }
 
 /** The reason why jobs did not run at all. It goes before a flood, which only adds to the wait. */
@@ -65,7 +65,7 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
 
   // Workers that hang make no calls, so they count as no consumers.
   if (standsAlone(incident) && !(stuck && incident.problem === 'no_consumers')) {
-    return titleWords(incident.problem);
+    return titleClauseOf(incident.problem);
   }
 
   // A slow kind of job explains the workers that run it.
@@ -73,10 +73,10 @@ function standstillWords(incident: StoredIncident, { findings = [] }: Findings) 
     return undefined;
   }
   if (stuck) {
-    const workers = stuck.length > namedWorkersMax ? 'several workers' : listWords(stuck);
+    const workers = stuck.length > namedWorkersMax ? 'several workers' : joinWords(stuck);
     return `${workers} finished no jobs`;
   }
-  return incident.problem === 'held_too_long' ? titleWords(incident.problem) : undefined;
+  return incident.problem === 'held_too_long' ? titleClauseOf(incident.problem) : undefined;
 }
 
 /** A flood by its value, or by the thing that its messages lack. */
@@ -104,5 +104,5 @@ export function failureCauseText(cause: FailureCause): string {
   const locations = cause.workers.map(({ name }) => `on ${name}`);
   const traits = termsOfCause(cause).map((term) => `for messages ${withTraitPhrase(term)}`);
   const where = [...locations, ...traits].join(' and ');
-  return [errorWords(cause.error), where].filter(Boolean).join(', ');
+  return [errorPhrase(cause.error), where].filter(Boolean).join(', ');
 }

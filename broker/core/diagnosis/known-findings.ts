@@ -1,7 +1,7 @@
 // Chooses between the findings of a new inspection and those of an incident's record. Evidence only
 // ever fades: messages leave the history, and a new leader knows no earlier run times. So an
 // inspection that names fewer culprits is taken to know less, and not to prove them innocent.
-import { type Changes, changeDates, changeFacts } from '../../../proto/diagnosis/changes.ts';
+import { changeDates, changeFacts, type LoadChanges } from '../../../proto/diagnosis/changes.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -18,7 +18,7 @@ export const findingsIn = (incident: StoredIncident | undefined): Findings | und
   incident?.findings ? JSON.parse(incident.findings) : undefined;
 
 /** The stats of a record. Undefined if its leader knew no time before the trouble. */
-export const statsIn = (incident: StoredIncident | undefined): Changes | undefined =>
+export const statsIn = (incident: StoredIncident | undefined): LoadChanges | undefined =>
   incident?.figures ? JSON.parse(incident.figures) : undefined;
 
 /** Encodes findings for a record. The last ones are left out if they exceed its size. */
@@ -35,7 +35,7 @@ export function encodeFindings({ findings, causes }: Findings): string {
 }
 
 /** Encodes the stats of "before" and "after", unless the record's say more. */
-export function encodeStats(changes: Changes | undefined, incident?: StoredIncident): string {
+export function encodeStats(changes: LoadChanges | undefined, incident?: StoredIncident): string {
   const known = Object.entries(changes ?? {}).filter(([, value]) => value !== undefined);
   const names = known.map(([name]) => name).filter((name) => name in changeFacts);
   const recorded = statsIn(incident);

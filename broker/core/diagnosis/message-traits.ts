@@ -3,7 +3,7 @@ import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { childrenOf } from '../../../proto/text/json-children.ts';
-import { mayBeWrapped, payloadJson, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
+import { mayBeBase64Json, payloadJson, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import { isJsonContent, trimmedJson } from '../../../proto/text/json-text.ts';
 import {
   anyItem,
@@ -136,7 +136,7 @@ class TraitReader {
       const text = decodeUtf8(json, 0, json.length);
       this.add(...looseTerms(path, text), exactTerm(path, text));
     }
-    if (json[0] !== quote || !mayBeWrapped(json, 1)) {
+    if (json[0] !== quote || !mayBeBase64Json(json, 1)) {
       return;
     }
     if (json.length > traitLimits.nestedBytes) {

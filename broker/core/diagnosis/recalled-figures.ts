@@ -1,6 +1,6 @@
 // Gives a leader the stats of "before" that it never saw. Its own series of readings begins
 // inside the incident, so it would find nothing, or take the trouble for the usual state.
-import type { Changes } from '../../../proto/diagnosis/changes.ts';
+import type { LoadChanges } from '../../../proto/diagnosis/changes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 import { openIncident, type StoredIncident } from '../groups/incident-records.ts';
@@ -29,7 +29,7 @@ function recordOfWait(reports: Reports): StoredIncident | undefined {
 }
 
 /** The recorded stats of a group's backlog, if a leader has begun to count since it began. */
-export function forgottenStats(reports: Reports): Changes | undefined {
+export function forgottenStats(reports: Reports): LoadChanges | undefined {
   const incident = recordOfWait(reports);
   const stats = statsIn(incident);
   if (incident === undefined || stats === undefined) {
@@ -57,7 +57,7 @@ export function recalledChanges(reports: Reports, live: Symptoms): Symptoms {
 }
 
 /** A stat without a change in the record gets its present value, and a later change. */
-function withLive(recorded: Changes, live: Partial<Changes>): Changes {
+function withLive(recorded: LoadChanges, live: Partial<LoadChanges>): LoadChanges {
   const changes = { ...recorded };
   for (const [date, ...others] of statNames) {
     const names = recorded[date] === undefined ? [date, ...others] : [];

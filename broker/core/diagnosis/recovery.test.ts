@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { AttemptHistory } from './attempt-record.ts';
 import { mergeWorkerReports } from './merge-workers.ts';
@@ -52,7 +52,7 @@ class Crew {
     const reports = this.#partitions.map((counts) =>
       counts.report(1, connected, this.now, 1 / this.#partitions.length),
     );
-    return finishAtOnce(findUnhealthyWorkers(mergeWorkerReports(reports), this.now)).flatMap(
+    return runAllSteps(findUnhealthyWorkers(mergeWorkerReports(reports), this.now)).flatMap(
       ({ workers }) => workers,
     );
   }

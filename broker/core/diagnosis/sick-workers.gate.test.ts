@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { SickWorker } from '../../../proto/diagnosis/failure-causes.ts';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { AttemptHistory } from './attempt-record.ts';
@@ -49,7 +49,7 @@ function unhealthyAfter(
     connected.map((process) => leaseOf(process)),
     10 * count,
   );
-  return finishAtOnce(findUnhealthyWorkers(mergeWorkerReports([report]), 10 * count)).flatMap(
+  return runAllSteps(findUnhealthyWorkers(mergeWorkerReports([report]), 10 * count)).flatMap(
     ({ workers }) => workers,
   );
 }

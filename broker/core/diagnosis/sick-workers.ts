@@ -1,7 +1,7 @@
 // Finds the workers that fail while others, at the same time, do not.
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import type { SickWorker } from '../../../proto/diagnosis/failure-causes.ts';
-import { ageWords, countWords, instantOf } from '../../../proto/diagnosis/words.ts';
+import { formatAge, formatCount, instantOf } from '../../../proto/diagnosis/words.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { failuresMin, falseAlarmChance } from './chance.ts';
 import { comparedCausesMax } from './failure-sample.ts';
@@ -182,7 +182,7 @@ function namesOf(
   const first = cover.slice(0, namedMax).map(({ name }) => name);
   return [
     {
-      name: `${first.join(', ')} and ${countWords(cover.length - namedMax)} more`,
+      name: `${first.join(', ')} and ${formatCount(cover.length - namedMax)} more`,
       members: unhealthy,
     },
   ];
@@ -208,15 +208,15 @@ function unhealthyText(
   { name, processes, failures, others }: Omit<SickWorker, 'sentence'>,
   counted: { readonly failures: number; readonly ms: number; readonly isSample: boolean },
 ): string {
-  const total = countWords(counted.failures);
+  const total = formatCount(counted.failures);
   const amount =
     failures === counted.failures && !counted.isSample
       ? `All ${total}`
-      : `${countWords(failures)} of ${total}`;
+      : `${formatCount(failures)} of ${total}`;
   const sampled = counted.isSample ? ' sampled' : '';
-  const where = processes > 1 ? `${name}, in ${countWords(processes)} processes` : name;
-  const peers = others.workers === 1 ? 'worker' : `${countWords(others.workers)} workers`;
-  const theirs = `${others.failures === 0 ? 'none' : countWords(others.failures)} of ${countWords(others.attempts)}`;
-  const period = ageWords(Math.max(1_000, counted.ms));
+  const where = processes > 1 ? `${name}, in ${formatCount(processes)} processes` : name;
+  const peers = others.workers === 1 ? 'worker' : `${formatCount(others.workers)} workers`;
+  const theirs = `${others.failures === 0 ? 'none' : formatCount(others.failures)} of ${formatCount(others.attempts)}`;
+  const period = formatAge(Math.max(1_000, counted.ms));
   return `${amount}${sampled} failed attempts were on ${where}. The other ${peers} failed ${theirs}${sampled} jobs in the last ${period}.`;
 }

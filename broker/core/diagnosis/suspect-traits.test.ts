@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import { type MessageTerms, unpackTraits } from './compared-message.ts';
 import { findSuspectTraits, isBeyondChance } from './suspect-traits.ts';
 
@@ -33,7 +33,7 @@ test('a value is no suspect if its field merely grows', () => {
     const values = [...batches].flatMap((batch) => Array<string>(20).fill(batch));
     const messages = messagesWith('json.batch', values);
     const wanted = { countMin: 5, isStrong: (share: number, other: number) => share - other > 0.9 };
-    const suspects = finishAtOnce(
+    const suspects = runAllSteps(
       findSuspectTraits(messages.slice(-20), messages.slice(0, -20), wanted),
     );
     return suspects.map(({ term }) => term);
@@ -49,7 +49,7 @@ test('a new customer who floods a quiet queue is a suspect, although its number 
   const isMissedAfter = (length: number, step: number) => {
     const usual = Array.from({ length }, (_, n) => String((n * step) % 101));
     const messages = messagesWith('json.customer', [...usual, ...flood]);
-    const suspects = finishAtOnce(
+    const suspects = runAllSteps(
       findSuspectTraits(messages.slice(length), messages.slice(0, length), wanted),
     );
     return suspects[0]?.term !== 'json.customer:88213';
@@ -67,7 +67,7 @@ test('a field that merely grows is no suspect, although most messages have its l
   const wanted = { countMin: 5, isStrong: (share: number, other: number) => share > other };
 
   assert.equal(
-    finishAtOnce(findSuspectTraits(messages.slice(60), messages.slice(0, 60), wanted)),
+    runAllSteps(findSuspectTraits(messages.slice(60), messages.slice(0, 60), wanted)),
     [],
   );
 });

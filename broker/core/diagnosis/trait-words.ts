@@ -1,5 +1,5 @@
 // Puts a search term in words. A value keeps the term's escapes.
-import { countWords } from '../../../proto/diagnosis/words.ts';
+import { formatCount } from '../../../proto/diagnosis/words.ts';
 import { fieldOf, isFieldTerm, isValueTerm, valueIn } from './compared-message.ts';
 
 const fieldWords = new Map([
@@ -65,7 +65,7 @@ function rangeWords(subject: string, term: string): string {
   const value = valueIn(term);
   const side = value.startsWith('>') ? 'more' : 'less';
   if (fieldOf(term) === 'size') {
-    return `a payload of ${countWords(Number(value.slice(2)))} bytes or ${side}`;
+    return `a payload of ${formatCount(Number(value.slice(2)))} bytes or ${side}`;
   }
   return value === '>=0'
     ? `a number of 0 or more in ${subject}`

@@ -1,7 +1,7 @@
 // The data with which a queue's waiting and running messages are compared with earlier ones.
 
 import { changesIn } from '../../../proto/diagnosis/changes.ts';
-import type { KnownRule } from '../../../proto/diagnosis/postponing.ts';
+import type { ReportedRule } from '../../../proto/diagnosis/postponing.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { msOf } from '../../../proto/diagnosis/words.ts';
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
@@ -89,7 +89,7 @@ const hungCauses = ['held_too_long', 'no_consumers', 'webhook_down'];
  */
 export function questionOf(
   waits: readonly Pick<Reason, 'cause' | 'facts'>[],
-  rule?: KnownRule,
+  rule?: ReportedRule,
   usesPriorities = false,
 ): WaitQuestion | undefined {
   const changes = waits.flatMap(({ facts }) => changesIn(facts) ?? []);

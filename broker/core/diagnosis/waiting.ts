@@ -1,5 +1,5 @@
 // Turns a leader's timings into the signs by which lateness is judged.
-import type { Contact, Waiting } from '../../../proto/diagnosis/lateness.ts';
+import type { BacklogWait, ConsumerContact } from '../../../proto/diagnosis/lateness.ts';
 import { periodBefore } from './periods.ts';
 import { mergeSeries, workBetween } from './reading-series.ts';
 import { GroupTimings } from './timings.ts';
@@ -28,7 +28,7 @@ export function waitSignalsOf(
   since: number,
   sentAt: number,
   isFirstInFirstOut: boolean,
-): Waiting {
+): BacklogWait {
   const { state, timings = unknown, leaderSince, now } = observed;
   const drainRate = isFirstInFirstOut ? drainRateOf(observed) : undefined;
   const quietMs = now - Math.max(sentAt, timings.arrivedAt);
@@ -75,7 +75,7 @@ export function workerContactOf({
   timings = unknown,
   leaderSince,
   now,
-}: ObservedGroup): Contact {
+}: ObservedGroup): ConsumerContact {
   const { lastSeenAt, silentMs, longestRunMs } = timings;
   const since = Math.max(leaderSince, lastSeenAt);
   return {

@@ -5,7 +5,7 @@
 // seconds an hour later, and it ignores changes that left no backlog. Run time and workers are also
 // compared for the latest jobs, because they decide which advice is right now.
 
-import { type Changes, changeDates } from '../../../proto/diagnosis/changes.ts';
+import { changeDates, type LoadChanges } from '../../../proto/diagnosis/changes.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import {
@@ -79,7 +79,7 @@ interface Trouble extends ReadingPeriod {
 export function detectChanges(
   parts: readonly PartitionWork[],
   since?: number,
-): Changes | undefined {
+): LoadChanges | undefined {
   const readings = mergeSeries(parts.map((part) => part.readings));
   const sum = (field: keyof RunningJobs) => sumOf(parts, (part) => part.running[field]);
   const running = { count: sum('count'), ageMs: sum('ageMs') };
@@ -105,8 +105,8 @@ export function detectChanges(
 /** Compares a trouble with the time before the backlog was last small, if that is known. */
 function changesOf(
   trouble: Trouble,
-  compareWith: (trouble: Trouble, end: WorkReading) => Changes | undefined,
-): Changes | undefined {
+  compareWith: (trouble: Trouble, end: WorkReading) => LoadChanges | undefined,
+): LoadChanges | undefined {
   const { readings, from } = trouble;
   const end = lastSmallBacklog(readings, from);
   if (end === undefined) {
@@ -118,7 +118,7 @@ function changesOf(
 }
 
 /** Searches further back than `end` if the minutes before it were not usual. */
-function compareWithUsual(trouble: Trouble, end: WorkReading): Changes | undefined {
+function compareWithUsual(trouble: Trouble, end: WorkReading): LoadChanges | undefined {
   const { readings } = trouble;
   const changes = compare(trouble, end);
   if (changes === undefined) {
@@ -134,11 +134,11 @@ function compareWithUsual(trouble: Trouble, end: WorkReading): Changes | undefin
   return isSudden(changes) ? changes : (compare(trouble, startOfLoad(readings, end)) ?? changes);
 }
 
-const hasChange = (changes: Changes | undefined): boolean =>
+const hasChange = (changes: LoadChanges | undefined): boolean =>
   changeDates.some((name) => changes?.[name]);
 
 /** The run time and the workers of the latest jobs. They need no time before the trouble. */
-export function presentStats(parts: readonly PartitionWork[]): Partial<Changes> {
+export function presentStats(parts: readonly PartitionWork[]): Partial<LoadChanges> {
   const readings = mergeSeries(parts.map((part) => part.readings));
   if (readings.length < 2) {
     return { jobsAfter: 0, workersAfter: undefined };
@@ -152,7 +152,7 @@ export function presentStats(parts: readonly PartitionWork[]): Partial<Changes> 
   };
 }
 
-const isSudden = (changes: Changes): boolean =>
+const isSudden = (changes: LoadChanges): boolean =>
   changes.workersFellAt !== undefined ||
   changes.arrivalsAfter >= suddenFactor * changes.arrivalsBefore ||
   changes.runMsAfter >= suddenFactor * changes.runMsBefore;
@@ -161,7 +161,7 @@ const isSudden = (changes: Changes): boolean =>
  * The changes of a trouble that began on top of a backlog. The time before it may have been
  * troubled too, as after a restart. So a comparison that finds no change proves nothing.
  */
-function changesOnBacklog(trouble: Trouble): Changes | undefined {
+function changesOnBacklog(trouble: Trouble): LoadChanges | undefined {
   const changes = compare(trouble, trouble.from);
   return hasChange(changes)
     ? { ...changes!, backlogBefore: Math.round(trouble.from.ready) }
@@ -169,7 +169,7 @@ function changesOnBacklog(trouble: Trouble): Changes | undefined {
 }
 
 /** Compares a trouble, which began after `start`, with the period that ends at `end`. */
-function compare(trouble: Trouble, end: WorkReading, start = end): Changes | undefined {
+function compare(trouble: Trouble, end: WorkReading, start = end): LoadChanges | undefined {
   const { readings, running } = trouble;
   const calm = baselineBefore(readings, end);
   const before = workBetween(calm.from, calm.to);

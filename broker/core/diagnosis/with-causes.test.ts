@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { AttemptHistory } from './attempt-record.ts';
 import { mergeWorkerReports } from './merge-workers.ts';
@@ -50,7 +50,7 @@ class Queue {
     const reasons = withFailureCauses(
       [reason],
       { dead, retrying: [] },
-      finishAtOnce(findUnhealthyWorkers(record, this.#attempt)),
+      runAllSteps(findUnhealthyWorkers(record, this.#attempt)),
       record,
     );
     return reasons.at(-1)!.causes![0]!;

@@ -1,7 +1,7 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
-import { type Reason, rankOf } from '../../../proto/diagnosis/verdict.ts';
-import { errorWords } from '../../../proto/diagnosis/words.ts';
+import { findingRankOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
+import { errorPhrase } from '../../../proto/diagnosis/words.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { CausesByState } from './compare-failures.ts';
 import type { MergedWorkers } from './merge-workers.ts';
@@ -103,7 +103,7 @@ export function withFailureCauses(
     causes: retrying,
   };
   return [failing, ...all.filter(({ cause }) => cause !== 'keeping_up')].sort(
-    (a, b) => rankOf(a) - rankOf(b),
+    (a, b) => findingRankOf(a) - findingRankOf(b),
   );
 }
 
@@ -123,7 +123,7 @@ const causeWithoutMessages = ({ id, error, workers }: WorkerProblem): FailureCau
   error,
   count: 0,
   isEstimate: false,
-  sentence: `Failing: ${errorWords(error)}.`,
+  sentence: `Failing: ${errorPhrase(error)}.`,
   compared: { failed: 0, acked: 0, isSample: false },
   shared: [],
   workers,

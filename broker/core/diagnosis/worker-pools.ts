@@ -1,8 +1,8 @@
 // The sets of workers that can share a problem, and their names.
 import {
-  hostOf,
-  isNamed,
+  isNamedWorker,
   type WorkerIdentity,
+  workerHostOf,
   workerLabel,
 } from '../../../proto/diagnosis/worker-name.ts';
 
@@ -27,11 +27,11 @@ export function poolsOf<Worker extends WorkerIdentity & { readonly isConnected?:
   const labelOf = (worker: Worker) => {
     const name = workerLabel(worker);
     const isAmbiguous =
-      isNamed(worker) && worker.process !== undefined && byName.get(name)!.length > 1;
+      isNamedWorker(worker) && worker.process !== undefined && byName.get(name)!.length > 1;
     return isAmbiguous ? `${name} (${worker.process})` : name;
   };
   const shared: [string, Worker[]][] = [...byName];
-  for (const [host, own] of Map.groupBy(workers, hostOf)) {
+  for (const [host, own] of Map.groupBy(workers, workerHostOf)) {
     if (host === undefined) {
       continue;
     }
@@ -54,7 +54,7 @@ export function poolsOf<Worker extends WorkerIdentity & { readonly isConnected?:
 function byPrefix<Worker extends WorkerIdentity>(workers: readonly Worker[]): [string, Worker[]][] {
   const pools = new Map<string, Worker[]>();
   for (const worker of workers) {
-    const names = [isNamed(worker) ? worker.consumer : '', hostOf(worker) ?? ''];
+    const names = [isNamedWorker(worker) ? worker.consumer : '', workerHostOf(worker) ?? ''];
     for (const prefix of new Set(names.flatMap(prefixesOf))) {
       if (!pools.has(prefix)) {
         pools.set(prefix, []);

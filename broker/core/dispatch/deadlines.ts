@@ -1,11 +1,11 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 
 /**
  * Items with a deadline, in buckets of `bucketMs`. Adding and removing take constant time. An item
  * becomes due up to one bucket late, never early.
  */
 export class DeadlineBuckets<T> {
-  readonly #buckets = new BusyMap<number, Set<T>>();
+  readonly #buckets = new HighChurnMap<number, Set<T>>();
   readonly #bucketMs: number;
   #earliest = Number.POSITIVE_INFINITY;
 

@@ -1,6 +1,6 @@
 // The limits that can keep a group's ready messages from its consumers. This is their only list:
 // delivery asks it how many messages may go, and `limit-watch.ts` asks it which limit is in the way.
-import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
+import type { DeliveryLimit } from '../../../proto/diagnosis/limits-reached.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { firstOf } from '../first-of.ts';
@@ -25,14 +25,14 @@ export interface LimitContext extends Pick<DispatchContext, 'now' | 'locks' | 'r
 /** A limit on all messages of a group. */
 interface GroupLimit {
   /** Undefined for a limit that lasts only a moment, and so explains no wait. */
-  readonly name: Limit | undefined;
+  readonly name: DeliveryLimit | undefined;
   /** The number of messages that the limit allows now. */
   capacity(limited: GroupWithLeases, context: LimitContext): number;
 }
 
 /** A limit on the messages of each key. Messages of other keys pass. */
 interface KeyLimit {
-  readonly name: Limit;
+  readonly name: DeliveryLimit;
   /** The number of messages that the limit allows a key now. */
   capacityOfKey(limited: GroupWithLeases, context: LimitContext, key: number): number;
   /** The number of ready messages that the limit keeps back. */

@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
@@ -55,7 +55,7 @@ export class GroupDispatcher {
    * committed.
    */
   readonly ending = new Set<number>();
-  readonly waiters = new BusyMap<number, WaitingConsumer>();
+  readonly waiters = new HighChurnMap<number, WaitingConsumer>();
   readonly receiveMemory: ReceiveMemory;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;

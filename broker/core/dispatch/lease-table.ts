@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { waitedUnder } from '../groups/postponed-messages.ts';
@@ -9,7 +9,7 @@ import type { Lease } from './lease.ts';
  * The leases of one group, by offset. It also counts them by key, once the group has had a
  * `maxLeasedPerKey`.
  */
-export class LeaseTable extends BusyMap<number, Lease> {
+export class LeaseTable extends HighChurnMap<number, Lease> {
   /** The leased matches of rules of postponement: offset → id of the rule. */
   readonly matches = new Map<number, number>();
   /** The number of these matches, by the id of their rule. */

@@ -7,7 +7,7 @@
 // poll away, if consumers have lately waited for it for a tenth of the time, or if it allows
 // nothing now. The first such limit of `delivery-limits.ts` is named. Without one, the messages
 // wait for workers.
-import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
+import type { DeliveryLimit } from '../../../proto/diagnosis/limits-reached.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
@@ -28,7 +28,7 @@ const waitedMsPerSecondMin = 100;
 const pollGapMs = 1_000;
 
 /** A limit of a whole group, or all limits of keys as one, because only a count tells them apart. */
-type Obstacle = Limit | 'keys';
+type Obstacle = DeliveryLimit | 'keys';
 
 /** The obstacles that a group's consumers have met under its present options. */
 interface Met {
@@ -86,7 +86,7 @@ export class BottleneckTracker {
   }
 
   /** The limit that keeps a group's ready messages back. */
-  limitOf(limited: GroupWithLeases, context: LimitContext): Limit {
+  limitOf(limited: GroupWithLeases, context: LimitContext): DeliveryLimit {
     const { group, leases } = limited;
     if (readyCount(group, leases) === 0) {
       return 'workers';
@@ -179,7 +179,10 @@ function hasFreeKey(limited: GroupWithLeases, context: LimitContext): boolean {
 }
 
 /** The limit of keys that keeps back the most messages, if any does. */
-function largestKeyLimit(limited: GroupWithLeases, context: LimitContext): Limit | undefined {
+function largestKeyLimit(
+  limited: GroupWithLeases,
+  context: LimitContext,
+): DeliveryLimit | undefined {
   const counts = keyLimits.map(({ name, keptBack }) => ({
     name,
     count: keptBack(limited, context),

@@ -1,4 +1,4 @@
-import type { BusyMap } from '../../../proto/busy-map.ts';
+import type { HighChurnMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
@@ -20,7 +20,7 @@ import type { ReceiveMemory } from './waiter-rooms.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends GroupWithLeases {
-  readonly waiters: BusyMap<number, WaitingConsumer>;
+  readonly waiters: HighChurnMap<number, WaitingConsumer>;
   readonly receiveMemory: ReceiveMemory;
   /** Whether a message is leased, or is about to end. */
   isTaken(offset: number): boolean;

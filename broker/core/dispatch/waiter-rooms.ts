@@ -1,4 +1,4 @@
-import type { BusyMap } from '../../../proto/busy-map.ts';
+import type { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ActionSink } from './dispatch-step.ts';
 import type { MemoryReservation, WaitingConsumer } from './lease.ts';
@@ -30,7 +30,7 @@ export const fixedReservation = (bytes: number): MemoryReservation => ({
  * them. A consumer without memory for its first message is sent away to reserve it.
  */
 export class ReceiveMemory {
-  readonly #waiters: BusyMap<number, WaitingConsumer>;
+  readonly #waiters: HighChurnMap<number, WaitingConsumer>;
   readonly #act: ActionSink;
   /** The consumers that have reserved memory for the running read. */
   #readFor: WaitingConsumer[] = [];
@@ -41,7 +41,7 @@ export class ReceiveMemory {
   #expected = 0;
   #keptUntil = 0;
 
-  constructor(waiters: BusyMap<number, WaitingConsumer>, act: ActionSink) {
+  constructor(waiters: HighChurnMap<number, WaitingConsumer>, act: ActionSink) {
     this.#waiters = waiters;
     this.#act = act;
   }

@@ -1,4 +1,4 @@
-import { wayOutOf } from '../../../proto/diagnosis/ways-out.ts';
+import { budgetAdviceOf } from '../../../proto/diagnosis/ways-out.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../broker-error.ts';
 
@@ -98,7 +98,7 @@ export class MemoryBudget extends ByteTally {
   refuse(user: string, bytes: number, code: ErrorCode): BrokerError {
     this.refused = { user, bytes };
     const budget = `the node's memory budget "${this.name}" (${Math.round(this.bytesMax / 2 ** 20)} MiB)`;
-    const detail = `The user's share of ${budget} is used up. ${wayOutOf(this.name)}`;
+    const detail = `The user's share of ${budget} is used up. ${budgetAdviceOf(this.name)}`;
     return new BrokerError(code, {
       detail,
       retryAfterMs: code === 'limit_reached' ? undefined : 250,

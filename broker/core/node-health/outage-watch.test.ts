@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sicknessesOf } from '../../../proto/diagnosis/node-problems.ts';
+import { healthProblemsOf } from '../../../proto/diagnosis/node-problems.ts';
 import { type Heartbeat, OutageDetector } from './outage-watch.ts';
 
 const checkMs = 100;
@@ -49,7 +49,7 @@ class World {
   sicknessesAt(name: string): string[] {
     const watch = this.watches.get(name)!;
     const reported = [[name, watch.problems(this.now)] as const, ...watch.peerProblems(this.now)];
-    const found = sicknessesOf(reported.map(([name, problems]) => ({ name, problems })));
+    const found = healthProblemsOf(reported.map(([name, problems]) => ({ name, problems })));
     return found.map(({ kind, node, peer, peers = peer }) =>
       [kind, node, peers].filter(Boolean).join(' '),
     );

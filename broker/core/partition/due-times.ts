@@ -1,6 +1,6 @@
 // The due time of a match is the latest time at which it becomes ready.
 import { undatedAt } from '../../../proto/postponement.ts';
-import { rateOf } from '../../../proto/text/typed-rate.ts';
+import { parseRatePerSecond } from '../../../proto/text/typed-rate.ts';
 import { hasConditions, type PostponeRule } from '../groups/postpone-rule.ts';
 
 /** The share of its remaining life that a message may spend postponed. */
@@ -36,7 +36,7 @@ export class SlotAllocator {
   #nextSlotAt: number;
 
   constructor({ rate, partitions, until, lastDueAt }: PostponeRule) {
-    const perSecond = rateOf(rate);
+    const perSecond = parseRatePerSecond(rate);
     this.#intervalMs = perSecond === undefined ? 0 : (1000 * partitions) / perSecond;
     this.#nextSlotAt = perSecond === undefined ? until : lastDueAt + this.#intervalMs;
   }

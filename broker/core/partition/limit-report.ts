@@ -1,5 +1,5 @@
 // A leader's report on the limits and the held jobs of a group, for the diagnosis.
-import type { Limit } from '../../../proto/diagnosis/limits-reached.ts';
+import type { DeliveryLimit } from '../../../proto/diagnosis/limits-reached.ts';
 import { type HeldJob, probeMs } from '../diagnosis/held-jobs.ts';
 import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/lease-table.ts';
@@ -8,7 +8,7 @@ import { readyCount } from '../groups/postponed-messages.ts';
 import type { LeaderContext } from './leader-state.ts';
 
 export interface LimitReport {
-  readonly limit: Limit;
+  readonly limit: DeliveryLimit;
   /** Whether a limit has just turned a polling consumer away. */
   readonly isPolled: boolean;
   /** Whether messages are leased, and no consumer asks for more. */

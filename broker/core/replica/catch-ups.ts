@@ -1,4 +1,4 @@
-import type { ReplicaCatchUp, Stop } from '../../../proto/catch-up.ts';
+import type { CatchUpStop, ReplicaCatchUp } from '../../../proto/catch-up.ts';
 import { FollowerCatchUp } from './catch-up.ts';
 import type { FollowerTracker } from './followers.ts';
 import type { InSyncView } from './in-sync-view.ts';
@@ -14,14 +14,14 @@ export class CatchUpTracker {
   readonly #view: InSyncView;
   readonly #followers: FollowerTracker;
   /** Returns the nodes to which the leader sends nothing, and the reason for each. */
-  readonly #stopped: () => ReadonlyMap<string, Stop>;
+  readonly #stopped: () => ReadonlyMap<string, CatchUpStop>;
   readonly #byNode = new Map<string, FollowerCatchUp>();
 
   constructor(
     context: ReplicaContext,
     view: InSyncView,
     followers: FollowerTracker,
-    stopped: () => ReadonlyMap<string, Stop>,
+    stopped: () => ReadonlyMap<string, CatchUpStop>,
   ) {
     this.#stopped = stopped;
     this.#context = context;

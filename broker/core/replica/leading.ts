@@ -1,4 +1,4 @@
-import type { Stop } from '../../../proto/catch-up.ts';
+import type { CatchUpStop } from '../../../proto/catch-up.ts';
 import { EpochStarts } from '../log/epoch-starts.ts';
 import { CatchUpTracker } from './catch-ups.ts';
 import { LeadershipChecks } from './confirm-rounds.ts';
@@ -331,8 +331,8 @@ export class LeaderRole {
   }
 
   /** The nodes to which this leader sends nothing, and the reason for each. */
-  #stopped(): Map<string, Stop> {
-    const stops = new Map<string, Stop>();
+  #stopped(): Map<string, CatchUpStop> {
+    const stops = new Map<string, CatchUpStop>();
     for (const node of this.pausedFollowers.nodes) {
       stops.set(node, { stopped: 'paused' });
     }

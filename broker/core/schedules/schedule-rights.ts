@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { refusalText } from '../../../proto/text/refusal-text.ts';
+import { accessDeniedText } from '../../../proto/text/refusal-text.ts';
 import type { CatalogState } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';
@@ -45,7 +45,7 @@ export function explainScheduleRefusal(
     return 'This token may not do this to the schedule.';
   }
   const owner = mayUseSchedule(catalog, actor, 'browse', schedule) ? schedule.owner : undefined;
-  return refusalText('alter', { name: `The schedule ${schedule.name}`, owner });
+  return accessDeniedText('alter', { name: `The schedule ${schedule.name}`, owner });
 }
 
 /**

@@ -1,13 +1,13 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import { mayBeWrapped, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
+import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import {
   compactBeginning,
   isOpening,
   JsonReader,
-  openList,
-  quote,
+  openListByte,
+  quoteByte,
   stringText,
 } from '../../../proto/text/json-reader.ts';
 import { isName } from '../../../proto/text/json-text.ts';
@@ -75,7 +75,7 @@ function* hasValue(
     }
     walk.examine(reader);
     const { depth, start, end } = reader;
-    if (walk.isFound || depth > path.length || !mayBeWrapped(json, start + 1)) {
+    if (walk.isFound || depth > path.length || !mayBeBase64Json(json, start + 1)) {
       continue;
     }
     const inner = yield* unwrapInSteps(json.subarray(start, end), 'string');
@@ -141,9 +141,10 @@ class PathWalk {
     if (this.isFound || stepsLeft < 0) {
       return;
     }
-    const goesOn = stepsLeft > 0 ? isOpening(first) : first === openList && this.#wanted.opensLists;
+    const goesOn =
+      stepsLeft > 0 ? isOpening(first) : first === openListByte && this.#wanted.opensLists;
     if (goesOn) {
-      this.#parents.push({ isList: first === openList, itemsRead: 0 });
+      this.#parents.push({ isList: first === openListByte, itemsRead: 0 });
     }
   }
 }
@@ -155,14 +156,14 @@ const stringOf = (json: Uint8Array): string => stringText(json, 6 * (limits.sear
 
 /** The text of a string without its quotation marks, or a number or word as it is written. */
 const scalarText = (json: Uint8Array): string =>
-  json[0] === quote ? stringOf(json) : decodeUtf8(json);
+  json[0] === quoteByte ? stringOf(json) : decodeUtf8(json);
 
 const isScalarWithoutQuotes = (json: Uint8Array): boolean =>
-  json[0] !== quote && !isOpening(json[0]);
+  json[0] !== quoteByte && !isOpening(json[0]);
 
 function stringTest(term: WholeTerm): ValueMatcher {
   const fitsText = textMatcher(term);
-  return (json) => json[0] === quote && fitsText(stringOf(json));
+  return (json) => json[0] === quoteByte && fitsText(stringOf(json));
 }
 
 /** Tests a whole list or object against a value such as `["a","b"]`. */
@@ -198,7 +199,9 @@ function looseValueTest(term: WholeTerm): ValueMatcher | string {
       return fitsNested(json);
     }
     const text = scalarText(json);
-    return fitsText(text) || (json[0] !== quote && fitsNumber !== undefined && fitsNumber(text));
+    return (
+      fitsText(text) || (json[0] !== quoteByte && fitsNumber !== undefined && fitsNumber(text))
+    );
   };
 }
 

@@ -1,19 +1,19 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import { decimalOf } from '../../../proto/text/decimal.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import {
   decodeExactName,
+  guessJsonTerm,
   jsonPathOf,
-  meantJsonTerm,
+  type ParsedTerm,
   pathStepsOf,
-  type Term,
   termsOf,
 } from '../../../proto/text/search-term.ts';
-import { sizeOf } from '../../../proto/text/typed-size.ts';
-import { timeOf } from '../../../proto/text/typed-time.ts';
+import { parseByteSize } from '../../../proto/text/typed-size.ts';
+import { parseTimeOrAge } from '../../../proto/text/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressMatcher } from '../routing/address-test.ts';
 import { withoutPrivatePrefix } from '../routing/filter.ts';
@@ -77,18 +77,18 @@ export function parseSearchInSteps(
  */
 export function parseSearch(text: string, now: number): SearchPredicate {
   const search = parseSearchInSteps(text, now);
-  return (searched) => finishAtOnce(search(searched));
+  return (searched) => runAllSteps(search(searched));
 }
 
 /** The feature level from which every leader knows the terms of a search. */
 export function searchFeatureLevel(text: string): number {
-  const isNew = ({ field = '', value = '' }: Term) =>
+  const isNew = ({ field = '', value = '' }: ParsedTerm) =>
     /^(?:size$|exact\.)/i.test(field) ||
     (/^(?:attempts|priority)$/i.test(field) && value.includes('..'));
   return termsOf(text).some(isNew) ? exactSearchFeatureLevel : firstFeatureLevel;
 }
 
-function checked(term: Term, index: number, search: string): WholeTerm {
+function checked(term: ParsedTerm, index: number, search: string): WholeTerm {
   if (index >= limits.searchTermsMax) {
     throw wrong(term.at, `a search has at most ${limits.searchTermsMax} terms.`);
   }
@@ -106,7 +106,7 @@ function checked(term: Term, index: number, search: string): WholeTerm {
 }
 
 function suggestion(typed: string): string {
-  const meant = meantJsonTerm(typed);
+  const meant = guessJsonTerm(typed);
   return meant === undefined ? '' : ` For a field of the payload, write ${meant}`;
 }
 
@@ -174,7 +174,7 @@ const byNumber =
   };
 
 const bySize: MatcherBuilder = (term) => {
-  const bytesOf = (operand: string) => decimalOf(String(sizeOf(operand)));
+  const bytesOf = (operand: string) => decimalOf(String(parseByteSize(operand)));
   const fits = rangeMatcher(term.value, bytesOf) ?? numberMatcher(term.value, bytesOf);
   if (fits !== undefined) {
     return ({ message }) => fits(String(message.payload?.length ?? 0));
@@ -196,7 +196,7 @@ const byHeader =
 const byTime =
   (fits: (timestamp: number, time: number) => boolean): MatcherBuilder =>
   ({ value }, now) => {
-    const time = timeOf(value, now);
+    const time = parseTimeOrAge(value, now);
     if (time !== undefined) {
       return ({ timestamp }) => fits(timestamp, time);
     }

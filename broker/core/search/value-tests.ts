@@ -1,13 +1,13 @@
 import {
+  compareDecimals,
+  compareTexts,
   type Decimal,
   decimalOf,
   decimalText,
-  orderOfDecimals,
-  orderOfTexts,
 } from '../../../proto/text/decimal.ts';
-import type { Term } from '../../../proto/text/search-term.ts';
+import type { ParsedTerm } from '../../../proto/text/search-term.ts';
 
-export type WholeTerm = Term & { readonly value: string };
+export type WholeTerm = ParsedTerm & { readonly value: string };
 
 export type TextMatcher = (text: string) => boolean;
 
@@ -42,7 +42,7 @@ function comparisonOf(value: string): {
 type OperandReader = (operand: string) => Decimal | undefined;
 
 /**
- * Compares the text of a number with `wanted`, as `orderOfDecimals` does. Gives NaN for any other
+ * Compares the text of a number with `wanted`, as `compareDecimals` does. Gives NaN for any other
  * text.
  */
 function orderAgainst(wanted: Decimal): (text: string) => number {
@@ -54,7 +54,7 @@ function orderAgainst(wanted: Decimal): (text: string) => number {
       return difference;
     }
     const found = decimalOf(text);
-    return found === undefined ? Number.NaN : orderOfDecimals(found, wanted);
+    return found === undefined ? Number.NaN : compareDecimals(found, wanted);
   };
 }
 
@@ -86,7 +86,7 @@ export function rangeMatcher(
     ends.length !== 2 ||
     from === undefined ||
     to === undefined ||
-    orderOfDecimals(from, to) > 0
+    compareDecimals(from, to) > 0
   ) {
     return undefined;
   }
@@ -103,5 +103,5 @@ export function dateMatcher(value: string): TextMatcher | undefined {
   if (!isoDate.test(operand)) {
     return undefined;
   }
-  return (text) => isoDate.test(text) && fits(orderOfTexts(text, operand));
+  return (text) => isoDate.test(text) && fits(compareTexts(text, operand));
 }

@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import { mayBeWrapped, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
+import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';
 import { withoutPrivatePrefix } from '../routing/filter.ts';
 import {
@@ -110,7 +110,7 @@ class WordFinder {
       if (reader.isYieldPoint) {
         yield;
       }
-      if (reader.isYieldPoint || !mayBeWrapped(bytes, reader.start + 1)) {
+      if (reader.isYieldPoint || !mayBeBase64Json(bytes, reader.start + 1)) {
         continue;
       }
       const inner = yield* unwrapInSteps(bytes.subarray(reader.start, reader.end), 'string');

@@ -15,7 +15,7 @@ import {
   topicPaths,
   userPaths,
 } from '../../../proto/http/paths.ts';
-import { withoutPattern } from '../../../proto/text/pattern-rules.ts';
+import { withPatternInWords } from '../../../proto/text/pattern-rules.ts';
 import { bodyChecker, pointer } from '../../test/rig/openapi-checker.ts';
 import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
@@ -286,7 +286,11 @@ test('each pattern has a rule in words, for the error about a value that does no
   withDocument((document) => {
     const quoted = JSON.stringify(document).match(/(?<="pattern":)"\^[^"]*"/g)!;
     for (const pattern of new Set(quoted)) {
-      assert.not.match(withoutPattern(`must match pattern "${JSON.parse(pattern)}"`), '^', pattern);
+      assert.not.match(
+        withPatternInWords(`must match pattern "${JSON.parse(pattern)}"`),
+        '^',
+        pattern,
+      );
     }
   }));
 

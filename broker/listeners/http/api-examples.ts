@@ -492,6 +492,6 @@ export const apiExamples = {
     keptTokens: [],
     olderTokens: [],
   } satisfies nodes.KeyReplacement,
-  LeaderWish: { node: 'n2' } satisfies nodes.LeaderWish,
+  LeaderWish: { node: 'n2' } satisfies nodes.LeaderRequest,
   Health: { status: 'ok' } satisfies nodes.Health,
 } as const;

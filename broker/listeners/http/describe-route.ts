@@ -7,7 +7,7 @@ import type {
 } from 'fastify';
 import { type Static, type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { exact, QueueName, TopicName } from '../../../proto/http/shared.ts';
+import { exactObject, QueueName, TopicName } from '../../../proto/http/shared.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './api-examples.ts';
 import type { RestRoute, RouteContext } from './request-handling.ts';
@@ -132,7 +132,7 @@ function schemaOf(method: string, url: string, facts: RouteFacts & Inputs): Fast
     ...(url.includes(':') && {
       params: facts.params ?? (url.startsWith('/v1/topics/') ? TopicParams : GroupParams),
     }),
-    querystring: facts.querystring ?? exact({}),
+    querystring: facts.querystring ?? exactObject({}),
     ...(headers && { headers }),
     ...(body && { body: reference(body) }),
     ...(token && { security: token === 'none' ? [] : [{}, { token: [] }] }),
@@ -215,8 +215,8 @@ function successResponses(responses: RouteFacts['responses']): Record<string, ob
 }
 
 /** The path parameters of a queue or subscription. */
-export const GroupParams = exact({ name: QueueName });
-const TopicParams = exact({ name: TopicName });
+export const GroupParams = exactObject({ name: QueueName });
+const TopicParams = exactObject({ name: TopicName });
 
 export const messageIdPattern = '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$';
 export const MessageId = Type.String({

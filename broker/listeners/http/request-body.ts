@@ -6,10 +6,10 @@ import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import {
+  type ByteRange,
   countParts,
   findValues,
   isNestedDeeper,
-  type Span,
 } from '../../../proto/text/json-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MemoryBudget } from '../../core/memory/budget.ts';
@@ -157,7 +157,7 @@ export const parseSendBody: ReadJson = (json) => {
 function withPayloadText(
   parsed: unknown,
   json: Buffer,
-  payloads: readonly (Span | undefined)[],
+  payloads: readonly (ByteRange | undefined)[],
 ): unknown {
   const body = parsed as { readonly messages: { payload: unknown }[] };
   for (const [index, span] of payloads.entries()) {
@@ -253,7 +253,7 @@ const jsonNull = Buffer.from('null');
  */
 export async function parseInParts(
   json: Buffer,
-  values: readonly Span[],
+  values: readonly ByteRange[],
   parse: (json: Buffer) => unknown,
 ): Promise<unknown> {
   const rest: Buffer[] = [];

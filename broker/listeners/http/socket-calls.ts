@@ -1,9 +1,9 @@
 import type { FastifyRequest } from 'fastify';
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import {
-  decodeFrame,
-  encodeFrame,
-  type Frame,
+  type DecodedCallFrame,
+  decodeCallFrame,
+  encodeCallFrame,
   type FrameHead,
   frameKinds,
 } from '../../../proto/calls/call-frames.ts';
@@ -83,11 +83,11 @@ export class SocketCalls {
   readonly #webSocket: ServerWebSocket;
   readonly #edge: RouteContext;
   readonly #schemas: CallSchemas;
-  readonly #open = new BusyMap<number, OpenCall>();
+  readonly #open = new HighChurnMap<number, OpenCall>();
   /**
    * The latest completed calls that leased messages. A cancellation may have crossed the response.
    */
-  readonly #cancellable = new BusyMap<number, OpenCall>();
+  readonly #cancellable = new HighChurnMap<number, OpenCall>();
   readonly #unsent: UnsentResponses;
   /** The user who opened the socket. The response to a call without a caller counts for them. */
   readonly #user: string;
@@ -108,7 +108,7 @@ export class SocketCalls {
     this.#unsent = UnsentResponses.of(edge.router.memory.answers, socket);
     this.#usage = edge.programs.keep(upgrade, socket);
 
-    const onMessage = (message: Buffer) => this.#take(decodeFrame(message));
+    const onMessage = (message: Buffer) => this.#take(decodeCallFrame(message));
     const memory = new SocketMemory(socket, edge.router.memory, this.#user);
     const onRead = (heldBytes: number) => memory.afterRead(heldBytes);
     this.#webSocket = new ServerWebSocket(socket, {
@@ -127,7 +127,7 @@ export class SocketCalls {
 
   /** Asks the client to make its next calls elsewhere. */
   retire(): void {
-    this.#webSocket.write(encodeFrame('node', frameKinds.retire, 0));
+    this.#webSocket.write(encodeCallFrame('node', frameKinds.retire, 0));
   }
 
   /** Closes the socket as soon as its open calls have their responses. */
@@ -142,7 +142,7 @@ export class SocketCalls {
     this.#webSocket.terminate();
   }
 
-  readonly #take = (frame: Frame): void => {
+  readonly #take = (frame: DecodedCallFrame): void => {
     const { kind, id } = frame;
     if (kind === frameKinds.token) {
       this.#token = frame.body.toString() || undefined;
@@ -161,7 +161,7 @@ export class SocketCalls {
     }
   };
 
-  #addCall({ kind, id, head }: Frame): OpenCall {
+  #addCall({ kind, id, head }: DecodedCallFrame): OpenCall {
     const route = routeOf(kind, head);
     const call: OpenCall = {
       id,
@@ -185,7 +185,7 @@ export class SocketCalls {
   }
 
   /** Takes the first steps of a REST request, in their order: route, shutdown, token. */
-  #begin(call: OpenCall, frame: Frame): void {
+  #begin(call: OpenCall, frame: DecodedCallFrame): void {
     try {
       if (call.route === '') {
         throw new BrokerError('route_not_found');
@@ -213,7 +213,7 @@ export class SocketCalls {
    * Parses and checks a frame, and makes its call. A frame is so small that its body is parsed in
    * one step.
    */
-  #run(call: OpenCall, frame: Frame, identity: Identity): void {
+  #run(call: OpenCall, frame: DecodedCallFrame, identity: Identity): void {
     const { kind, head, body: bytes } = frame;
     call.identity = identity;
 
@@ -258,7 +258,7 @@ export class SocketCalls {
     }
   }
 
-  #send({ kind, head, body: bytes }: Frame, identity: Identity): Promise<CallResult> {
+  #send({ kind, head, body: bytes }: DecodedCallFrame, identity: Identity): Promise<CallResult> {
     const { idempotencyKey } = head;
     const body = parseBody(kind, bytes) as never;
     checkRequestPart('body', this.#schemas.send, body);
@@ -328,7 +328,7 @@ export class SocketCalls {
     // Other refusals have the request's id in their body.
     const head = status === 207 ? JSON.stringify({ requestId: requestIdOf(call.requestId) }) : '';
     const rest = restFrom > 0 ? last.subarray(restFrom) : last;
-    const frame = encodeFrame('node', frameKinds.answer, call.id, head, rest, status);
+    const frame = encodeCallFrame('node', frameKinds.answer, call.id, head, rest, status);
     this.#webSocket.write(frame, (error) => {
       this.#unsent.written(reservation);
       this.#end(call, status, error);
@@ -349,7 +349,7 @@ export class SocketCalls {
         continue;
       }
 
-      const frame = encodeFrame('node', frameKinds.part, id, '', part);
+      const frame = encodeCallFrame('node', frameKinds.part, id, '', part);
       header = frame.subarray(0, -part.length);
       this.#webSocket.write(frame);
     }

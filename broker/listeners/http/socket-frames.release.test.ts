@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CallResponseReader } from '../../../proto/calls/answer-reader.ts';
 import { type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { callSocket, frameOf, opcodes } from '../../../proto/calls/call-socket.ts';
+import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
@@ -232,7 +232,7 @@ test('a close frame with half a status or a reserved one is treated as a protoco
       const { socket } = await openSocket(node);
       // The library refuses to send such frames.
       Reflect.get(socket, '_socket').write(
-        frameOf('client', opcodes.close, '', Buffer.from(status, 'hex')),
+        buildWebSocketFrame('client', opcodes.close, '', Buffer.from(status, 'hex')),
       );
       responses.push((await once(socket, 'close'))[0]);
     }

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { BlockingBudget, Reservation, ResponseReader } from '../../runtime/waiting-budget.ts';
 import { SlowReaderDetector } from '../read-progress.ts';
 import type { PayerOf } from './pipelined-requests.ts';
@@ -23,7 +23,7 @@ export class UnsentResponses implements ResponseReader {
   readonly #socket: Socket;
   readonly #progress: SlowReaderDetector;
   /** The responses that are built and not written yet. */
-  readonly #reservations = new BusyMap<Reservation, true>();
+  readonly #reservations = new HighChurnMap<Reservation, true>();
 
   private constructor(budget: BlockingBudget, socket: Socket) {
     this.#socket = socket;

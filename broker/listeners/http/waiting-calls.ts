@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
@@ -46,11 +46,11 @@ const keyOf = ({ user, sessionId }: Identity, id: string): string => `${user} ${
  */
 export class LongPolls {
   readonly #options: LongPollOptions;
-  readonly #open = new BusyMap<AbortController, true>();
+  readonly #open = new HighChurnMap<AbortController, true>();
   /** The long-polls that their callers can end, by `keyOf`. */
-  readonly #named = new BusyMap<string, AbortController>();
+  readonly #named = new HighChurnMap<string, AbortController>();
   /** The number of open long-polls per user. */
-  readonly #counts = new BusyMap<string, number>();
+  readonly #counts = new HighChurnMap<string, number>();
   readonly #closing = new AbortController();
   /** Aborts when the listener begins to close. */
   readonly closing: AbortSignal = this.#closing.signal;

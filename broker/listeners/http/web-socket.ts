@@ -5,11 +5,11 @@ import { clearInterval, setInterval } from 'node:timers';
 import type { FastifyReply } from 'fastify';
 import {
   acceptKeyOf,
+  buildWebSocketFrame,
   callSocket,
   FrameError,
-  frameOf,
-  MessageReader,
   opcodes,
+  WebSocketReader,
 } from '../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { createPingResponder } from '../answer-pings.ts';
@@ -86,14 +86,14 @@ export class ServerWebSocket {
   readonly #socket: Socket;
   readonly #options: WebSocketOptions;
   readonly #respondToPing = createPingResponder((data, done) =>
-    this.write(frameOf('node', opcodes.pong, '', data), done),
+    this.write(buildWebSocketFrame('node', opcodes.pong, '', data), done),
   );
 
   constructor(socket: Socket, options: WebSocketOptions) {
     this.#socket = socket;
     this.#options = options;
 
-    const reader = new MessageReader('client', callSocket.messageBytesMax, (opcode, data) =>
+    const reader = new WebSocketReader('client', callSocket.messageBytesMax, (opcode, data) =>
       this.#take(opcode, data),
     );
     socket.on('end', () => socket.destroy());
@@ -168,7 +168,7 @@ export class ServerWebSocket {
   #writeClose(status: number, reason: string): void {
     const payload = Buffer.from(`00${reason}`);
     payload.writeUInt16BE(status);
-    this.write(frameOf('node', opcodes.close, '', payload));
+    this.write(buildWebSocketFrame('node', opcodes.close, '', payload));
   }
 
   /** The socket's own timeout would cost time in each read and write. */
@@ -187,7 +187,7 @@ export class ServerWebSocket {
       if (performance.now() - movedAt >= idleMs) {
         this.terminate();
       } else if (isAwaited() && socket.writableLength === 0) {
-        this.write(frameOf('node', opcodes.pong, '', ''));
+        this.write(buildWebSocketFrame('node', opcodes.pong, '', ''));
       }
     };
 

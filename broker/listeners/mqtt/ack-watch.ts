@@ -1,4 +1,4 @@
-import { ackPatienceMs } from '../../../proto/diagnosis/client-causes.ts';
+import { ackSilenceMinMs } from '../../../proto/diagnosis/client-causes.ts';
 import type { MqttConnection } from './connection.ts';
 import type { Outbox } from './outbox.ts';
 
@@ -30,7 +30,7 @@ export class AckStallDetector {
 
     this.#waitsSince ??= now;
     const waitMs = now - this.#waitsSince;
-    const isLong = waitMs >= Math.max(ackPatienceMs, 2 * this.#previousWaitMs);
+    const isLong = waitMs >= Math.max(ackSilenceMinMs, 2 * this.#previousWaitMs);
     const isAwake = connection.wasAliveAfter(this.#waitsSince + fallingAsleepMs);
     this.overdueMs = isLong && isAwake ? waitMs : 0;
   }

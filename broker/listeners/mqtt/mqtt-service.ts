@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientSymptom, takeoversMin } from '../../../proto/diagnosis/client-causes.ts';
-import { ageWords } from '../../../proto/diagnosis/words.ts';
+import { formatAge } from '../../../proto/diagnosis/words.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
@@ -103,7 +103,7 @@ export class MqttService implements ClientHost, LocalConnections {
       count: outbox.inFlight,
       ageMs: ackStallDetector.overdueMs,
       since: this.#checkedAt - ackStallDetector.overdueMs,
-      problem: `It is connected, but has sent no ack for ${ageWords(ackStallDetector.overdueMs)}.`,
+      problem: `It is connected, but has sent no ack for ${formatAge(ackStallDetector.overdueMs)}.`,
     }));
   }
 

@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { GroupConsumer } from '../../router/groups/group-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
@@ -52,7 +52,7 @@ export class SharedConsumer implements MessageSupplier {
   /** Whether all of `#acks` are PUBACKs, which may wait at the leader to share a commit. */
   #mayAcksWait = true;
   /** The acks that may be waiting at the leader, by their request. */
-  readonly #waitingAcks = new BusyMap<Promise<unknown>, readonly string[]>();
+  readonly #waitingAcks = new HighChurnMap<Promise<unknown>, readonly string[]>();
   #isReceiving = false;
   /** The memory of the last receive, which counts until all its messages are sent. */
   #unsentBytes = 0;

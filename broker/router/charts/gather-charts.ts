@@ -1,6 +1,6 @@
-import { chartSpans, type Measure } from '../../../proto/diagnosis/chart-spans.ts';
+import { type ChartMeasure, chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { errorWords } from '../../../proto/diagnosis/words.ts';
+import { errorPhrase } from '../../../proto/diagnosis/words.ts';
 import type { History } from '../../../proto/http/history.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -76,7 +76,7 @@ export function createChartCall(
         askPartitions(catalog, actor, record, { from, until, stepSeconds }),
         markersOfNodes(actor),
       ]);
-      const sum = (measure: Measure) =>
+      const sum = (measure: ChartMeasure) =>
         Array.from({ length: steps }, (_, step) => {
           const counts = parts.map((part) => part?.[measure][step] ?? null);
           return counts.includes(null) ? null : counts.reduce((total, count) => total! + count!, 0);
@@ -166,7 +166,7 @@ function mergeMarkers(
 function mergeCauses(parts: readonly ChartPart[], since: number): History['errors'] {
   const causes = parts.flatMap((part) => part.causes).filter(({ lastAt }) => lastAt >= since);
   const errors = Array.from(Map.groupBy(causes, ({ key }) => key).values(), (same) => ({
-    error: errorWords(same.map(({ error }) => error).reduce(mergeErrors)),
+    error: errorPhrase(same.map(({ error }) => error).reduce(mergeErrors)),
     count: sumOf(same, ({ count }) => count),
     firstAt: instant(Math.min(...same.map(({ firstAt }) => firstAt))),
     lastAt: instant(Math.max(...same.map(({ lastAt }) => lastAt))),

@@ -1,4 +1,4 @@
-import { lackOfNodes } from '../../../proto/copies.ts';
+import { tooFewNodesText } from '../../../proto/copies.ts';
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -95,7 +95,7 @@ async function raiseReplicationFactor(
     throw invalidField('copies', `is ${before.copies}, and cannot be lowered`);
   }
   const usable = [...membership.nodes.values()].filter(({ isDraining }) => !isDraining).length;
-  const lack = lackOfNodes(replicationFactor, usable);
+  const lack = tooFewNodesText(replicationFactor, usable);
   if (lack !== undefined) {
     throw invalidField('copies', lack);
   }

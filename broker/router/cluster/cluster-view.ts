@@ -1,5 +1,5 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
-import type { Expiry, NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
+import type { CredentialExpiry, NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
@@ -72,7 +72,7 @@ export interface ClusterView {
     readonly overloaded?: boolean;
     readonly lacksCoordinator?: boolean;
     /** The node's certificates that end soon, and such tokens as the caller may see. */
-    readonly expiries?: readonly Expiry[];
+    readonly expiries?: readonly CredentialExpiry[];
     readonly problems?: readonly NodeProblem[];
     /** The node is not live, but repeated pauses or a link that comes and goes explain that. */
     readonly intermittent?: boolean;
@@ -138,7 +138,7 @@ export function buildClusterView(
     (_, partition) => led.get(partition) ?? leaderless(described, partition),
   );
   const { coordinator, isReachable, controller, copies, featureLevel } = described;
-  const maySee = ({ kind, user }: Expiry) =>
+  const maySee = ({ kind, user }: CredentialExpiry) =>
     isAdmin || kind === 'certificate' || (user !== undefined && user === tokenOwner);
   const nodes = nodesOf(described, partitions, maySee);
   const servers = described.coordinatorServers?.map(({ address, isUp }) => ({
@@ -232,7 +232,7 @@ function withRefusal(
 function nodesOf(
   described: ClusterDescription,
   partitions: readonly Placement[],
-  maySee: (expiry: Expiry) => boolean,
+  maySee: (expiry: CredentialExpiry) => boolean,
 ): ClusterView['nodes'] {
   const registered = new Set(described.nodes.map(({ name }) => name));
   const named = partitions.flatMap(({ replicas }) => replicas);

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
+import { fullAdviceText } from '../../../proto/diagnosis/cause-row.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf } from '../test/troubled-queue.ts';
@@ -45,7 +45,9 @@ function tools(rig: RuntimeRig) {
   async function advice(query = {}): Promise<string> {
     const reasons = await builds.why(query);
     const all = reasons.map((reason) => adviceOf(reason, anyQueue, reason.causes?.[0], reasons));
-    return all.map((one) => [wholeText(one), ...(one.repair?.command ?? [])].join(' ')).join('\n');
+    return all
+      .map((one) => [fullAdviceText(one), ...(one.repair?.command ?? [])].join(' '))
+      .join('\n');
   }
 
   const whyText = async (query = {}) => JSON.stringify(await builds.why(query));

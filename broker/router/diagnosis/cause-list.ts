@@ -1,13 +1,13 @@
 import {
   byMessages,
   bySeverity,
-  type CauseWords,
+  type CauseDescription,
   withTotals,
   worstGroupFirst,
 } from '../../../proto/diagnosis/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 
-export interface CauseSubject extends CauseWords {
+export interface CauseSubject extends CauseDescription {
   /** The cause's position among causes of equal severity, from the lowest for the worst. */
   readonly rank: number;
 }

@@ -10,7 +10,7 @@ import {
   type RefusedProgram,
   sumByClient,
 } from '../../../proto/diagnosis/client-causes.ts';
-import { idOf } from '../../../proto/diagnosis/node-causes.ts';
+import { causeIdOfName } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { topicOfName } from '../../../proto/text/mqtt-names.ts';
 import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
@@ -31,7 +31,7 @@ export function subjectOfClients(
   const hidden = `Log in to see the ${row.happened ? 'devices' : 'programs'}, because a token may not see them.`;
 
   return {
-    id: idOf(row.cause),
+    id: causeIdOfName(row.cause),
     kind: row.cause,
     title: row.title,
     details: mayName ? clientDetails(finding) : [hidden],

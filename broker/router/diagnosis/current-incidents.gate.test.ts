@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf, flood, watcher, withQueue } from '../test/troubled-queue.ts';
@@ -11,7 +11,7 @@ const incidentsIn = async ({ router }: RuntimeRig, actor: Actor = ann) =>
 
 async function rowsIn(rig: RuntimeRig, actor?: Actor): Promise<string[]> {
   return (await incidentsIn(rig, actor)).map((incident) => {
-    const names = groupsOf(incident).map(({ name }) => name);
+    const names = incidentGroupsOf(incident).map(({ name }) => name);
     return `${names.sort()} ${incident.title}: ${incident.summary}`;
   });
 }

@@ -29,7 +29,7 @@
 // difference between the group and its record.
 
 import { changesIn } from '../../../proto/diagnosis/changes.ts';
-import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
+import { failuresQuietMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -324,7 +324,7 @@ async function compare(survey: LeaderSurvey, judged: JudgedGroup, { kind, since 
   const isOld = ({ id }: FailureCause) => {
     const same = counts.filter((count) => count.id === id);
     const isOver = ({ retrying, lastDeadAt = since }: ErrorCount) =>
-      retrying === 0 && lastDeadAt < since - dyingMs;
+      retrying === 0 && lastDeadAt < since - failuresQuietMs;
     return same.length > 0 && same.every(isOver);
   };
   const allCauses = reasons.flatMap(({ causes = [] }) => causes);

@@ -1,5 +1,5 @@
 import { movedCount } from '../../../proto/diagnosis/failed-attempts.ts';
-import { type Reason, rankOf } from '../../../proto/diagnosis/verdict.ts';
+import { findingRankOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
 import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,
@@ -54,7 +54,7 @@ export async function explainFailures(
   const causes = await survey.timeSlicer.finish(compareFailures(samples));
   return withFailureCauses(reasons, causes, unhealthy, workers)
     .map((reason): Reason => ({ ...reason, severity: reason.severity ?? severity }))
-    .sort((a, b) => rankOf(a) - rankOf(b));
+    .sort((a, b) => findingRankOf(a) - findingRankOf(b));
 }
 
 /**

@@ -3,13 +3,13 @@
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import {
   failureCauses,
-  isWait,
+  isWaitReason,
   withoutComparison,
   withWaitFindings,
 } from '../../../proto/diagnosis/missing-comparison.ts';
-import { type Reason, recounted } from '../../../proto/diagnosis/verdict.ts';
+import { type Reason, withComparedCount } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
-import { errorWords, instantOf, msOf } from '../../../proto/diagnosis/words.ts';
+import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/words.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {
@@ -42,7 +42,7 @@ const stateOf = ({ cause }: Reason) => (cause === 'failing' ? 'retrying' : 'dead
 export const isReasonOf = (
   { kind }: Pick<StoredIncident, 'kind'>,
   reason: Pick<Reason, 'cause' | 'facts'>,
-) => (kind === 'late' ? isWait(reason) : isFailure(reason));
+) => (kind === 'late' ? isWaitReason(reason) : isFailure(reason));
 
 /**
  * Compares afresh, and falls back on the records where that knows less. With `prefersRecord`, it
@@ -68,7 +68,7 @@ export async function explainGroup(
     reasons = await withRecordedCauses(survey, { ...judged, reasons }, failure);
   }
   const stats = { ...survey.health(record, parts), ageMs: undefined };
-  reasons = reasons.map((reason) => recounted(reason, stats));
+  reasons = reasons.map((reason) => withComparedCount(reason, stats));
 
   const late = openIncident(incidents, 'late');
   if (!usesRecord('late') || predatesRule(late!, reasons)) {
@@ -117,7 +117,7 @@ function withRecordedFindings(
   leased: number,
 ): readonly Reason[] {
   const { findings = [] } = findingsIn(incident) ?? {};
-  const wait = reasons.find(isWait);
+  const wait = reasons.find(isWaitReason);
   if (wait === undefined || findings.length === 0) {
     return reasons;
   }
@@ -237,7 +237,7 @@ async function countErrors(survey: LeaderSurvey, { record, reasons }: JudgedGrou
       const sentence =
         count > 0
           ? causeText({ state, error, count, isEstimate })
-          : `Failing: ${errorWords(error)}.`;
+          : `Failing: ${errorPhrase(error)}.`;
       return id && isListed ? [{ ...uncompared, id, error, count, isEstimate, sentence }] : [];
     });
     const commonest = causes.sort((a, b) => b.count - a.count).slice(0, listedCausesMax);

@@ -1,5 +1,5 @@
-import { isWait, withWaitFindings } from '../../../proto/diagnosis/missing-comparison.ts';
-import { ruleIn } from '../../../proto/diagnosis/postponing.ts';
+import { isWaitReason, withWaitFindings } from '../../../proto/diagnosis/missing-comparison.ts';
+import { postponeRuleIn } from '../../../proto/diagnosis/postponing.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -28,12 +28,12 @@ export async function explainWaits(
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
   const { state, runtime } = survey.catalog;
-  const waits = reasons.filter(isWait);
+  const waits = reasons.filter(isWaitReason);
   if (waits.length === 0 || state.featureLevel < waitSampleFeatureLevel) {
     return reasons;
   }
 
-  const question = questionOf(waits, ruleIn(reasons), await usesPriorities(survey, record));
+  const question = questionOf(waits, postponeRuleIn(reasons), await usesPriorities(survey, record));
   if (question === undefined) {
     return reasons;
   }

@@ -1,14 +1,14 @@
 // The start and the culprit of a listed finding. They come from the leaders' reports and the
 // incident records, so a list of incidents reads no more than a list of causes.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { type Effect, effects } from '../../../proto/diagnosis/effects.ts';
+import { type CauseEffect, effects } from '../../../proto/diagnosis/effects.ts';
 import type { FindingMetadata } from '../../../proto/diagnosis/incident-grouping.ts';
 import {
   effectOf,
+  findingSummaryOf,
+  queueRowOf,
   type Reason,
-  rowOf,
-  shortOf,
-  summaryOf,
+  shortSentenceOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
@@ -67,15 +67,15 @@ export class GroupAnnotations {
     return {
       effect,
       since: this.#startOf(effect) ?? apparentStart(reason, this.#survey.health(record, parts)),
-      short: shortOf(reason),
+      short: shortSentenceOf(reason),
       advice: generalAdvice(reason.cause, reason.facts).text,
       ...(effects[effect].scope === 'backlog'
         ? this.#ofBacklog(reason)
-        : { summary: summaryOf(reason) }),
+        : { summary: findingSummaryOf(reason) }),
     };
   }
 
-  #recordOf(effect: Effect): StoredIncident | undefined {
+  #recordOf(effect: CauseEffect): StoredIncident | undefined {
     return this.#records.find(({ kind }) => kind === effects[effect].record);
   }
 
@@ -83,7 +83,7 @@ export class GroupAnnotations {
     return this.#mayRead ? findingsIn(record) : undefined;
   }
 
-  #startOf(effect: Effect): number | undefined {
+  #startOf(effect: CauseEffect): number | undefined {
     const record = this.#recordOf(effect);
     const starts = this.#judged.parts.flatMap(({ effectStarts = [] }) => effectStarts);
     return (record ?? starts.find((start) => start.effect === effect))?.since;
@@ -104,13 +104,13 @@ export class GroupAnnotations {
   }
 
   #ofBacklog(reason: Reason): Pick<FindingMetadata, 'summary' | 'culprit'> {
-    if (rowOf(reason.cause)?.role === 'overflow') {
+    if (queueRowOf(reason.cause)?.role === 'overflow') {
       // The wait that fills the queue may be too short to be trouble by itself.
       const wait = this.#judged.reasons.find((one) => effectOf(one) === 'late');
-      return { summary: summaryOf(wait ?? reason) };
+      return { summary: findingSummaryOf(wait ?? reason) };
     }
 
-    const live = summaryOf(reason);
+    const live = findingSummaryOf(reason);
     const stored = this.#recordOf('late');
     if (stored === undefined) {
       return { summary: live };

@@ -5,8 +5,13 @@ import {
 } from '../../../proto/diagnosis/current-incidents.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
-import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
-import { messagesOf, type Reason, rowOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
+import { causesToBlame } from '../../../proto/diagnosis/node-causes.ts';
+import {
+  messageCountOf,
+  queueRowOf,
+  type Reason,
+  severityOf,
+} from '../../../proto/diagnosis/verdict.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type {
   AffectedGroup,
@@ -14,7 +19,7 @@ import type {
   BrokerCausesQuery,
 } from '../../../proto/http/broker-causes.ts';
 import { limits } from '../../../proto/limits.ts';
-import { finishAtOnce } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
@@ -116,7 +121,7 @@ function listNodeCauses(
     list.add(subject);
   }
 
-  const selected = finishAtOnce(selectCauses(list, query));
+  const selected = runAllSteps(selectCauses(list, query));
   return { ...selected, sampled: 0, missingPartitions: ports.all.length };
 }
 
@@ -322,7 +327,7 @@ class ProblemSorter {
 
   #addReason(record: GroupRecord, parts: readonly GroupPart[], reason: Reason): void {
     const { cause: problem, sentence } = reason;
-    const messages = messagesOf(reason);
+    const messages = messageCountOf(reason);
     const affected = this.#affected(record, parts, {
       problem,
       sentence,
@@ -340,7 +345,7 @@ class ProblemSorter {
 
   /** The nodes, links and disks from which a finding follows. */
   #blamed(record: GroupRecord, { cause, facts }: Reason): CauseSubject[] {
-    const lack = rowOf(cause)!.lacks?.(facts);
+    const lack = queueRowOf(cause)!.lacks?.(facts);
     if (lack === undefined) {
       return [];
     }
@@ -358,7 +363,7 @@ class ProblemSorter {
     const replicas = partitions.flatMap(
       (partition) => this.#cluster.partitions[partition]?.replicas ?? [],
     );
-    const blamed = blamedFor(this.#nodeCauses, replicas, lacksDisk, this.#cluster);
+    const blamed = causesToBlame(this.#nodeCauses, replicas, lacksDisk, this.#cluster);
     return blamed.map(({ subject }) => subject);
   }
 

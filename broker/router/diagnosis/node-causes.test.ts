@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { blamedFor } from '../../../proto/diagnosis/node-causes.ts';
+import { causesToBlame } from '../../../proto/diagnosis/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { nodeCauses } from './node-causes.ts';
 import { subjectOfReason } from './subjects.ts';
@@ -55,11 +55,11 @@ test('a node keeps the id of its cause when it turns out to be cut off', () => {
 
 test('a partition without a leader is blamed on the nodes of its replicas, and on a link only if they all run', () => {
   const causes = causesOf({ n1: { unreachable: ['n2'] }, n3: { live: false } });
-  assert.equal(titlesOf(blamedFor(causes, ['n1', 'n3'], false)), ['n3 does not respond']);
-  assert.equal(titlesOf(blamedFor(causes, ['n1', 'n2'], false)), [
+  assert.equal(titlesOf(causesToBlame(causes, ['n1', 'n3'], false)), ['n3 does not respond']);
+  assert.equal(titlesOf(causesToBlame(causes, ['n1', 'n2'], false)), [
     'The link between n1 and n2 is broken',
   ]);
-  assert.equal(blamedFor(causes, ['n1', 'n3'], true), []);
+  assert.equal(causesToBlame(causes, ['n1', 'n3'], true), []);
 });
 
 const series = { outages: 4, lostMs: 8_000, withinMs: 20_000 };

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
-import { findingsIn } from '../../../proto/diagnosis/wait-findings.ts';
+import { fullAdviceText } from '../../../proto/diagnosis/cause-row.ts';
+import { waitFindingsIn } from '../../../proto/diagnosis/wait-findings.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf, watcher } from '../test/troubled-queue.ts';
@@ -59,8 +59,8 @@ function tools(rig: RuntimeRig) {
     const reasons = await why(query, actor);
     const advice = adviceOf(reasons[0]!, anyQueue, undefined, reasons);
     const { repair } = advice;
-    const text = wholeText(advice);
-    const findings = findingsIn(reasons);
+    const text = fullAdviceText(advice);
+    const findings = waitFindingsIn(reasons);
     return {
       cause: reasons[0]!.cause,
       kinds: findings.map(({ kind }) => kind),

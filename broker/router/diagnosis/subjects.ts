@@ -1,19 +1,19 @@
 // The headings and the advice under which the list of the broker's causes shows queues and
 // subscriptions.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
+import { fullAdviceText } from '../../../proto/diagnosis/cause-row.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
-import { idOf } from '../../../proto/diagnosis/node-causes.ts';
-import { causes, type Reason, rowOf } from '../../../proto/diagnosis/verdict.ts';
-import { errorWords } from '../../../proto/diagnosis/words.ts';
+import { causeIdOfName } from '../../../proto/diagnosis/node-causes.ts';
+import { causes, queueRowOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
+import { errorPhrase } from '../../../proto/diagnosis/words.ts';
 import type { CauseSubject } from './cause-list.ts';
 
 /** The cause under which a finding is listed, if no node and no error explains it. */
 export function subjectOfReason({ cause, facts }: Pick<Reason, 'cause' | 'facts'>): CauseSubject {
-  const row = rowOf(cause)!;
+  const row = queueRowOf(cause)!;
   const { kind = cause, title = row.title, names = {} } = row.heading?.(facts) ?? {};
-  const id = idOf([kind, ...Object.values(names)].join(' '));
+  const id = causeIdOfName([kind, ...Object.values(names)].join(' '));
   return {
     id,
     kind,
@@ -34,6 +34,6 @@ const failing = subjectOfReason({ cause: 'failing', facts: {} });
 
 /** The cause of an error. Without an id, the error was not read. */
 export function subjectOfError(id: string, error: string): CauseSubject {
-  const advice = isThrottling(error) ? wholeText(throttlingAdvice) : failing.advice;
-  return id === '' ? failing : { ...failing, id, kind: 'error', title: errorWords(error), advice };
+  const advice = isThrottling(error) ? fullAdviceText(throttlingAdvice) : failing.advice;
+  return id === '' ? failing : { ...failing, id, kind: 'error', title: errorPhrase(error), advice };
 }

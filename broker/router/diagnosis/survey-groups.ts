@@ -1,5 +1,5 @@
 // The examiner's survey: it gives each group that is not plainly healthy the verdict of `why`.
-import { verdict } from '../../../proto/diagnosis/verdict.ts';
+import { verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { incidentOf, needsChanges, troubleAfter } from '../../core/diagnosis/group-trouble.ts';
@@ -145,7 +145,7 @@ function judge(
   const { sickness, changes, held } = health.symptoms;
   const trouble = troubleAfter(open.get(id), {
     health,
-    reasons: verdict(health, false),
+    reasons: verdictOf(health, false),
     stored: openIncidentsIn(parts),
     leaderSince: open.leaderSince,
     isUnsure: runtime.outage !== undefined || sickness?.kind === 'store_hung',

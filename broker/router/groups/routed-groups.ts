@@ -23,7 +23,7 @@ import {
   type GroupRecord,
   versionBumpEntry,
 } from '../../core/catalog/catalog-record.ts';
-import type { Action, Actor } from '../../core/catalog/may.ts';
+import type { AccessAction, Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
 import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
@@ -368,7 +368,7 @@ export class GroupService implements GroupCalls {
 
   #use<T>(
     actor: Actor,
-    action: Action,
+    action: AccessAction,
     name: string,
     work: (target: RoutingTarget) => Promise<T>,
   ): Promise<T> {

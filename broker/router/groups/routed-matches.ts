@@ -8,13 +8,13 @@ import {
 } from '../../../proto/http/matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { matchesFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { mergeRules } from '../../../proto/postponement.ts';
+import { mergePartitionRules } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { ruleSearchProblem } from '../../../proto/text/rule-search.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
-import type { Action, Actor } from '../../core/catalog/may.ts';
+import type { AccessAction, Actor } from '../../core/catalog/may.ts';
 import { authorized } from '../../core/catalog/resource-access.ts';
 import { decodePostponeRule, hasConditions } from '../../core/groups/postpone-rule.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
@@ -179,7 +179,7 @@ export class SearchMatchService {
    */
   #use<T>(
     actor: Actor,
-    action: Action,
+    action: AccessAction,
     name: string,
     work: (target: RoutingTarget) => Promise<T>,
   ): Promise<T> {
@@ -249,7 +249,7 @@ async function gatherPostponement(
     sumOf(parts, (part) => of(part) ?? 0);
   const counts = { postponed: sum((part) => part.postponed), ready: sum((part) => part.ready) };
   const rules = parts.flatMap(({ rule }) => rule ?? []);
-  const newest = mergeRules(rules);
+  const newest = mergePartitionRules(rules);
   if (newest === undefined) {
     return counts;
   }
@@ -278,7 +278,7 @@ export function postponementFieldsOf(
   const postponed = sumOf(parts, (part) => part.postponed ?? 0);
   const postponedEarlier = sumOf(parts, (part) => part.postponedEarlier ?? 0);
   const runnable = sumOf(parts, (part) => (part.postponed ? (part.runnable ?? Number.NaN) : 0));
-  const rule = mergeRules(parts.flatMap(({ postponeRule }) => postponeRule ?? []));
+  const rule = mergePartitionRules(parts.flatMap(({ postponeRule }) => postponeRule ?? []));
   return {
     ...(postponed > 0 && { postponed }),
     ...(postponedEarlier > 0 && { postponedEarlier }),

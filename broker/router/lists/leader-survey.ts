@@ -1,4 +1,4 @@
-import { type Health, healthOf, type Symptoms } from '../../../proto/diagnosis/health.ts';
+import { type GroupHealth, healthOf, type Symptoms } from '../../../proto/diagnosis/health.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -115,7 +115,7 @@ export class LeaderSurvey {
    * Merges the partitions' reports on a queue or subscription into the facts needed to diagnose why
    * it is stuck.
    */
-  health(record: GroupRecord, parts: readonly GroupPart[]): Health {
+  health(record: GroupRecord, parts: readonly GroupPart[]): GroupHealth {
     const judged = { options: record.options, isSubscription: record.kind === 'subscription' };
     const health = healthOf(judged, parts, this.catalog.runtime.now);
     const missing = this.missingOf(record);

@@ -1,4 +1,4 @@
-import type { Health } from '../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import { severityScore, troubleScore } from '../../../proto/diagnosis/verdict.ts';
 import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
@@ -282,7 +282,7 @@ function parseRank(by: string, cursor: string | undefined): RankPosition {
   return { value: Number(value), name };
 }
 
-function sortValue(sort: GroupSort, view: GroupView, health: Health): number {
+function sortValue(sort: GroupSort, view: GroupView, health: GroupHealth): number {
   const { counts, bytes, consumers, rates, oldestAt } = view;
   const depth = counts.ready + counts.leased + counts.scheduled;
   if (sort === 'oldest') {

@@ -1,4 +1,4 @@
-import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
+import { type AccessAction, type AccessRule, accessTable } from '../../../proto/access-table.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { PartitionContentsQuery } from '../../../proto/http/partition-contents.ts';
@@ -121,7 +121,7 @@ export class OverviewService implements OverviewCalls {
     if (kind && !record) {
       throw new BrokerError(`${kind}_not_found`);
     }
-    const actions = (Object.keys(accessTable) as Action[]).filter((action) => {
+    const actions = (Object.keys(accessTable) as AccessAction[]).filter((action) => {
       const { who, right }: AccessRule = accessTable[action];
       if (right === undefined && who !== 'owner') {
         return may(actor, action);

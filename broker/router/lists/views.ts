@@ -1,8 +1,8 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the stats of
 // their partitions.
 
-import type { Health, Symptoms } from '../../../proto/diagnosis/health.ts';
-import { type Reason, verdict } from '../../../proto/diagnosis/verdict.ts';
+import type { GroupHealth, Symptoms } from '../../../proto/diagnosis/health.ts';
+import { type Reason, verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -85,7 +85,7 @@ export function reasonsOf(
   own: readonly GroupPart[],
 ): Reason[] {
   const mayRead = isAllowed(survey.catalog.state, actor, 'browse', record);
-  return verdict(diagnosedHealth(survey, actor, record, own), mayRead);
+  return verdictOf(diagnosedHealth(survey, actor, record, own), mayRead);
 }
 
 /** The facts for a verdict: the leaders' reports, a full quota, and what has changed. */
@@ -94,8 +94,8 @@ export function diagnosedHealth(
   actor: Actor,
   record: GroupRecord,
   own: readonly GroupPart[],
-  needsChanges: (health: Health) => boolean = () => true,
-): Health {
+  needsChanges: (health: GroupHealth) => boolean = () => true,
+): GroupHealth {
   const { catalog } = survey;
   const health = survey.health(record, own);
   const quotaFull = fullQuotaOf(catalog, actor, record, own);
@@ -114,7 +114,7 @@ export function diagnosedHealth(
 
 function changesOf(
   work: readonly PartitionWork[],
-  { counts, symptoms: { held } }: Health,
+  { counts, symptoms: { held } }: GroupHealth,
 ): Symptoms {
   return {
     changes: counts.ready > 0 ? detectChanges(work) : undefined,

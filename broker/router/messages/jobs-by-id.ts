@@ -3,7 +3,7 @@
 import type { CancelResult } from '../../../proto/http/jobs.ts';
 import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Action, type Actor, may } from '../../core/catalog/may.ts';
+import { type AccessAction, type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { CatalogService } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
@@ -26,7 +26,12 @@ export type FoundJob = UnfinishedJob | EndedMessage;
  * The stronger action if the actor may do it, and otherwise sending, which covers the actor's own
  * jobs.
  */
-function orSend({ state }: CatalogService, actor: Actor, action: Action, name: string): Action {
+function orSend(
+  { state }: CatalogService,
+  actor: Actor,
+  action: AccessAction,
+  name: string,
+): AccessAction {
   const queue = state.queues.get(name);
   return queue !== undefined && may(actor, action, queue) ? action : 'send';
 }

@@ -5,7 +5,7 @@ import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { Action, Actor } from '../../core/catalog/may.ts';
+import type { AccessAction, Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
@@ -415,7 +415,7 @@ export async function readMessageStatus(
   // message.
   const withPermissions = (group: (typeof groups)[number]) => {
     const record = catalog.records(group.kind).get(group.name);
-    const can = (action: Action) =>
+    const can = (action: AccessAction) =>
       record !== undefined && isAllowed(catalog.state, actor, action, record);
     return !group.progress || can('browse') || (isSender && !address && can('send'))
       ? group

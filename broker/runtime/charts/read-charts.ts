@@ -1,4 +1,4 @@
-import type { Measure } from '../../../proto/diagnosis/chart-spans.ts';
+import type { ChartMeasure } from '../../../proto/diagnosis/chart-spans.ts';
 import type { PackedReadings } from '../../core/diagnosis/reading-series.ts';
 import type { DataPartitionState } from '../../core/groups/group-fold.ts';
 import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';
@@ -19,7 +19,7 @@ export interface ChartRead extends Selection, Period {
 }
 
 /** One partition's share of chart data. A step about which nothing is known is null. */
-export interface ChartPart extends Record<Measure, (number | null)[]> {
+export interface ChartPart extends Record<ChartMeasure, (number | null)[]> {
   readonly marks: readonly { readonly id: number; readonly at: number; readonly what: string }[];
   readonly causes: readonly FailureCause[];
   /** The leader's series, if one queue or subscription was selected. */

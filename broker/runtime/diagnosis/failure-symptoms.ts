@@ -1,10 +1,10 @@
 // The symptoms of a group's failed attempts, as its partition's leader reports them.
 
 import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
-import { dyingMs } from '../../../proto/diagnosis/failed-attempts.ts';
+import { failuresQuietMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
-import type { Tries } from '../../../proto/diagnosis/tries.ts';
+import type { AttemptStats } from '../../../proto/diagnosis/tries.ts';
 import { limits } from '../../../proto/limits.ts';
 import { FailureRatio } from '../../core/diagnosis/failure-share.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
@@ -67,7 +67,7 @@ export function failureSymptoms(source: QuerySource, group: DeliveryGroup): Symp
   const sampled = (group.retrying.count > 0 && errorsCache.get(group)?.errors) || [];
   const lateAcks = leader?.attempts.lateAcksOf(group.id, now);
 
-  const tries: Tries = {
+  const tries: AttemptStats = {
     failed,
     acked,
     recent: { failed: share.failed, acked: share.acked, lost: share.lost },
@@ -83,7 +83,7 @@ export function failureSymptoms(source: QuerySource, group: DeliveryGroup): Symp
 
 /** Whether a time lies within the last minute. The clock may have been set back since. */
 const isRecent = (at: number | undefined, now: number): boolean =>
-  at !== undefined && Math.abs(now - at) < dyingMs;
+  at !== undefined && Math.abs(now - at) < failuresQuietMs;
 
 /** Whether a failed message is ready again, or one was returned for a retry within a minute. */
 function isReturned({ leader, now }: QuerySource, group: DeliveryGroup): boolean {

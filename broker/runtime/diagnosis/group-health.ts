@@ -1,8 +1,8 @@
 // The data that a partition's leader supplies for health verdicts.
 
-import { fullness, type Symptoms } from '../../../proto/diagnosis/health.ts';
+import { reachedSizeLimitOf, type Symptoms } from '../../../proto/diagnosis/health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
-import { isNamed, workerName } from '../../../proto/diagnosis/worker-name.ts';
+import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { needsDeadTo } from '../../core/groups/moved-letters.ts';
@@ -73,7 +73,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     ...failureSymptoms(source, group),
     ...lastUses(meters),
   };
-  const full = fullness(group.definition, group.live, group.liveBytes);
+  const full = reachedSizeLimitOf(group.definition, group.live, group.liveBytes);
   // A map keeps the order of insertion, so the first lease is the oldest.
   const lease = leader.dispatcher(group.id)?.leases.values().next().value;
   if (full) {
@@ -160,7 +160,13 @@ function oldestLeaseSymptom({ leader, partition }: QuerySource, lease: Lease): S
   const message = formatMessageId(partition, offset);
   const worker = workerName(lease);
   return {
-    held: { consumer, message, since, ...hidden, ...(!isNamed(lease) && { user: lease.user }) },
+    held: {
+      consumer,
+      message,
+      since,
+      ...hidden,
+      ...(!isNamedWorker(lease) && { user: lease.user }),
+    },
     ...(worker !== consumer && { holders: { [message]: worker } }),
   };
 }

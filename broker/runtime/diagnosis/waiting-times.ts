@@ -1,7 +1,11 @@
 // How long the ready messages of a group have waited, and the other timings that a leader supplies
 // for findings.
 
-import { type Contact, isSilent, type Waiting } from '../../../proto/diagnosis/lateness.ts';
+import {
+  type BacklogWait,
+  type ConsumerContact,
+  isSilent,
+} from '../../../proto/diagnosis/lateness.ts';
 import {
   type ObservedGroup,
   waitSignalsOf,
@@ -160,7 +164,7 @@ function observe(leader: Leader, id: number, now: number): ObservedGroup {
 export function timingSymptoms(
   source: QuerySource,
   group: DeliveryGroup,
-): { waiting?: Waiting; contact?: Contact } {
+): { waiting?: BacklogWait; contact?: ConsumerContact } {
   const { leader, now } = source;
   if (leader === undefined) {
     return {};

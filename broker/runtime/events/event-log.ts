@@ -1,8 +1,8 @@
 import {
   type EventCode,
-  type EventFacts,
   eventTable,
-  eventText,
+  type OperatorEventFacts,
+  operatorEventText,
 } from '../../../proto/event-table.ts';
 import type { Clock } from '../time/clock.ts';
 
@@ -96,7 +96,11 @@ export class EventLog {
    * Records an event. Nodes that see the same thing pass the same `occurrence`, so that it is
    * listed once.
    */
-  record<Code extends EventCode>(code: Code, facts: EventFacts<Code>, occurrence?: string): void {
+  record<Code extends EventCode>(
+    code: Code,
+    facts: OperatorEventFacts<Code>,
+    occurrence?: string,
+  ): void {
     const id =
       occurrence === undefined
         ? `${this.#node}:${this.#run}:${this.#next}`
@@ -108,7 +112,7 @@ export class EventLog {
       node: this.#node,
       code,
       level,
-      text: eventText(code, facts),
+      text: operatorEventText(code, facts),
       facts,
     };
     this.#events.push({ sequence: this.#next++, event });

@@ -1,4 +1,4 @@
-import { eventText } from '../../../proto/event-table.ts';
+import { operatorEventText } from '../../../proto/event-table.ts';
 import { type Filler, fillerText } from '../../../proto/quotas.ts';
 import type { ControllerSeat, RegisteredNodes } from '../../cluster/coordinator.ts';
 import {
@@ -398,11 +398,13 @@ export interface LocalNodeState {
 export function warningsOf(state: LocalNodeState): string[] {
   const { isCoordinatorReachable, isDiskFull, freeBytes, clockAheadMs, refusing } = state;
   return [
-    ...(isCoordinatorReachable ? [] : [eventText('coordinator_away', {})]),
-    ...(isDiskFull ? [eventText('disk_full', { freeMiB: toMiB(freeBytes) })] : []),
-    ...(clockAheadMs ? [eventText('clock_off', { gap: formatClockGap(clockAheadMs) })] : []),
-    ...(state.isOverloaded ? [eventText('node_overloaded', {})] : []),
-    ...(refusing > 0 ? [eventText('sends_refused', { partitions: refusing })] : []),
+    ...(isCoordinatorReachable ? [] : [operatorEventText('coordinator_away', {})]),
+    ...(isDiskFull ? [operatorEventText('disk_full', { freeMiB: toMiB(freeBytes) })] : []),
+    ...(clockAheadMs
+      ? [operatorEventText('clock_off', { gap: formatClockGap(clockAheadMs) })]
+      : []),
+    ...(state.isOverloaded ? [operatorEventText('node_overloaded', {})] : []),
+    ...(refusing > 0 ? [operatorEventText('sends_refused', { partitions: refusing })] : []),
   ];
 }
 

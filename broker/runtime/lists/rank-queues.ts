@@ -1,5 +1,5 @@
 import { countBefore } from '../../../proto/binary-search.ts';
-import { type Health, healthOf } from '../../../proto/diagnosis/health.ts';
+import { type GroupHealth, healthOf } from '../../../proto/diagnosis/health.ts';
 import { severityScore, troubleScore } from '../../../proto/diagnosis/verdict.ts';
 import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';
 import { nameMatcher } from '../../../proto/text/name-matcher.ts';
@@ -258,7 +258,7 @@ function wantedBy({
   };
 }
 
-const queueHealth = (source: QuerySource, group: DeliveryGroup, now: number): Health =>
+const queueHealth = (source: QuerySource, group: DeliveryGroup, now: number): GroupHealth =>
   healthOf(
     { options: group.definition, isSubscription: false },
     [healthReport(source, group)],

@@ -1,5 +1,5 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
-import type { Expiry } from '../../../proto/diagnosis/node-problems.ts';
+import type { CredentialExpiry } from '../../../proto/diagnosis/node-problems.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
@@ -82,7 +82,7 @@ export interface NodeDescription extends NodeInfo {
   /** Further signs of trouble. Releases before 0.7.0 leave these three out. */
   readonly isOverloaded?: boolean;
   readonly lacksCoordinator?: boolean;
-  readonly expiries?: readonly Expiry[];
+  readonly expiries?: readonly CredentialExpiry[];
   /**
    * The node's recent operator events, such as a lost peer, if the caller asked for them. Older
    * releases send none.

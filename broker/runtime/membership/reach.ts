@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { listWords } from '../../../proto/text/list-words.ts';
+import { joinWords } from '../../../proto/text/list-words.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { zoneMatesOf, zonesOf } from '../../core/controller/zones.ts';
@@ -221,7 +221,7 @@ export class Connectivity {
 
     const { isReachable } = this.#tools.membership;
     const lost = [...this.unreachable(), ...(isReachable ? [] : ['ZooKeeper'])];
-    const cut = lost.length === 0 ? [] : [`it cannot reach ${listWords(lost)}`];
+    const cut = lost.length === 0 ? [] : [`it cannot reach ${joinWords(lost)}`];
     const isOutdated = this.#watch.obstacle !== 'noPeer' || cut.length === 0;
     return [...cut, ...(isOutdated ? ['its replica of the catalog may be out of date'] : [])].join(
       ', and ',

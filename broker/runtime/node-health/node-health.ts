@@ -1,8 +1,8 @@
 import {
   type HealthProblem,
+  healthProblemsOf,
   isDelayedBy,
   type NodeProblem,
-  sicknessesOf,
 } from '../../../proto/diagnosis/node-problems.ts';
 import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-watch.ts';
 import { StoreMonitor } from '../../core/node-health/store-watch.ts';
@@ -137,7 +137,7 @@ export class NodeHealth {
       problems: [...report, ...this.#clockProblems(node)],
     }));
     this.#byNode = new Map(nodes.map((node) => [node.name, node.problems]));
-    this.sicknesses = sicknessesOf(nodes);
+    this.sicknesses = healthProblemsOf(nodes);
     if (this.#isStoreHung) {
       for (const giveUp of this.#readers) {
         giveUp(undefined);

@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';
@@ -23,7 +23,7 @@ type CommittedLog = Pick<PartitionLog, 'epochs' | 'highWatermark'>;
  * (docs/internals/replication.md, rule 16).
  */
 export class PendingRequests {
-  readonly #requests = new BusyMap<number, PendingRequest>();
+  readonly #requests = new HighChurnMap<number, PendingRequest>();
   readonly #undecided = new Set<Undecided & { readonly until: number }>();
   #nextId = 1;
 

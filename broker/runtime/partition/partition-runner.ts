@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
@@ -74,7 +74,7 @@ export class PartitionRunner<I, F extends StateMachine, M extends LeaderMachine<
   readonly #deferredPubacks: DeferredPubacks;
   readonly #requests = new PendingRequests();
   readonly #gathered = new SendBatcher((input) => this.notify(input as I));
-  readonly #confirms = new BusyMap<number, (isLeader: boolean) => void>();
+  readonly #confirms = new HighChurnMap<number, (isLeader: boolean) => void>();
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
   #replica: ReplicaMachine | undefined;

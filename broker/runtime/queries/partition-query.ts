@@ -1,6 +1,6 @@
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import type { CountRange } from '../../../proto/http/update-preview.ts';
-import type { RulePart } from '../../../proto/postponement.ts';
+import type { PartitionRule } from '../../../proto/postponement.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import type { GroupSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -361,7 +361,7 @@ export interface GroupPart {
   readonly runnable?: number | undefined;
   /** The part of `postponed` that waits under earlier rules. Absent if there is none. */
   readonly postponedEarlier?: number;
-  readonly postponeRule?: RulePart & Pick<PostponeRule, 'by' | 'until' | 'whenIdle'>;
+  readonly postponeRule?: PartitionRule & Pick<PostponeRule, 'by' | 'until' | 'whenIdle'>;
   /** The size of the unsettled messages. */
   readonly bytes: number;
   readonly inPerSecond: number;

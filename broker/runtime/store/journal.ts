@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
@@ -62,7 +62,7 @@ export class Journal {
   /** Bytes of log entries submitted for writing since the process started. */
   handedInBytes = 0;
   /** Callbacks that submit the writes which only wait for a transaction to share, by owner. */
-  readonly beforeTransaction = new BusyMap<object, () => void>();
+  readonly beforeTransaction = new HighChurnMap<object, () => void>();
 
   /**
    * Creates the node's group-commit writer. `onWritten` receives the duration and size of each

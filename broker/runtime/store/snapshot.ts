@@ -1,7 +1,7 @@
 import { ReplicaState } from '../../../proto/log/log-messages.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { addRows, noRows } from '../../../storage-adapters/retained-checksum.ts';
+import { addRows, emptyRowSummary } from '../../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,
   type IndexBlock,
@@ -48,7 +48,7 @@ export async function* exportSnapshot(
   }
   yield { type: 'checkpoint', checkpoint };
   const end = checkpoint.offset;
-  let retained = noRows;
+  let retained = emptyRowSummary;
   // The catalog retains no rows: its checkpoint has all its state.
   const state = restorePartitionState(partition, checkpoint);
   if (state !== undefined) {

@@ -1,4 +1,4 @@
-import { listWords } from '../../../proto/text/list-words.ts';
+import { joinWords } from '../../../proto/text/list-words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { type After, sleep } from './clock.ts';
 import { formatClockSpan } from './clock-gap.ts';
@@ -181,7 +181,7 @@ export class ClusterClocks {
     const nodes = [name, ...differing].sort();
     if (this.dispute === undefined) {
       events.record('clock_disputed', {
-        nodes: listWords(nodes),
+        nodes: joinWords(nodes),
         gap: formatClockSpan(doubtMs),
       });
     }

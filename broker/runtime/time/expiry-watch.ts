@@ -1,4 +1,4 @@
-import type { Expiry } from '../../../proto/diagnosis/node-problems.ts';
+import type { CredentialExpiry } from '../../../proto/diagnosis/node-problems.ts';
 import { instantOf } from '../../../proto/diagnosis/words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Clock } from './clock.ts';
@@ -54,7 +54,7 @@ export class CredentialExpiryMonitor {
   }
 
   /** The certificates and tokens that end soon, or have ended. */
-  get near(): Expiry[] {
+  get near(): CredentialExpiry[] {
     const certificates = this.#nearOf(this.certificates()).map(({ use, endsAt }) => ({
       kind: 'certificate',
       usedBy: `--${use}`,

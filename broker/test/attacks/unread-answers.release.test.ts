@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import codec from 'mqtt-packet';
 import * as assert from 'uvu/assert';
-import { encodeFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { callSocket, frameOf, opcodes } from '../../../proto/calls/call-socket.ts';
+import { encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { watchLoad } from '../rig/load-watch.ts';
@@ -162,13 +162,13 @@ async function flood(
 
 const repeated = (bytes: Buffer, times: number) =>
   Buffer.concat(new Array<Buffer>(times).fill(bytes));
-const pings = repeated(frameOf('client', opcodes.ping, '', ''), 10_000);
+const pings = repeated(buildWebSocketFrame('client', opcodes.ping, '', ''), 10_000);
 const anonymous = (path: string, headers = '') =>
   `GET ${path} HTTP/1.1\r\nhost: a\r\n${headers}\r\n`;
 const sdkSockets = (scene: Scene, count: number) =>
   scene.openWebSockets(count, 'http', callSocket.path, callSocket.framesProtocol);
 const framesOf = (count: number, kind: number, body: string | Buffer) =>
-  Buffer.concat(numbers(count).map((_, at) => encodeFrame('client', kind, at + 1, '', body)));
+  Buffer.concat(numbers(count).map((_, at) => encodeCallFrame('client', kind, at + 1, '', body)));
 
 function sqsReceive(queue: string, WaitTimeSeconds = 0): string {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
@@ -250,7 +250,12 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
   },
   async 'subscribe and ping over MQTT on WebSockets'(scene) {
     const sockets = await scene.openWebSockets(60, 'ws', '/', 'mqtt');
-    await flood(scene, sockets, frameOf('client', opcodes.binary, '', scene.subscriber), 1);
+    await flood(
+      scene,
+      sockets,
+      buildWebSocketFrame('client', opcodes.binary, '', scene.subscriber),
+      1,
+    );
     await scene.sendLarge('topics', 8);
     await flood(scene, sockets, pings, 2);
   },

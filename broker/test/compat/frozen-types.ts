@@ -1,8 +1,8 @@
 // The types whose property names may never change, at any depth. The names of these interfaces and
 // of their members are labels in `properties.json`, so they stay. Imported types may be renamed.
-import type { Manifest } from '../../../deploy/provision/backups/backup-set.ts';
+import type { BackupManifest } from '../../../deploy/provision/backups/backup-set.ts';
 import type { BackupRecord } from '../../../deploy/provision/backups/last-backup.ts';
-import type { Changes } from '../../../proto/diagnosis/changes.ts';
+import type { LoadChanges } from '../../../proto/diagnosis/changes.ts';
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 import type { Contexts } from '../../../tui/client/contexts/context-store.ts';
 import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-note.ts';
@@ -57,7 +57,7 @@ export interface StoredTypes {
   storeReportZnode: StoreReport;
   memberMetadata: MemberMetadata;
   incidentFindings: Findings;
-  incidentMetrics: Changes;
+  incidentMetrics: LoadChanges;
   feedTicketClaims: AccessClaims;
   'store.json': WrittenStoreRecord;
   'events.json': NodeEvent;
@@ -65,7 +65,7 @@ export interface StoredTypes {
   'node.json': LocalNode;
   'cluster.json': ClusterFile;
   'contexts.json': Contexts;
-  'set.json': Manifest;
+  'set.json': BackupManifest;
   'last-backup.json': BackupRecord;
 }
 

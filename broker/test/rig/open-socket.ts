@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
 import {
-  decodeFrame,
-  encodeFrame,
+  decodeCallFrame,
+  encodeCallFrame,
   type FrameHead,
   frameKinds,
 } from '../../../proto/calls/call-frames.ts';
-import { callSocket, MessageReader } from '../../../proto/calls/call-socket.ts';
+import { callSocket, WebSocketReader } from '../../../proto/calls/call-socket.ts';
 import type { TestNode } from './with-node.ts';
 
 export type Body = string | Buffer;
@@ -15,8 +15,8 @@ type SocketResponse = { status: number; head: FrameHead; body: Buffer; parts: nu
 /** A message without its WebSocket header. */
 export function messageOf(kind: number, id: number, head = '', body: Body = ''): Buffer {
   let message: Buffer | undefined;
-  new MessageReader('node', 1e6, (_, payload) => (message = payload)).read(
-    encodeFrame('node', kind, id, head, body),
+  new WebSocketReader('node', 1e6, (_, payload) => (message = payload)).read(
+    encodeCallFrame('node', kind, id, head, body),
   );
   return message!;
 }
@@ -32,7 +32,7 @@ export async function openSocket({ address, token }: Pick<TestNode, 'address' | 
   const waiting = new Map<number, (response: SocketResponse) => void>();
   const parts: Buffer[] = [];
   socket.on('message', (message: Buffer) => {
-    const { kind, id, status, head, body } = decodeFrame(message);
+    const { kind, id, status, head, body } = decodeCallFrame(message);
     const count = parts.push(body);
     if (kind === frameKinds.part) {
       return;

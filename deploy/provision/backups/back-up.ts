@@ -6,21 +6,21 @@ import { rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { bytesText } from '../../../tui/text/numbers.ts';
-import { type Cluster, openCluster, requireInstalled, requireNoRestore } from '../cluster.ts';
-import { Failure, Refusal } from '../errors.ts';
+import { openCluster, requireInstalled, requireNoRestore, type ServerCluster } from '../cluster.ts';
+import { PreflightError, ProvisionError } from '../errors.ts';
 import { inspect, type Server } from '../inspect.ts';
 import { interruptingSignals } from '../interruption.ts';
-import { storageTool } from '../releases.ts';
-import { RemoteFailure } from '../remote.ts';
+import { prepareStorageTool } from '../releases.ts';
+import { RemoteCommandError } from '../remote.ts';
 import { heldLevelOf } from '../server-files.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
-import { type BackupSet, defaultDirectory, fileIn, verifyFiles } from './backup-set.ts';
-import { recordBackup, setText } from './last-backup.ts';
-import { Progress } from './progress.ts';
+import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';
+import { describeSet, recordBackup } from './last-backup.ts';
+import { ServerProgress } from './progress.ts';
 import { requireLaptopSpace } from './room.ts';
-import { judgeFiles, type MissingNode, missingText } from './sufficient-files.ts';
-import { type Task, unlessHung } from './tasks.ts';
-import { closingTogether, WorkDirectory } from './work-directory.ts';
+import { judgeFiles, missingFileText, type NodeWithoutFile } from './sufficient-files.ts';
+import { runWithWatchdog, type WatchedTask } from './tasks.ts';
+import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** How long the preparation may take. It uploads the archive to servers of an older release. */
 const preparationMs = 1_200_000;
@@ -28,12 +28,12 @@ const preparationMs = 1_200_000;
 interface Run {
   readonly draft: DraftSet;
   readonly signal: AbortSignal;
-  readonly progress: Progress;
+  readonly progress: ServerProgress;
   /** The nodes that were left out so far. */
   readonly missing: LeftOutNode[];
 }
 
-interface LeftOutNode extends MissingNode {
+interface LeftOutNode extends NodeWithoutFile {
   /** Whether the backup could not even begin on its server. */
   readonly isUnusable?: boolean;
 }
@@ -49,14 +49,14 @@ export async function backUp(listFile: string, directory = defaultDirectory): Pr
   const interrupted = new AbortController();
   for (const name of interruptingSignals) {
     const text = `${name} has stopped the backup. It has stopped no service.`;
-    process.once(name, () => interrupted.abort(new Failure(text)));
+    process.once(name, () => interrupted.abort(new ProvisionError(text)));
   }
 
   const missing: LeftOutNode[] = [];
   const set = await writeSet(listFile, directory, interrupted.signal, missing).catch((error) => {
     const { message } = (interrupted.signal.reason ?? error) as Error;
     const ending = `The backup has failed. ${lastSetText(directory)}`;
-    throw errorOf(missing, `${message}\n${ending}`, error instanceof Refusal);
+    throw errorOf(missing, `${message}\n${ending}`, error instanceof PreflightError);
   });
 
   const nodes = set.files.map(({ node }) => node).join(', ');
@@ -71,16 +71,16 @@ export async function backUp(listFile: string, directory = defaultDirectory): Pr
 
 /** The error of a run. As in all commands, a server that cannot be used gives the exit code 2. */
 function errorOf(missing: readonly LeftOutNode[], ending: string, isRefusal: boolean): Error {
-  const text = [...missing.map(missingText), ending].join('\n');
+  const text = [...missing.map(missingFileText), ending].join('\n');
   const isServerDown = missing.some(({ isUnusable }) => isUnusable);
-  return isRefusal || isServerDown ? new Refusal(text) : new Failure(text);
+  return isRefusal || isServerDown ? new PreflightError(text) : new ProvisionError(text);
 }
 
 function lastSetText(directory: string): string {
   const [set] = listSets(directory);
   return set === undefined
     ? `${directory} has no good set.`
-    : `The last good set is ${setText(set)}.`;
+    : `The last good set is ${describeSet(set)}.`;
 }
 
 async function writeSet(
@@ -95,13 +95,13 @@ async function writeSet(
 
   const cluster = await openCluster(listFile, (listed) => {
     const task = { name: listed.name, what: 'the inspection', signal };
-    const inspection = unlessHung(task, () => inspect(listed, connections.signal));
+    const inspection = runWithWatchdog(task, () => inspect(listed, connections.signal));
     return inspection.catch((error) => ({ ...listed, reason: reasonOf(error, listed, signal) }));
   });
   const servers = usableServers(cluster, missing);
 
   using draft = new DraftSet(directory);
-  using progress = new Progress();
+  using progress = new ServerProgress();
   const run = { draft, signal, progress, missing };
   const { begunAt, nodes } = await fetchFiles(servers, run);
 
@@ -117,8 +117,8 @@ async function writeSet(
   return set;
 }
 
-/** The servers that can be backed up. The others are added to `missing`. @throws Refusal */
-function usableServers(cluster: Cluster, missing: LeftOutNode[]): Server[] {
+/** The servers that can be backed up. The others are added to `missing`. @throws PreflightError */
+function usableServers(cluster: ServerCluster, missing: LeftOutNode[]): Server[] {
   requireNoRestore(cluster);
   const usable = cluster.servers.filter(({ release, settings }) => release && settings);
   if (usable.length === 0) {
@@ -137,7 +137,7 @@ function usableServers(cluster: Cluster, missing: LeftOutNode[]): Server[] {
 /** Backs up each server, and copies the files. Resolves to the start's time, and their nodes. */
 async function fetchFiles(servers: readonly Server[], run: Run) {
   const works = servers.map((server) => new WorkDirectory(server));
-  await using _works = closingTogether(works);
+  await using _works = closeInParallel(works);
 
   // Everything slow comes before the start, so that the snapshots are close in time.
   const preparation = { what: 'the preparation', patienceMs: preparationMs };
@@ -164,7 +164,7 @@ function freeUpSpace(files: readonly WrittenFile[], { draft, missing, progress }
   }
 }
 
-/** Verifies the draft's files, and deletes those that are left out. @throws Failure */
+/** Verifies the draft's files, and deletes those that are left out. @throws ProvisionError */
 async function keepSufficientFiles(nodes: readonly string[], run: Run) {
   const { draft, missing } = run;
   const verified = await verifyFiles(draft.path, nodes, run);
@@ -172,11 +172,11 @@ async function keepSufficientFiles(nodes: readonly string[], run: Run) {
 
   missing.splice(0, missing.length, ...judged.missing);
   for (const { node } of missing) {
-    rmSync(fileIn(draft.path, node), { force: true });
+    rmSync(backupPathIn(draft.path, node), { force: true });
   }
 
   if (judged.shortage !== undefined) {
-    throw new Failure(`The files do not suffice for a restore. ${judged.shortage}`);
+    throw new ProvisionError(`The files do not suffice for a restore. ${judged.shortage}`);
   }
   return judged.files;
 }
@@ -185,14 +185,15 @@ async function keepSufficientFiles(nodes: readonly string[], run: Run) {
 async function onEach<T>(
   works: readonly WorkDirectory[],
   run: Run,
-  task: Pick<Task, 'what' | 'patienceMs'>,
+  task: Pick<WatchedTask, 'what' | 'patienceMs'>,
   step: (work: WorkDirectory, run: Run, onProgress: () => void) => Promise<T>,
 ): Promise<T[]> {
   const attempt = async (work: WorkDirectory): Promise<T[]> => {
     const { name } = work.server;
     try {
-      const result = await unlessHung({ ...task, name, signal: run.signal }, (signal, onProgress) =>
-        step(work, { ...run, signal }, onProgress),
+      const result = await runWithWatchdog(
+        { ...task, name, signal: run.signal },
+        (signal, onProgress) => step(work, { ...run, signal }, onProgress),
       );
       return [result];
     } catch (error) {
@@ -207,13 +208,13 @@ async function onEach<T>(
 /** Describes the failure of one server. After an interruption, it throws instead. */
 function reasonOf(error: unknown, { name }: Pick<Server, 'name'>, signal: AbortSignal): string {
   signal.throwIfAborted();
-  const text = error instanceof RemoteFailure ? error.reason : (error as Error).message;
+  const text = error instanceof RemoteCommandError ? error.reason : (error as Error).message;
   return text.replace(`${name}: `, '');
 }
 
 async function prepare(work: WorkDirectory): Promise<WorkDirectory> {
   const { server } = work;
-  await work.prepare(await storageTool(server), server.settings!);
+  await work.prepare(await prepareStorageTool(server), server.settings!);
   return work;
 }
 
@@ -241,7 +242,7 @@ async function copyFile(
 ): Promise<string> {
   const { name } = work.server;
   const size = await work.fileSize(signal);
-  await using file = await open(fileIn(draft.path, name), 'wx', 0o600);
+  await using file = await open(backupPathIn(draft.path, name), 'wx', 0o600);
 
   let copied = 0;
   await work.download(async (chunk) => {
@@ -255,7 +256,7 @@ async function copyFile(
   }, signal);
 
   if (copied !== size) {
-    throw new Failure(`The copy has ${copied} bytes, and the backup has ${size}.`);
+    throw new ProvisionError(`The copy has ${copied} bytes, and the backup has ${size}.`);
   }
   await file.sync();
   return name;
@@ -269,6 +270,8 @@ async function recordOnServers(
 ): Promise<void> {
   const saved = servers.filter(({ name }) => set.files.some(({ node }) => node === name));
   const record = (server: Server) =>
-    unlessHung({ name: server.name, what: 'the record', signal }, () => recordBackup(server, set));
+    runWithWatchdog({ name: server.name, what: 'the record', signal }, () =>
+      recordBackup(server, set),
+    );
   await Promise.allSettled(saved.map(record));
 }

@@ -15,7 +15,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { findSet, listSets } from './backup-directory.ts';
-import { fileIn } from './backup-set.ts';
+import { backupPathIn } from './backup-set.ts';
 import { printedBy, publish } from './test/published-sets.ts';
 
 const daysIn = (directory: string) =>
@@ -78,7 +78,7 @@ test('partial sets displace no complete one, and expire after 24 hours', () =>
 test('a set that has lost a file does not count as the complete set of its day', () =>
   withTemporaryDirectory((directory) => {
     const good = publish(directory, 1, { hour: 1 });
-    rmSync(fileIn(publish(directory, 1, { hour: 2 }).path, 'n1'));
+    rmSync(backupPathIn(publish(directory, 1, { hour: 2 }).path, 'n1'));
 
     publishOn(directory, [5, 6]);
 
@@ -97,7 +97,7 @@ test('a set is never deleted if it was renamed, added to or write-protected', ()
     const paths = [1, 2, 3, 4, 5].map((day) => publish(directory, day).path);
     writeFileSync(join(paths[0]!, 'notes.txt'), 'mine');
     chmodSync(paths[1]!, 0o500);
-    chmodSync(fileIn(paths[2]!, 'n1'), 0o400);
+    chmodSync(backupPathIn(paths[2]!, 'n1'), 0o400);
     renameSync(paths[3]!, join(directory, 'before-upgrade'));
     mkdirSync(join(directory, '20200101T000000Z'));
 

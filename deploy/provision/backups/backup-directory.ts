@@ -10,12 +10,12 @@ import { basename, join } from 'node:path';
 import { syncDirectory, takeLock } from '../../../storage-adapters/dialects/sqlite-connection.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { safeLines } from '../../../tui/text/safe-text.ts';
-import { Failure, Refusal } from '../errors.ts';
+import { PreflightError, ProvisionError } from '../errors.ts';
 import {
+  type BackupManifest,
   type BackupSet,
   hideFromGit,
   isSet,
-  type Manifest,
   readSet,
   writeManifest,
 } from './backup-set.ts';
@@ -60,7 +60,7 @@ export function findSet(directory: string): string {
   if (isSet(directory) || isNamedLikeSet) {
     return directory;
   }
-  throw new Refusal(`${directory} has no backup.`);
+  throw new PreflightError(`${directory} has no backup.`);
 }
 
 /** Locks a directory of sets. The system releases the lock when the process ends in any way. */
@@ -70,14 +70,14 @@ function lock(directory: string): Disposable {
     return { [Symbol.dispose]: () => connection.close() };
   } catch (error) {
     if (error instanceof StorageError && error.code === 'in_use') {
-      throw new Refusal(`Another backup is writing to ${directory}.`);
+      throw new PreflightError(`Another backup is writing to ${directory}.`);
     }
     throw error;
   }
 }
 
 /** The files that a backup is about to copy. */
-export interface ComingSet {
+export interface PlannedSet {
   readonly cluster: string;
   readonly bytes: number;
   readonly isPartial: boolean;
@@ -96,7 +96,9 @@ export class DraftSet implements Disposable {
     this.path = join(directory, workName, 'unfinished');
     this.#trash = join(directory, workName, 'deleted');
     if (isSet(directory)) {
-      throw new Refusal(`${directory} is a set itself. Name the directory that holds the sets.`);
+      throw new PreflightError(
+        `${directory} is a set itself. Name the directory that holds the sets.`,
+      );
     }
 
     // A directory with other files, such as the home directory, keeps its mode.
@@ -115,19 +117,19 @@ export class DraftSet implements Disposable {
 
   /**
    * Refuses the backup of another cluster. After the loss of all servers, cron must not put an
-   * empty cluster in front of the good sets. @throws Failure
+   * empty cluster in front of the good sets. @throws ProvisionError
    */
   requireCluster(cluster: string): void {
     const [newest] = listSets(this.#directory);
     if (newest !== undefined && newest.cluster !== cluster) {
-      throw new Failure(
+      throw new ProvisionError(
         `The servers run another cluster than the one in ${this.#directory}. Check the list's addresses, or name another directory for these servers.`,
       );
     }
   }
 
-  /** Deletes old sets, but only if the new files fit afterwards. @throws Failure */
-  freeUpSpace({ cluster, bytes, isPartial }: ComingSet): void {
+  /** Deletes old sets, but only if the new files fit afterwards. @throws ProvisionError */
+  freeUpSpace({ cluster, bytes, isPartial }: PlannedSet): void {
     const sets = expendableSets(listSets(this.#directory), cluster);
     const expendable = sets.filter((set) => !(isPartial && isComplete(set)));
 
@@ -149,7 +151,7 @@ export class DraftSet implements Disposable {
   }
 
   /** Makes this the newest set, and deletes expired ones. Its files must be verified and synced. */
-  publish(manifest: Manifest, now: number): BackupSet {
+  publish(manifest: BackupManifest, now: number): BackupSet {
     const directory = this.#directory;
     this.requireCluster(manifest.cluster);
 

@@ -2,15 +2,15 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type BackupFile, verifyFile } from './backup-file.ts';
-import type { Progress } from './progress.ts';
-import type { MissingNode, Selection } from './sufficient-files.ts';
+import type { ServerProgress } from './progress.ts';
+import type { FileSelection, NodeWithoutFile } from './sufficient-files.ts';
 
 export const defaultDirectory = 'backups';
 
 const manifestName = 'set.json';
 const gitignoreName = '.gitignore';
 
-export interface Manifest {
+export interface BackupManifest {
   /** The ISO time at which the backups began. The set has every message confirmed before it. */
   readonly begunAt: string;
   readonly cluster: string;
@@ -21,11 +21,11 @@ export interface Manifest {
   readonly partial?: { readonly missing: readonly string[] } | undefined;
 }
 
-export interface BackupSet extends Manifest {
+export interface BackupSet extends BackupManifest {
   readonly path: string;
 }
 
-export const fileIn = (set: string, node: string): string => join(set, `${node}.db`);
+export const backupPathIn = (set: string, node: string): string => join(set, `${node}.db`);
 
 /** Makes git ignore a directory, in any repository. */
 export function hideFromGit(path: string): void {
@@ -34,7 +34,7 @@ export function hideFromGit(path: string): void {
   }
 }
 
-export function writeManifest(path: string, manifest: Manifest): void {
+export function writeManifest(path: string, manifest: BackupManifest): void {
   const files = manifest.files.map(({ node, bytes, sha256 }) => ({ node, bytes, sha256 }));
   const text = JSON.stringify({ ...manifest, files }, undefined, 2);
   writeFileSync(join(path, manifestName), `${text}\n`, { mode: 0o600, flush: true });
@@ -45,7 +45,7 @@ export const isSet = (path: string): boolean => existsSync(join(path, manifestNa
 /** Reads the manifest of the set in `path`. Undefined if it is missing or damaged. */
 export function readSet(path: string): BackupSet | undefined {
   try {
-    const manifest = JSON.parse(readFileSync(join(path, manifestName), 'utf8')) as Manifest;
+    const manifest = JSON.parse(readFileSync(join(path, manifestName), 'utf8')) as BackupManifest;
     return isValid(manifest) ? { ...manifest, path } : undefined;
   } catch {
     return undefined;
@@ -54,7 +54,7 @@ export function readSet(path: string): BackupSet | undefined {
 
 const isNodeName = (name: string) => /^[\w.-]+$/.test(name);
 
-function isValid({ begunAt, cluster, heldLevel, files, partial }: Manifest): boolean {
+function isValid({ begunAt, cluster, heldLevel, files, partial }: BackupManifest): boolean {
   return (
     Date.parse(begunAt) > 0 &&
     typeof cluster === 'string' &&
@@ -72,26 +72,26 @@ export function nodesWithFile(path: string): string[] {
 
 /** Whether a set's directory has files that no backup has written. */
 export function hasForeignFiles({ path, files }: BackupSet): boolean {
-  const own = [manifestName, gitignoreName, ...files.map(({ node }) => fileIn('', node))];
+  const own = [manifestName, gitignoreName, ...files.map(({ node }) => backupPathIn('', node))];
   return readdirSync(path).some((name) => !own.includes(name));
 }
 
-export interface SetOptions {
+export interface VerifySetOptions {
   readonly signal: AbortSignal;
-  readonly progress: Pick<Progress, 'showShare'>;
+  readonly progress: Pick<ServerProgress, 'showShare'>;
 }
 
 /** Verifies the files of these nodes in `path`. A node with a damaged file counts as missing. */
 export async function verifyFiles(
   path: string,
   nodes: readonly string[],
-  { signal, progress }: SetOptions,
-): Promise<Selection<BackupFile>> {
+  { signal, progress }: VerifySetOptions,
+): Promise<FileSelection<BackupFile>> {
   const files: BackupFile[] = [];
-  const missing: MissingNode[] = [];
+  const missing: NodeWithoutFile[] = [];
 
   for (const node of nodes) {
-    const file = fileIn(path, node);
+    const file = backupPathIn(path, node);
     const onProgress = (done: number, of: number) =>
       progress.showShare(node, 'verifying', done, of);
     try {

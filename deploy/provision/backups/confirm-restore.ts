@@ -8,9 +8,9 @@ import { withoutLogin } from '../server-list.ts';
 import { confirm } from '../terminal.ts';
 import { findOtherClusters, type OldStore, type OtherCluster } from './old-store.ts';
 import type { RestorableSet } from './restorable-set.ts';
-import { missingText } from './sufficient-files.ts';
+import { missingFileText } from './sufficient-files.ts';
 
-/** @throws Refusal unless the operator agrees */
+/** @throws PreflightError unless the operator agrees */
 export async function confirmRestore(
   set: RestorableSet,
   stores: ReadonlyMap<Server, OldStore>,
@@ -53,7 +53,7 @@ function storeText({ files }: RestorableSet, server: Server, { bytes, problem }:
 }
 
 function warningsAbout({ missing, hasManifest }: RestorableSet): string[] {
-  const warnings = missing.map(missingText);
+  const warnings = missing.map(missingFileText);
   if (missing.length > 0) {
     warnings.push('The other files suffice.');
   }

@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { relativeText } from '../../../tui/text/numbers.ts';
-import type { Cluster } from '../cluster.ts';
+import type { ServerCluster } from '../cluster.ts';
 import type { Server } from '../inspect.ts';
 import { base64 } from '../remote.ts';
 import { listSets } from './backup-directory.ts';
@@ -19,7 +19,7 @@ export interface BackupRecord extends Described {
 }
 
 /** Names a set and its age, for the end of a sentence. */
-export function setText({ path, begunAt, partial }: Described): string {
+export function describeSet({ path, begunAt, partial }: Described): string {
   const gap = partial === undefined ? '' : `, without ${partial.missing.join(', ')}`;
   return `${path}, made ${relativeText(begunAt, Date.now())}${gap}`;
 }
@@ -30,7 +30,7 @@ export async function recordBackup({ remote }: Server, set: BackupSet): Promise<
   await remote.step('put_file', recordPath, '600', base64(JSON.stringify(record)), '');
 }
 
-export function lastBackupText({ servers }: Cluster): string {
+export function lastBackupText({ servers }: ServerCluster): string {
   const records = servers.flatMap(({ lastBackup }) => readRecord(lastBackup) ?? []);
   const sets = [...listSets(defaultDirectory), ...records.flatMap(setsBehind)];
 
@@ -39,7 +39,7 @@ export function lastBackupText({ servers }: Cluster): string {
     .sort((one, other) => Date.parse(other.begunAt) - Date.parse(one.begunAt));
   return last === undefined
     ? 'No backup of these servers was found. The command backup makes one.'
-    : `The last backup is ${setText(last)}.`;
+    : `The last backup is ${describeSet(last)}.`;
 }
 
 /** The sets that a record leads to. On this machine, only those that still exist count. */

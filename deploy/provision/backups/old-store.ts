@@ -1,7 +1,7 @@
 // Examines the store that a restore replaces. A running node is asked, because it locks its store.
 import type { Server } from '../inspect.ts';
 import type { ServerPlan } from '../install.ts';
-import { base64, RemoteFailure } from '../remote.ts';
+import { base64, RemoteCommandError } from '../remote.ts';
 import { installedStoreUrlOf, storeUrlOf } from '../server-files.ts';
 import { nodeSettingsOnly, settingIn } from '../settings.ts';
 
@@ -56,7 +56,7 @@ async function askNode({ remote, settings }: Server): Promise<OldStore> {
 
 /** The message in the last line of a command's errors, which may be JSON. */
 function problemOf(error: unknown): string {
-  const text = error instanceof RemoteFailure ? error.reason : (error as Error).message;
+  const text = error instanceof RemoteCommandError ? error.reason : (error as Error).message;
   const line = text.split('\n').at(-1)!;
   try {
     const { code, message } = JSON.parse(line).error;

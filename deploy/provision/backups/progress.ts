@@ -1,7 +1,7 @@
 const redrawMs = 100;
 
 /** One line of stderr that shows what each server does. It is shown only in a terminal. */
-export class Progress implements Disposable {
+export class ServerProgress implements Disposable {
   readonly #states = new Map<string, string>();
   #timer: NodeJS.Timeout | undefined;
 

@@ -1,16 +1,21 @@
 // Finds the files of a set that a restore can use.
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { Refusal } from '../errors.ts';
+import { PreflightError } from '../errors.ts';
 import type { BackupFile } from './backup-file.ts';
 import {
   type BackupSet,
   nodesWithFile,
   readSet,
-  type SetOptions,
+  type VerifySetOptions,
   verifyFiles,
 } from './backup-set.ts';
-import { judgeFiles, type MissingNode, missingText, type Selection } from './sufficient-files.ts';
+import {
+  type FileSelection,
+  judgeFiles,
+  missingFileText,
+  type NodeWithoutFile,
+} from './sufficient-files.ts';
 
 /** How long a node keeps a moved replica by default. Files that are further apart may lack it. */
 const spreadMsMax = 15 * 60_000;
@@ -20,16 +25,16 @@ const byHand =
 
 /** The verified files of one set, which suffice for a restore. */
 export interface RestorableSet
-  extends Selection<BackupFile>,
+  extends FileSelection<BackupFile>,
     Pick<BackupSet, 'path' | 'begunAt' | 'cluster' | 'heldLevel'> {
   readonly hasManifest: boolean;
 }
 
-/** Verifies the set in `path` for servers with these names. @throws Refusal */
+/** Verifies the set in `path` for servers with these names. @throws PreflightError */
 export async function openSet(
   path: string,
   listed: readonly string[],
-  options: SetOptions,
+  options: VerifySetOptions,
 ): Promise<RestorableSet> {
   const manifest = readSet(path);
   const nodes = manifest?.files.map(({ node }) => node) ?? nodesWithFile(path);
@@ -50,7 +55,7 @@ export async function openSet(
   const problem = shortage ?? (manifest === undefined ? reasonAgainstTimes(files) : undefined);
   if (problem !== undefined) {
     const verdict = `The files of ${path} do not suffice, so nothing was changed. ${problem}`;
-    throw new Refusal([...missing.map(missingText), verdict, byHand].join('\n'));
+    throw new PreflightError([...missing.map(missingFileText), verdict, byHand].join('\n'));
   }
 
   return {
@@ -64,7 +69,7 @@ export async function openSet(
   };
 }
 
-function missingAtBackup(manifest: BackupSet | undefined): MissingNode[] {
+function missingAtBackup(manifest: BackupSet | undefined): NodeWithoutFile[] {
   const nodes = manifest?.partial?.missing ?? [];
   return nodes.map((node) => ({ node, reason: 'The set is partial, and has no file of it.' }));
 }

@@ -6,16 +6,16 @@
 //
 // The nodes with a file start first, and bring the cluster back. The emptied nodes follow, because
 // on their own they would create a new cluster.
-import { installServers, type Plan, planChanges } from '../apply.ts';
+import { installServers, type ProvisionPlan, planChanges } from '../apply.ts';
 import { ownArchive } from '../archives.ts';
 import { checkServers } from '../check-servers.ts';
 import { isSingle, openCluster, requireAllServers } from '../cluster.ts';
-import { Failure, Refusal } from '../errors.ts';
+import { PreflightError, ProvisionError } from '../errors.ts';
 import type { Server } from '../inspect.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install.ts';
 import { recordStarted, recordStopped, stoppedText } from '../interruption.ts';
 import { awaitListening, awaitReady, awaitReplicas, restart, start, stop } from '../nodes.ts';
-import { installedDirectory, storageTool } from '../releases.ts';
+import { installedDirectory, prepareStorageTool } from '../releases.ts';
 import { base64 } from '../remote.ts';
 import { readServerList } from '../server-list.ts';
 import {
@@ -26,24 +26,24 @@ import {
   withHeldLevel,
   withHoldAtLeast,
 } from '../settings.ts';
-import { namesOf, say } from '../terminal.ts';
+import { namesOf, printForServer } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import { defaultDirectory } from './backup-set.ts';
 import { confirmRestore } from './confirm-restore.ts';
 import { blockNode, unblockNode } from './node-block.ts';
 import { examineStore, getsNewStore, type OldStore } from './old-store.ts';
-import { Progress } from './progress.ts';
-import { recover, resetZooKeeper } from './recover.ts';
+import { ServerProgress } from './progress.ts';
+import { recoverCluster, resetZooKeeper } from './recover.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
 import { requireServerSpace } from './room.ts';
-import { together } from './tasks.ts';
+import { runInParallel } from './tasks.ts';
 import { uploadFiles } from './upload-files.ts';
-import { closingTogether, WorkDirectory } from './work-directory.ts';
+import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** Ctrl-C simply ends the process. The servers then delete their temporary files. */
 const { signal } = new AbortController();
 
-export async function restore(
+export async function restoreSet(
   listFile: string,
   directory: string | undefined,
   isYes: boolean,
@@ -68,7 +68,7 @@ export async function restore(
   await confirmRestore(set, stores, isYes);
 
   const works = cluster.servers.map((server) => new WorkDirectory(server));
-  await using _works = closingTogether(works);
+  await using _works = closeInParallel(works);
   await uploadFiles(works, set.files, signal);
   await install(plan, works);
 
@@ -85,16 +85,18 @@ const fileOf = ({ files }: RestorableSet, { name }: Server) =>
   files.find(({ node }) => node === name);
 
 const abandoned = ({ message }: Error) =>
-  new Failure(`${message}\nNo store has changed, so the nodes run again with their old data.`);
+  new ProvisionError(
+    `${message}\nNo store has changed, so the nodes run again with their old data.`,
+  );
 
 const unfinished = ({ message }: Error) =>
-  new Failure(
+  new ProvisionError(
     `${message}\nThe restore is unfinished. ${stoppedText()} Run this command again to complete it.`,
   );
 
 async function verifySet(path: string, listFile: string): Promise<RestorableSet> {
   const listed = readServerList(listFile).map(({ name }) => name);
-  using progress = new Progress();
+  using progress = new ServerProgress();
   return await openSet(path, listed, { signal, progress });
 }
 
@@ -102,7 +104,7 @@ async function verifySet(path: string, listFile: string): Promise<RestorableSet>
  * Keeps the level that was held at the time of the backup, beside a hold of the servers. A hold
  * below the set's own `level` would promise a way back that no longer exists.
  */
-function withHold(plan: Plan, { heldLevel }: RestorableSet, level: number): Plan {
+function withHold(plan: ProvisionPlan, { heldLevel }: RestorableSet, level: number): ProvisionPlan {
   const servers = plan.servers.map((one) => ({
     ...one,
     settings: withHoldAtLeast(withHeldLevel(one.settings, heldLevel), level),
@@ -110,7 +112,7 @@ function withHold(plan: Plan, { heldLevel }: RestorableSet, level: number): Plan
   return { ...plan, servers };
 }
 
-/** Checks that the server's release can open a set of this feature level. @throws Refusal */
+/** Checks that the server's release can open a set of this feature level. @throws PreflightError */
 async function requireLevel(server: Server, level: number): Promise<void> {
   if (server.release === undefined) {
     // The server gets the laptop's own release, which has verified the set.
@@ -123,7 +125,7 @@ async function requireLevel(server: Server, level: number): Promise<void> {
   );
   const supported = Number(/supportedFeatureLevel = (\d+)/.exec(module)?.[1]);
   if (Number.isNaN(supported) || level > supported) {
-    throw new Refusal(
+    throw new PreflightError(
       `The backup has feature level ${level}, and release ${server.release.version} on ${server.name} opens at most ${supported}. Run upgrade and finalize first, or take fresh servers.`,
     );
   }
@@ -133,7 +135,7 @@ async function requireLevel(server: Server, level: number): Promise<void> {
  * Installs what the plain run would, and starts nothing. A node keeps its settings for now, because
  * the new ones may name a store that is not restored yet.
  */
-async function install(plan: Plan, works: readonly WorkDirectory[]): Promise<void> {
+async function install(plan: ProvisionPlan, works: readonly WorkDirectory[]): Promise<void> {
   // A fresh server that reboots would start an empty node.
   for (const server of plan.cluster.servers.filter(({ data }) => data === 'none')) {
     await blockNode(server);
@@ -149,17 +151,17 @@ async function install(plan: Plan, works: readonly WorkDirectory[]): Promise<voi
     if (haveSettingsChanged(server, settings)) {
       await checkSettings(server, settings, installedDirectory);
     }
-    await works[index]!.prepare(await storageTool(server), settings);
+    await works[index]!.prepare(await prepareStorageTool(server), settings);
   }
 }
 
 async function replaceStores(works: readonly WorkDirectory[]): Promise<void> {
   const servers = works.map(({ server }) => server);
-  await together(servers, signal, blockNode);
-  await together(servers, signal, (server) => stop(server));
+  await runInParallel(servers, signal, blockNode);
+  await runInParallel(servers, signal, (server) => stop(server));
 
-  await together(works, signal, async (work, signal) => {
-    say(work.server, 'restoring its store');
+  await runInParallel(works, signal, async (work, signal) => {
+    printForServer(work.server, 'restoring its store');
     await work.runStorageCommand('restore', signal);
     await work.server.remote.step('unmark_first_node');
     await work.close();
@@ -176,12 +178,12 @@ async function resumeIfUnchanged(works: readonly WorkDirectory[]): Promise<boole
   }
 
   try {
-    await together(works, signal, requireUnchangedStore);
-    await together(servers, signal, unblockNode);
+    await runInParallel(works, signal, requireUnchangedStore);
+    await runInParallel(servers, signal, unblockNode);
 
     const running = servers.filter(({ isRunning }) => isRunning);
-    await together(running, signal, start);
-    await together(running, signal, awaitListening);
+    await runInParallel(running, signal, start);
+    await runInParallel(running, signal, awaitListening);
     return true;
   } catch {
     return false;
@@ -194,7 +196,10 @@ async function requireUnchangedStore(work: WorkDirectory): Promise<void> {
   await remote.step('require_unchanged_store', base64(nodeSettingsOnly(settings)), await work.path);
 }
 
-async function startCluster({ cluster, servers: plans }: Plan, set: RestorableSet): Promise<void> {
+async function startCluster(
+  { cluster, servers: plans }: ProvisionPlan,
+  set: RestorableSet,
+): Promise<void> {
   for (const { server, settings } of plans) {
     if (server.settings !== undefined && haveSettingsChanged(server, settings)) {
       await replaceSettings(server, settings, { isRecorded: true });
@@ -210,20 +215,22 @@ async function startCluster({ cluster, servers: plans }: Plan, set: RestorableSe
     await awaitReady(restored[0]!);
   } else {
     const coordinator = settingIn(plans[0]!.settings, 'COORDINATOR')!;
-    await whileNoneServes(restored, () => recover(restored, coordinator, set.missing.length > 0));
+    await whileNoneServes(restored, () =>
+      recoverCluster(restored, coordinator, set.missing.length > 0),
+    );
   }
   await startNodes(cluster.servers.filter((server) => !restored.includes(server)));
 
   for (const { server, settings } of plans) {
     await awaitReplicas(server, cluster.servers);
-    say(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
+    printForServer(server, `ready at ${settingIn(settings, 'ADVERTISE')}`);
   }
 }
 
 async function startNodes(servers: readonly Server[]): Promise<void> {
-  await together(servers, signal, unblockNode);
-  await together(servers, signal, (server) => restart(server));
-  await together(servers, signal, awaitListening);
+  await runInParallel(servers, signal, unblockNode);
+  await runInParallel(servers, signal, (server) => restart(server));
+  await runInParallel(servers, signal, awaitListening);
 }
 
 /** Reports running nodes as stopped until `work` has succeeded. */
@@ -237,7 +244,7 @@ async function whileNoneServes(servers: readonly Server[], work: () => Promise<v
   }
 }
 
-function reportSuccess({ servers }: Plan, { path }: RestorableSet): void {
+function reportSuccess({ servers }: ProvisionPlan, { path }: RestorableSet): void {
   console.log(`Restored ${path}. Users and passwords are those of the backup. Log in again:`);
   const url = settingIn(servers[0]!.settings, 'ADVERTISE');
   console.log(`  chasqui login admin --url ${url} --ca certs/ca.pem`);

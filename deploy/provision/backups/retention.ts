@@ -2,7 +2,7 @@
 import { accessSync, constants, lstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { sumOf } from '../../../proto/sum.ts';
-import { type BackupSet, fileIn, hasForeignFiles } from './backup-set.ts';
+import { type BackupSet, backupPathIn, hasForeignFiles } from './backup-set.ts';
 
 /** The second set helps if the newest one already has the mistake that a restore should undo. */
 const keptSets = 2;
@@ -11,7 +11,8 @@ const recentMs = 24 * 3_600_000;
 
 /** Whether a set had a file for every node, and still has each at its full size. */
 export function isComplete({ path, files, partial }: BackupSet): boolean {
-  const sizeOf = (node: string) => statSync(fileIn(path, node), { throwIfNoEntry: false })?.size;
+  const sizeOf = (node: string) =>
+    statSync(backupPathIn(path, node), { throwIfNoEntry: false })?.size;
   return partial === undefined && files.every(({ node, bytes }) => sizeOf(node) === bytes);
 }
 

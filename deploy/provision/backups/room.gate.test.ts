@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
 import { testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { type ComingSet, DraftSet, listSets } from './backup-directory.ts';
-import { fileIn } from './backup-set.ts';
+import { DraftSet, listSets, type PlannedSet } from './backup-directory.ts';
+import { backupPathIn } from './backup-set.ts';
 import { printedBy, publish } from './test/published-sets.ts';
 
 const test = testUnless(await missingSmallDisk());
@@ -21,7 +21,7 @@ const withFullDisk = (body: (directory: string) => void) =>
     body(directory);
   });
 
-function freeUpSpace(directory: string, mebibytes: number, facts: Partial<ComingSet> = {}) {
+function freeUpSpace(directory: string, mebibytes: number, facts: Partial<PlannedSet> = {}) {
   using draft = new DraftSet(directory);
   const coming = { cluster: 'c1', bytes: mebibytes * mebibyte, isPartial: false, ...facts };
   return printedBy(() => draft.freeUpSpace(coming));
@@ -43,7 +43,7 @@ test('no set is deleted if the new one would not fit beside two complete sets', 
     assert.throws(() => freeUpSpace(directory, 8), /is too full. Free 7/);
 
     // A file with a second link frees nothing.
-    linkSync(fileIn(listSets(directory).at(-1)!.path, 'n1'), join(directory, 'mine.db'));
+    linkSync(backupPathIn(listSets(directory).at(-1)!.path, 'n1'), join(directory, 'mine.db'));
     assert.throws(() => freeUpSpace(directory, 6), /is too full/);
     assert.equal(hoursIn(directory), [5, 4, 3, 2, 1]);
   }));

@@ -2,10 +2,10 @@
 import { dirname } from 'node:path';
 import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space.ts';
 import { bytesText } from '../../../tui/text/numbers.ts';
-import { Failure, Refusal } from '../errors.ts';
+import { PreflightError, ProvisionError } from '../errors.ts';
 import type { Server } from '../inspect.ts';
 import { spareBytes } from '../releases.ts';
-import { quote } from '../remote.ts';
+import { shellQuote } from '../remote.ts';
 import { storeUrlOf } from '../server-files.ts';
 import { dataDirectory, workParent } from './work-directory.ts';
 
@@ -18,11 +18,15 @@ const mariadbGrowth = 1.5;
 export const missingLaptopBytes = (directory: string, bytes: number): number =>
   bytes + spareBytes - diskFreeBytesSync(directory);
 
-/** Fails if the laptop's disk would be low after `bytes` more in `directory`. @throws Failure */
+/**
+ * Fails if the laptop's disk would be low after `bytes` more in `directory`. @throws ProvisionError
+ */
 export function requireLaptopSpace(directory: string, bytes: number): void {
   const missing = missingLaptopBytes(directory, bytes);
   if (missing > 0) {
-    throw new Failure(`The disk of ${directory} is too full. Free ${bytesText(missing)} there.`);
+    throw new ProvisionError(
+      `The disk of ${directory} is too full. Free ${bytesText(missing)} there.`,
+    );
   }
 }
 
@@ -45,7 +49,7 @@ export async function requireServerSpace(
 
   for (const [mount, bytes] of missing) {
     if (bytes > 0) {
-      throw new Refusal(
+      throw new PreflightError(
         `${server.name}: the disk of ${mount} is too full for the restore. Free ${bytesText(bytes)} there.`,
       );
     }
@@ -88,7 +92,9 @@ const mariadbDirectoryOf = ({ remote }: Server): Promise<string> =>
 /** The disk that has a directory, or will have it. */
 async function diskOf({ remote }: Server, directory: string) {
   const df = 'df --block-size 1 --output=avail,target';
-  const table = await remote.run(`${df} ${quote(directory)}/ 2> /dev/null || ${df} ${workParent}`);
+  const table = await remote.run(
+    `${df} ${shellQuote(directory)}/ 2> /dev/null || ${df} ${workParent}`,
+  );
 
   const [, freeBytes, mount = '/'] = /^ *(\d+) +(.+)$/m.exec(table) ?? [];
   return { mount, freeBytes: Number(freeBytes) };

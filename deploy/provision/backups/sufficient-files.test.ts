@@ -10,7 +10,7 @@ import {
   timelineOf,
 } from '../../../broker/core/recovery/test/reports.ts';
 import { member } from '../../../broker/core/replica/test/replica-rig.ts';
-import { type JudgedFile, judgeFiles, missingText } from './sufficient-files.ts';
+import { type JudgedFile, judgeFiles, missingFileText } from './sufficient-files.ts';
 
 /** The file of a member of the cluster a, b and c, in which every replica is in sync. */
 function fileOf(
@@ -92,7 +92,7 @@ test('a file is left out if it is empty, of another node, or from before a recov
   ] as const) {
     const { missing, shortage } = judge(fileOf('a', { history }), fileOf('b', { history }), third);
 
-    assert.equal([missing.map(missingText), shortage], [[reason], undefined]);
+    assert.equal([missing.map(missingFileText), shortage], [[reason], undefined]);
   }
 });
 

@@ -17,27 +17,29 @@ import type { BackupFile } from './backup-file.ts';
 export type JudgedFile = Pick<BackupFile, 'node' | 'cluster' | 'membership' | 'replicas'>;
 
 /** A node that has no usable file. */
-export interface MissingNode {
+export interface NodeWithoutFile {
   readonly node: string;
   /** One or more sentences. */
   readonly reason: string;
 }
 
-export interface Selection<File> {
+export interface FileSelection<File> {
   readonly files: readonly File[];
-  readonly missing: readonly MissingNode[];
+  readonly missing: readonly NodeWithoutFile[];
 }
 
-export interface Judgement<File> extends Selection<File> {
+export interface FileJudgement<File> extends FileSelection<File> {
   /** The reason why the files do not suffice. Undefined if they do. */
   readonly shortage: string | undefined;
 }
 
-export const missingText = ({ node, reason }: MissingNode): string =>
+export const missingFileText = ({ node, reason }: NodeWithoutFile): string =>
   `${node} is left out. ${reason}`;
 
 /** Leaves out the files that a recovery cannot use, and judges the others. */
-export function judgeFiles<File extends JudgedFile>(found: Selection<File>): Judgement<File> {
+export function judgeFiles<File extends JudgedFile>(
+  found: FileSelection<File>,
+): FileJudgement<File> {
   const files: File[] = [];
   const missing = [...found.missing];
   for (const file of found.files) {
@@ -101,7 +103,7 @@ function reasonAgainstOrigin(files: readonly JudgedFile[]): string | undefined {
 }
 
 function reasonAgainstReplicas(
-  { files, missing }: Selection<JudgedFile>,
+  { files, missing }: FileSelection<JudgedFile>,
   records: ReadonlyMap<number, VersionedRecord>,
 ): string | undefined {
   for (let partition = 0; partition <= files[0]!.cluster!.partitions; partition++) {

@@ -1,14 +1,14 @@
 import { once } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { together, unlessHung } from './tasks.ts';
+import { runInParallel, runWithWatchdog } from './tasks.ts';
 
 const { signal } = new AbortController();
 const failureOf = (work: Promise<unknown>) => work.then(() => 'none', String);
 
 test('the first failure stops the other servers, and is reported when they have ended', async () => {
   const stopped: string[] = [];
-  const work = together(['n1', 'n2', 'n3'], signal, async (name, signal) => {
+  const work = runInParallel(['n1', 'n2', 'n3'], signal, async (name, signal) => {
     if (name === 'n2') {
       throw new Error('the disk of n2 is full');
     }
@@ -23,10 +23,13 @@ test('the first failure stops the other servers, and is reported when they have 
 
 test('work without progress is stopped, and the failure names its server', async () => {
   let given: AbortSignal | undefined;
-  const work = unlessHung({ name: 'n2', what: 'the copy', signal, patienceMs: 1 }, (signal) => {
-    given = signal;
-    return new Promise(() => {});
-  });
+  const work = runWithWatchdog(
+    { name: 'n2', what: 'the copy', signal, patienceMs: 1 },
+    (signal) => {
+      given = signal;
+      return new Promise(() => {});
+    },
+  );
 
   assert.match(await failureOf(work), 'n2: the copy has made no progress for 1ms.');
   assert.ok(given!.aborted);

@@ -1,10 +1,10 @@
 // Runs work on several servers at once, and ends work that hangs.
 import { addAbortListener } from 'node:events';
 import { durationText } from '../../../tui/text/numbers.ts';
-import { Failure } from '../errors.ts';
+import { ProvisionError } from '../errors.ts';
 
 /** Runs `work` for all items at once. The first failure stops the others, and is thrown. */
-export async function together<T, R>(
+export async function runInParallel<T, R>(
   items: readonly T[],
   signal: AbortSignal,
   work: (item: T, signal: AbortSignal) => Promise<R>,
@@ -19,7 +19,7 @@ export async function together<T, R>(
   return Promise.all(tasks);
 }
 
-export interface Task {
+export interface WatchedTask {
   /** The server's name. */
   readonly name: string;
   /** The work, as the subject of a sentence. */
@@ -30,8 +30,8 @@ export interface Task {
 }
 
 /** Runs `work` until it ends, the signal aborts, or it has not called `onProgress` for too long. */
-export async function unlessHung<T>(
-  { name, what, signal, patienceMs = 300_000 }: Task,
+export async function runWithWatchdog<T>(
+  { name, what, signal, patienceMs = 300_000 }: WatchedTask,
   work: (signal: AbortSignal, onProgress: () => void) => Promise<T>,
 ): Promise<T> {
   signal.throwIfAborted();
@@ -39,7 +39,7 @@ export async function unlessHung<T>(
   const stop = AbortSignal.any([signal, hung.signal]);
 
   const failure = `${name}: ${what} has made no progress for ${durationText(patienceMs)}.`;
-  const timer = setTimeout(() => hung.abort(new Failure(failure)), patienceMs);
+  const timer = setTimeout(() => hung.abort(new ProvisionError(failure)), patienceMs);
   const stopped = Promise.withResolvers<never>();
   using _abort = addAbortListener(stop, () => stopped.reject(stop.reason));
 

@@ -6,12 +6,12 @@ import { createReadStream, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
-import { Failure } from '../errors.ts';
+import { ProvisionError } from '../errors.ts';
 import { readBytes, sha256 } from '../laptop-files.ts';
 import type { BackupFile } from './backup-file.ts';
-import { fileIn } from './backup-set.ts';
-import { Progress } from './progress.ts';
-import { together, unlessHung } from './tasks.ts';
+import { backupPathIn } from './backup-set.ts';
+import { ServerProgress } from './progress.ts';
+import { runInParallel, runWithWatchdog } from './tasks.ts';
 import type { WorkDirectory } from './work-directory.ts';
 
 type Source = Pick<BackupFile, 'path' | 'bytes' | 'sha256'>;
@@ -21,9 +21,9 @@ export async function uploadFiles(
   files: readonly BackupFile[],
   signal: AbortSignal,
 ): Promise<void> {
-  using progress = new Progress();
+  using progress = new ServerProgress();
 
-  await together(works, signal, async (work, signal) => {
+  await runInParallel(works, signal, async (work, signal) => {
     const send = (source: Source) => upload(work, source, progress, signal);
     const file = files.find(({ node }) => node === work.server.name);
     await (file === undefined ? withEmptyStore(send) : send(file));
@@ -33,12 +33,12 @@ export async function uploadFiles(
 async function upload(
   work: WorkDirectory,
   { path, bytes, sha256 }: Source,
-  progress: Progress,
+  progress: ServerProgress,
   signal: AbortSignal,
 ): Promise<void> {
   const { name } = work.server;
 
-  await unlessHung({ name, what: 'the upload', signal }, (signal, onProgress) => {
+  await runWithWatchdog({ name, what: 'the upload', signal }, (signal, onProgress) => {
     const file = createReadStream(path);
     const counted = file.map((chunk) => {
       onProgress();
@@ -49,7 +49,9 @@ async function upload(
   });
 
   if ((await work.fileChecksum(signal)) !== sha256) {
-    throw new Failure(`${name}: the uploaded file differs from ${path}. No node was stopped.`);
+    throw new ProvisionError(
+      `${name}: the uploaded file differs from ${path}. No node was stopped.`,
+    );
   }
 }
 
@@ -57,7 +59,7 @@ async function upload(
 async function withEmptyStore(body: (file: Source) => Promise<void>): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'chasqui-'));
   try {
-    const path = fileIn(directory, 'empty');
+    const path = backupPathIn(directory, 'empty');
     const storage = openStorage(`sqlite:${path}`);
     await storage.open();
     await storage.close();

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Server } from '../inspect.ts';
-import { killSsh, quote } from '../remote.ts';
+import { killSsh, shellQuote } from '../remote.ts';
 import { nodeSettingsOnly } from '../settings.ts';
 
 /** /run and /tmp may be in memory. */
@@ -98,7 +98,7 @@ export class WorkDirectory {
   /** Gives `runStorageCommand` its program, and the settings that name the node's store. */
   async prepare(tool: string, settings: string): Promise<void> {
     this.#tool = tool;
-    const text = quote(nodeSettingsOnly(settings));
+    const text = shellQuote(nodeSettingsOnly(settings));
     const path = await this.path;
     await this.server.remote.run(`printf %s ${text} | with_password > ${path}/settings`);
   }
@@ -175,7 +175,7 @@ export class WorkDirectory {
     use: (ssh: ChildProcessWithoutNullStreams) => Promise<void> | void,
   ): Promise<void> {
     const { remote } = this.server;
-    const enter = `cd ${await this.path} 2> /dev/null || { echo ${quote(lostText)} >&2; exit 1; }`;
+    const enter = `cd ${await this.path} 2> /dev/null || { echo ${shellQuote(lostText)} >&2; exit 1; }`;
     signal.throwIfAborted();
 
     const ssh = remote.spawn(`set -eu; umask 077; ${enter}; ${script}`);
@@ -190,7 +190,7 @@ export class WorkDirectory {
 }
 
 /** Deletes several directories at once, so that a server that hangs delays no other. */
-export const closingTogether = (directories: readonly WorkDirectory[]): AsyncDisposable => ({
+export const closeInParallel = (directories: readonly WorkDirectory[]): AsyncDisposable => ({
   async [Symbol.asyncDispose]() {
     await Promise.all(directories.map((directory) => directory.close()));
   },

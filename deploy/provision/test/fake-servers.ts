@@ -3,11 +3,11 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
-import type { Cluster } from '../cluster.ts';
+import type { ServerCluster } from '../cluster.ts';
 import type { Server, UnreachableServer } from '../inspect.ts';
 import { sha256 } from '../laptop-files.ts';
-import { Remote, RemoteFailure } from '../remote.ts';
-import { firewallFiles, nodeFiles, settingsOf, zooKeeperFiles } from '../server-files.ts';
+import { RemoteCommandError, RemoteShell } from '../remote.ts';
+import { firewallFiles, nodeFiles, serverSettingsOf, zooKeeperFiles } from '../server-files.ts';
 import { readTemplate } from '../settings.ts';
 
 export const names = ['n1', 'n2', 'n3'];
@@ -31,7 +31,7 @@ export class Laptop {
   featureLevel = 10;
 
   /** Three healthy servers that match the laptop's files. `edit` changes the facts of each. */
-  cluster(edit: (server: Server) => Partial<Server> = () => ({})): Cluster {
+  cluster(edit: (server: Server) => Partial<Server> = () => ({})): ServerCluster {
     const freshServers = names.map((name) => this.#freshServer(name));
     const fresh = { directory: '.', names, servers: freshServers, unreachable: [] };
     const servers = fresh.servers.map((server) => {
@@ -52,7 +52,7 @@ export class Laptop {
       address: `203.0.113.${number}`,
       host: `10.0.0.${number}`,
       location: `servers.txt, line ${number}`,
-      remote: new Remote({ name, login }),
+      remote: new RemoteShell({ name, login }),
       storeUrl: undefined,
       storeCa: undefined,
       zone: undefined,
@@ -87,12 +87,12 @@ export class Laptop {
 }
 
 /** The facts of a server after a run with the laptop's present files. */
-function installedOn(cluster: Cluster, server: Server): Server {
+function installedOn(cluster: ServerCluster, server: Server): Server {
   const ca = readFileSync('certs/ca.pem');
   const certificate = readFileSync(`certs/node-${server.name}.pem`);
   const key = readFileSync(`certs/node-${server.name}.key.pem`);
   const nodes = new Map([[server.name, { certificate, key }]]);
-  const settings = settingsOf(cluster, server, readTemplate(cluster.directory));
+  const settings = serverSettingsOf(cluster, server, readTemplate(cluster.directory));
 
   const files = [
     ...nodeFiles(server, { secret: readFileSync('cluster.secret'), ca, nodes }),
@@ -113,7 +113,7 @@ function installedOn(cluster: Cluster, server: Server): Server {
 }
 
 /** The cluster while ssh cannot reach one server. */
-export function withServerDown(cluster: Cluster, name: string): Cluster {
+export function withServerDown(cluster: ServerCluster, name: string): ServerCluster {
   const down: UnreachableServer = {
     ...cluster.servers.find((server) => server.name === name)!,
     reason: 'No route to host',
@@ -122,7 +122,7 @@ export function withServerDown(cluster: Cluster, name: string): Cluster {
   return { ...cluster, servers, unreachable: [down] };
 }
 
-class FakeRemote extends Remote {
+class FakeRemote extends RemoteShell {
   readonly #name: string;
   readonly #laptop: Laptop;
   readonly #changed: Set<string>;
@@ -148,7 +148,7 @@ class FakeRemote extends Remote {
     const text = [this.#name, step, ...shown].join(' ');
     this.#laptop.steps.push(text);
     if (this.#laptop.failing?.test(text)) {
-      throw new RemoteFailure(this.#name, 1, 'it has failed');
+      throw new RemoteCommandError(this.#name, 1, 'it has failed');
     }
     if (changingSteps.test(step)) {
       this.#laptop.changes.push(text);

@@ -9,7 +9,7 @@ import {
   isPemText,
   withoutPemText,
 } from '../../../proto/text/pem-text.ts';
-import { textOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { LearnedNodes } from '../transport/node-list.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
@@ -241,7 +241,7 @@ export function readAuthority(setting: string): string {
 function readCertificateFile(name: string): string {
   // No shell expands the `~` of `--ca=~/ca.pem`, or of a form.
   const bytes = readFileSync(name.startsWith('~/') ? join(homedir(), name.slice(1)) : name);
-  const text = textOf(bytes);
+  const text = fileTextOf(bytes);
   return isPemText(text) ? (certificatesOf(text) ?? text) : new X509Certificate(bytes).toString();
 }
 

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { textOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/text/text-file.ts';
 
 const pollMs = 25;
 
@@ -103,7 +103,7 @@ export function isAlive(pid: number): boolean {
 /** Reads a text file. Returns undefined if it does not exist. */
 export async function contentOf(path: string): Promise<string | undefined> {
   try {
-    return textOf(await readFile(path));
+    return fileTextOf(await readFile(path));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
       return undefined;

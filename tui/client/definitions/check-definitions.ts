@@ -8,9 +8,9 @@ import { retryContradiction } from '../../../proto/retry-options.ts';
 import { grantPatternProblem } from '../../../proto/text/address-pattern.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
-import { sizeOf } from '../../../proto/text/typed-size.ts';
-import { startOf, startRule } from '../../../proto/text/typed-start.ts';
-import { durationOf } from '../../../proto/text/typed-time.ts';
+import { parseByteSize } from '../../../proto/text/typed-size.ts';
+import { parseStartPosition, startRule } from '../../../proto/text/typed-start.ts';
+import { parseDurationMs } from '../../../proto/text/typed-time.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import { canonicalMessage, isExactJson } from './schedule-message.ts';
@@ -197,9 +197,9 @@ const booleans = new Map<unknown, boolean>(
 const digits = (typed: string) => (/^\d+$/.test(typed) ? Number(typed) : undefined);
 const numberTypes = {
   integer: { parse: digits, unit: '' },
-  size: { parse: sizeOf, unit: ' bytes, or a size such as 64MiB' },
+  size: { parse: parseByteSize, unit: ' bytes, or a size such as 64MiB' },
   duration: {
-    parse: (typed: string) => digits(typed) ?? durationOf(typed),
+    parse: (typed: string) => digits(typed) ?? parseDurationMs(typed),
     unit: ' milliseconds, or a time such as 30s',
   },
 };
@@ -241,7 +241,7 @@ export function readValue(
     }
     case 'start':
       return check(
-        typeof given === 'string' && startOf(given, Date.now()) !== undefined,
+        typeof given === 'string' && parseStartPosition(given, Date.now()) !== undefined,
         startRule,
       );
     case 'headers': {

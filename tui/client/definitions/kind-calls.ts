@@ -7,7 +7,7 @@ import type { Schedule } from '../../../proto/http/schedules.ts';
 import type { PutSubscription, Subscription } from '../../../proto/http/subscriptions.ts';
 import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
-import { startOf } from '../../../proto/text/typed-start.ts';
+import { parseStartPosition } from '../../../proto/text/typed-start.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Grants } from '../resources/access.ts';
 import { ignoring } from '../resources/create-if-not-exists.ts';
@@ -104,7 +104,7 @@ function foundTopic(topic: Topic): Found {
 
 /** Parses a new subscription's `start`. A time such as `2h` counts back from the creation. */
 function withParsedStart({ start, ...fields }: Item): PutSubscription {
-  const parsed = typeof start === 'string' && startOf(start, Date.now());
+  const parsed = typeof start === 'string' && parseStartPosition(start, Date.now());
   return { ...fields, ...(parsed && { start: parsed }) } as PutSubscription;
 }
 

@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { encodeUtf8 } from '../../../proto/bytes.ts';
 import type { Settled, SettleRefused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -52,7 +52,7 @@ export class Heartbeat {
   readonly #group: string;
   readonly #messages: Pick<GroupMessages, 'settle' | 'stateOf'>;
   /** The held leases by the id of their message, and the other leases by their message. */
-  readonly #leases = new BusyMap<string | ReceivedMessage, Tracked>();
+  readonly #leases = new HighChurnMap<string | ReceivedMessage, Tracked>();
   /** The end of the backoff for each optional part of a request. A check has only the lease. */
   readonly #pausedUntil = { checks: 0, progress: 0 };
   #timer: { readonly at: number; readonly cancel: () => void } | undefined;

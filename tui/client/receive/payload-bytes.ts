@@ -1,5 +1,5 @@
 import { decodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
-import { findValues, type Span } from '../../../proto/text/json-text.ts';
+import { type ByteRange, findValues } from '../../../proto/text/json-text.ts';
 
 /** The payload fields of a message in the REST API. */
 export interface PayloadJson {
@@ -21,7 +21,7 @@ export const isRaw = (payload: unknown): payload is Uint8Array => ArrayBuffer.is
 class ResponsePayloads {
   readonly #json: Uint8Array;
   readonly #path: readonly string[];
-  #spans: readonly (Span | undefined)[] | undefined;
+  #spans: readonly (ByteRange | undefined)[] | undefined;
 
   constructor(json: Uint8Array, path: readonly string[]) {
     this.#json = json;
@@ -39,7 +39,7 @@ class ResponsePayloads {
  * Cuts a payload out of a JSON response, with the white space around it. A node adds none, so that
  * space belongs to the payload.
  */
-function withSpaceAround(json: Uint8Array, { start, end }: Span): Uint8Array {
+function withSpaceAround(json: Uint8Array, { start, end }: ByteRange): Uint8Array {
   let from = start;
   let to = end;
   while (json[from - 1]! <= 0x20) {

@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
@@ -76,7 +76,7 @@ export class Settler {
    */
   readonly #pausing = new Set<Promise<void>>();
   /** A worker's acks that have no outcome yet, by the id of their message. */
-  readonly #acks = new BusyMap<string, Pending>();
+  readonly #acks = new HighChurnMap<string, Pending>();
   /** Ends the open requests and retry delays. */
   #aborter = new Aborter();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;

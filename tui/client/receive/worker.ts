@@ -1,4 +1,4 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
 import { releaseTimeoutMs } from '../resources/group-messages.ts';
@@ -98,7 +98,7 @@ export class Worker implements WorkerControls {
    */
   #taken = 0;
   /** The running jobs, by their first message. */
-  readonly #jobs = new BusyMap<ReceivedMessage, JobRun>();
+  readonly #jobs = new HighChurnMap<ReceivedMessage, JobRun>();
   /** The number of acks without a response. */
   #unconfirmed = 0;
   /** The number of jobs that wait for their tick of the event loop. */

@@ -10,7 +10,7 @@
 // The timeout of a send with `wait` is meant for its job, and may be hours. So from `close()` on,
 // such a send gets only the client's timeout, even while handlers still run.
 
-import { BusyMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { after, within } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
@@ -56,7 +56,7 @@ export class OpenCall {
 /** The open calls of a client. */
 export class OpenCalls {
   readonly #timeoutMs: number;
-  readonly #calls = new BusyMap<OpenCall, Promise<unknown>>();
+  readonly #calls = new HighChurnMap<OpenCall, Promise<unknown>>();
   #isClosing = false;
   /** The time of the last receipt, or else of `finish`. Undefined before `finish`. */
   #progressAt: number | undefined;

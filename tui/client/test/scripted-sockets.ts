@@ -2,9 +2,9 @@ import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import {
-  decodeFrame,
-  encodeFrame,
-  type Frame,
+  type DecodedCallFrame,
+  decodeCallFrame,
+  encodeCallFrame,
   frameKinds,
 } from '../../../proto/calls/call-frames.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
@@ -41,7 +41,7 @@ export class ScriptedSockets {
       const headers = { authorization: request.headers.authorization };
       webSocket.on('error', () => {});
       webSocket.on('message', (message: Buffer) => {
-        const frame = decodeFrame(message);
+        const frame = decodeCallFrame(message);
         if (frame.kind === frameKinds.token) {
           headers.authorization = `Bearer ${frame.body}`;
         } else if (frame.kind === frameKinds.echo) {
@@ -62,7 +62,7 @@ export class ScriptedSockets {
   async #call(
     webSocket: WebSocket,
     socket: Duplex,
-    frame: Frame,
+    frame: DecodedCallFrame,
     headers: IncomingMessage['headers'],
   ): Promise<void> {
     this.calls += 1;
@@ -89,15 +89,20 @@ export class ScriptedSockets {
   }
 }
 
-function pathOf({ head: { queue, subscription } }: Frame): string {
+function pathOf({ head: { queue, subscription } }: DecodedCallFrame): string {
   if (queue !== undefined) {
     return queuePaths.settle(queue);
   }
   return subscription === undefined ? messagePaths.all : subscriptionPaths.settle(subscription);
 }
 
-function respond(socket: Duplex, { id }: Frame, status: number, body: string | Buffer): void {
-  socket.write(encodeFrame('node', frameKinds.answer, id, '', body, status));
+function respond(
+  socket: Duplex,
+  { id }: DecodedCallFrame,
+  status: number,
+  body: string | Buffer,
+): void {
+  socket.write(encodeCallFrame('node', frameKinds.answer, id, '', body, status));
 }
 
 /**
@@ -105,6 +110,6 @@ function respond(socket: Duplex, { id }: Frame, status: number, body: string | B
  * minute.
  */
 function drop(socket: Duplex): void {
-  socket.write(encodeFrame('node', frameKinds.retire, 0));
+  socket.write(encodeCallFrame('node', frameKinds.retire, 0));
   socket.destroy();
 }

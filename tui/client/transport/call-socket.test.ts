@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { callSocket, frameOf, opcodes } from '../../../proto/calls/call-socket.ts';
+import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
 import { withClock } from '../test/with-clock.ts';
 import { CallSocket } from './call-socket.ts';
 import { exchangeOnSocket } from './exchange-on-socket.ts';
@@ -24,7 +24,7 @@ function open({ echoes = true } = {}) {
   const seen = { writes: 0, holdsProcess: false };
   const receiver = new Receiver({ isServer: true });
   receiver.on('message', (message: Buffer) => {
-    const { kind, id, head, body } = decodeFrame(message);
+    const { kind, id, head, body } = decodeCallFrame(message);
     written.push([kindNames.get(kind), id, ...Object.values(head), body].join(' ').trim());
   });
   receiver.on('pong', (message: Buffer) => written.push(`pong ${message}`.trim()));
@@ -50,7 +50,7 @@ function open({ echoes = true } = {}) {
     reused.fill(0);
   };
   const respond = (id: number, body: string, status = 200) =>
-    arrive(encodeFrame('node', frameKinds.answer, id, '', body, status));
+    arrive(encodeCallFrame('node', frameKinds.answer, id, '', body, status));
   const call = (own: Partial<MessageCall> = {}, more: Partial<SocketTry> = {}) => {
     const outcomes: ReturnType<typeof JSON.parse>[] = [];
     const isTaken = socket.call({
@@ -113,7 +113,7 @@ test('payloads and refusals outlive the read buffer, and calls use REST while a 
   respond(3, '{"code":"forbidden"}', 403);
   const parts = ['{"messages":[{"payload":12}]}\n', ...'123456789'];
   for (const part of parts) {
-    arrive(encodeFrame('node', frameKinds.part, 4, '', part));
+    arrive(encodeCallFrame('node', frameKinds.part, 4, '', part));
   }
   assert.not(call().isTaken);
   respond(4, 'end');
@@ -162,7 +162,7 @@ test('a call times out at its own time, however short, and the socket stays', ()
 test('a socket with heartbeats outlasts a timeout, and a silent one takes no call until it receives data from the node', () =>
   withClock(async (pass) => {
     const { socket, call, arrive } = open();
-    const heartbeat = () => arrive(frameOf('node', opcodes.pong, '', ''));
+    const heartbeat = () => arrive(buildWebSocketFrame('node', opcodes.pong, '', ''));
     const slow = call({}, { timeoutMs: 4_000 });
     await pass(2_000);
     heartbeat();
@@ -210,7 +210,7 @@ test('an idle socket stays open and does not keep the process alive', () =>
     assert.ok(seen.holdsProcess);
     respond(2, '{}');
     assert.not(seen.holdsProcess);
-    arrive(frameOf('node', opcodes.ping, 'hi', ''));
+    arrive(buildWebSocketFrame('node', opcodes.ping, 'hi', ''));
     await pass(callSocket.keepAliveMs * 2);
     assert.equal(written.slice(1), ['pong hi', 'pong', 'pong']);
     assert.ok(call().isTaken);
@@ -227,7 +227,7 @@ test('a socket takes no call after its process was suspended', () => {
 test('a socket that the node retires completes its open calls, takes no more, and closes', async () => {
   const { socket, call, arrive, respond } = open();
   const first = call();
-  arrive(encodeFrame('node', frameKinds.retire, 0));
+  arrive(encodeCallFrame('node', frameKinds.retire, 0));
   assert.not(call().isTaken);
   respond(2, '{}', 201);
   assert.equal([await socket.closed, first.outcomes], [false, [{}]]);
@@ -235,10 +235,10 @@ test('a socket that the node retires completes its open calls, takes no more, an
 
 test('open calls fail when the socket closes or carries nonsense', async () => {
   const nonsense = [
-    frameOf('node', opcodes.binary, '<html>', ''),
-    encodeFrame('node', frameKinds.answer, 2, '', '{', 200),
+    buildWebSocketFrame('node', opcodes.binary, '<html>', ''),
+    encodeCallFrame('node', frameKinds.answer, 2, '', '{', 200),
   ];
-  for (const bytes of [frameOf('node', opcodes.close, '', ''), ...nonsense]) {
+  for (const bytes of [buildWebSocketFrame('node', opcodes.close, '', ''), ...nonsense]) {
     const { socket, call, arrive } = open();
     const lost = call();
     arrive(bytes);

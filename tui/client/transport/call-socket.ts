@@ -1,7 +1,12 @@
 import type { Socket } from 'node:net';
 import { CallResponseReader } from '../../../proto/calls/answer-reader.ts';
-import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/calls/call-socket.ts';
+import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import {
+  buildWebSocketFrame,
+  callSocket,
+  opcodes,
+  WebSocketReader,
+} from '../../../proto/calls/call-socket.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';
@@ -57,7 +62,7 @@ export class CallSocket {
   /** Called when a socket in doubt receives data from the node again. */
   onDoubtEnd: (() => void) | undefined;
   readonly #socket: Socket;
-  readonly #reader = new MessageReader('node', callSocket.messageBytesMax, (...message) =>
+  readonly #reader = new WebSocketReader('node', callSocket.messageBytesMax, (...message) =>
     this.#take(...message),
   );
   /**
@@ -112,7 +117,7 @@ export class CallSocket {
     // The echo proves that a message of the size of a part passes both ways, before any call
     // depends on that.
     const echoBody = ' '.repeat(callSocket.partBytes);
-    socket.write(encodeFrame('client', frameKinds.echo, echoId, '', echoBody));
+    socket.write(encodeCallFrame('client', frameKinds.echo, echoId, '', echoBody));
   }
 
   get isOpen(): boolean {
@@ -153,13 +158,13 @@ export class CallSocket {
 
     this.#lastId += 1;
     const id = this.#lastId;
-    const frame = encodeFrame('client', frameKinds[call.kind], id, head, call.body);
+    const frame = encodeCallFrame('client', frameKinds[call.kind], id, head, call.body);
     if (frame.length > frameBytesMax) {
       return false;
     }
 
     if (token !== this.#token) {
-      this.#write(encodeFrame('client', frameKinds.token, 0, '', token));
+      this.#write(encodeCallFrame('client', frameKinds.token, 0, '', token));
     }
     this.#token = token;
     this.#usedAt = begun;
@@ -233,7 +238,7 @@ export class CallSocket {
   }
 
   destroy(): void {
-    this.#write(frameOf('client', opcodes.close, '', normalClosure));
+    this.#write(buildWebSocketFrame('client', opcodes.close, '', normalClosure));
     this.#socket.destroy();
   }
 
@@ -275,7 +280,7 @@ export class CallSocket {
   #keepAlive(): void {
     const now = performance.now();
     this.#retireIfStale(now);
-    this.#write(frameOf('client', opcodes.pong, '', ''));
+    this.#write(buildWebSocketFrame('client', opcodes.pong, '', ''));
     this.#keptAliveAt = now;
   }
 
@@ -353,7 +358,7 @@ export class CallSocket {
   }
 
   #cancel(id: number): void {
-    this.#write(encodeFrame('client', frameKinds.cancel, id));
+    this.#write(encodeCallFrame('client', frameKinds.cancel, id));
   }
 
   /** Ends the try of a call. Returns it, unless it had ended before. */
@@ -378,14 +383,14 @@ export class CallSocket {
     if (opcode === opcodes.close) {
       this.destroy();
     } else if (opcode === opcodes.ping) {
-      this.#write(frameOf('client', opcodes.pong, '', payload));
+      this.#write(buildWebSocketFrame('client', opcodes.pong, '', payload));
     } else if (opcode !== opcodes.pong) {
       this.#takeFrame(payload);
     }
   }
 
   #takeFrame(message: Buffer): void {
-    const { kind, id, status, head, body } = decodeFrame(message);
+    const { kind, id, status, head, body } = decodeCallFrame(message);
     if (kind === frameKinds.retire) {
       this.#isRetired = true;
     } else if (kind === frameKinds.part) {

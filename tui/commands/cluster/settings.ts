@@ -1,4 +1,8 @@
-import { lackOfNodes, minInSyncAfterRaise, replicationFactorMax } from '../../../proto/copies.ts';
+import {
+  minInSyncAfterRaise,
+  replicationFactorMax,
+  tooFewNodesText,
+} from '../../../proto/copies.ts';
 import { limits } from '../../../proto/limits.ts';
 import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClusterSettings } from '../../client/client.ts';
@@ -129,7 +133,10 @@ async function raiseWarning(
     );
   }
   await mustBeAllowed({ action: 'manageNodes' }, context);
-  const lack = lackOfNodes(wanted, nodes.filter(({ live, draining }) => live && !draining).length);
+  const lack = tooFewNodesText(
+    wanted,
+    nodes.filter(({ live, draining }) => live && !draining).length,
+  );
   if (lack !== undefined) {
     throw new CommandError('invalid_request', `--copies ${lack}.`);
   }

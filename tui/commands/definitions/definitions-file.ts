@@ -12,8 +12,13 @@ import {
   type YAMLError,
 } from 'yaml';
 import { importFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { escapeBare } from '../../../proto/text/escape-bare.ts';
-import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/text/text-file.ts';
+import { escapeForTerminal } from '../../../proto/text/escape-bare.ts';
+import {
+  fileTextOf,
+  invalidLineOf,
+  lineMatching,
+  notTextMessage,
+} from '../../../proto/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, fieldsOf, isMapping } from '../../client/internal.ts';
 import { sizeText } from '../../text/numbers.ts';
@@ -188,7 +193,7 @@ export function toYaml(value: unknown): string {
   return escapeLines(document.toString({ lineWidth: 0 }));
 }
 
-const escapeLines = (text: string): string => text.replace(/[^\n]+/g, escapeBare);
+const escapeLines = (text: string): string => text.replace(/[^\n]+/g, escapeForTerminal);
 
 async function readText(name: string, stream: AsyncIterable<Buffer | string>): Promise<string> {
   const tooLarge = () =>
@@ -196,9 +201,9 @@ async function readText(name: string, stream: AsyncIterable<Buffer | string>): P
   const bytes = await readAtMost(stream, fileBytesMax, tooLarge);
   const line = invalidLineOf(bytes);
   if (line > 0) {
-    throw invalid(`${name}:${line}`, notText);
+    throw invalid(`${name}:${line}`, notTextMessage);
   }
-  return textOf(bytes);
+  return fileTextOf(bytes);
 }
 
 /** Parses YAML, of which JSON is a subset. */

@@ -2,7 +2,11 @@
 // step that must come first beside it.
 
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
-import { type Advice, type Command, wholeText } from '../../../proto/diagnosis/cause-row.ts';
+import {
+  type Advice,
+  type AdvisedCommand,
+  fullAdviceText,
+} from '../../../proto/diagnosis/cause-row.ts';
 import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/command-line.ts';
 import { type CommandContext, isForPerson } from '../command.ts';
@@ -27,7 +31,7 @@ export interface PrintedAdvice {
 }
 
 /** Writes an advised command for the broker of this invocation. */
-export const commandLine = (context: CommandContext, words: Command): string =>
+export const commandLine = (context: CommandContext, words: AdvisedCommand): string =>
   advisedCommand(targetOf(context), words);
 
 /** The permissions of the user who reads an advice. */
@@ -58,7 +62,7 @@ export async function readerOf(
 
 /** Leaves out the commands that the reader may not run, and says whom to ask instead. */
 function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): Advice {
-  const mayRun = ([noun, verb]: Command) => {
+  const mayRun = ([noun, verb]: AdvisedCommand) => {
     if (verb === 'browse') {
       return mayBrowse;
     }
@@ -90,7 +94,7 @@ export function printedAdvice(
 
   return {
     look: inspections,
-    advice: wholeText(allowed),
+    advice: fullAdviceText(allowed),
     ...(line && (repair.isSafe ? { next: line } : { afterRepair: line })),
     ...(allow && { allow: commandLine(context, allow) }),
     command: repair?.isForScripts ? line : inspections[0],

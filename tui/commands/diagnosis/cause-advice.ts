@@ -1,6 +1,6 @@
 // The findings of `queue why` with their advice, as JSON and as text.
 
-import { adviceOf, findingsOf, type Named } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf, findingLinesOf, type NamedGroup } from '../../../proto/diagnosis/advice.ts';
 import type { Refusals } from '../../../proto/diagnosis/cause-row.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
@@ -31,7 +31,7 @@ export type AdvisedReason = Omit<Reason, 'causes' | 'refusals'> &
 export function withAdvice(
   reason: Reason,
   verdict: readonly Reason[],
-  group: Named,
+  group: NamedGroup,
   context: CommandContext,
   reader: Reader,
 ): AdvisedReason {
@@ -76,12 +76,15 @@ function presentText(reason: AdvisedReason): string {
   const { cause, sentence, facts, causes = [], examinedAt } = reason;
   const age = findingAgeText(examinedAt, Date.now()) ?? [];
   if (causes.length === 0) {
-    return block(sentence, findingsOf(reason).concat(adviceLines(reason), age));
+    return block(sentence, findingLinesOf(reason).concat(adviceLines(reason), age));
   }
   // The sentence of `failing` also has the share of failed attempts.
   const isWhole = cause === 'failing' && causes.length === 1;
   const blocks = causes.map((one) =>
-    block(isWhole ? sentence : one.sentence, findingsOf(reason, one).concat(adviceLines(one), age)),
+    block(
+      isWhole ? sentence : one.sentence,
+      findingLinesOf(reason, one).concat(adviceLines(one), age),
+    ),
   );
   const others = Number(facts.dead ?? facts.retrying) - sumOf(causes, ({ count }) => count);
   if (others > 0 && causes.length >= listedCausesMax) {

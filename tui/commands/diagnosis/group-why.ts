@@ -1,4 +1,4 @@
-import { verdict } from '../../../proto/diagnosis/verdict.ts';
+import { verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Incident } from '../../client/client.ts';
 import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
@@ -43,7 +43,7 @@ export const why = (kind: GroupKind) =>
         if (!hasCode(error, 'route_not_found')) {
           throw error;
         }
-        return verdict(healthFromCounts(await groups.info(name, call)), false);
+        return verdictOf(healthFromCounts(await groups.info(name, call)), false);
       });
       const reader = await readerOf(context, { kind: kind.word, name });
       const group = { noun: kind.noun, name };

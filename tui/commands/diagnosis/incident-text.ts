@@ -3,7 +3,7 @@
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
-import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import type { CurrentIncident, Reason } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
@@ -21,12 +21,12 @@ export async function incidentTexts(
 ): Promise<string[]> {
   const worst = incidents
     .filter(({ harm, causes }) => harm !== 'none' && !adviceOfBroker(causes[0]!))
-    .flatMap((incident) => groupsOf(incident).slice(0, 1));
+    .flatMap((incident) => incidentGroupsOf(incident).slice(0, 1));
   const verdicts = await fetchVerdicts(worst, context);
   const { isAdmin } = await readerOf(context);
 
   return incidents.map((incident) => {
-    const groups = groupsOf(incident);
+    const groups = incidentGroupsOf(incident);
     const verdict = (groups[0] && verdicts.get(groupKey(groups[0]))) ?? [];
     const mayChange = groups.length === 0 || groups.some((group) => group.mayChange);
     const reader = { mayChange, mayBrowse: true, isAdmin };
@@ -39,7 +39,7 @@ function incidentText(
   verdict: readonly Reason[],
   print: (advice: Advice) => PrintedAdvice,
 ): string {
-  const report = reportOn(incident, groupsOf(incident)[0], verdict);
+  const report = reportOn(incident, incidentGroupsOf(incident)[0], verdict);
   const { summary, fact, culprits, advice, otherFacts } = report;
   if (incident.harm === 'none') {
     return block([headline(incident, summary), fact, noTroubleText].join(' '), []);
@@ -62,7 +62,7 @@ function incidentText(
 /** The first line, in the form of `why --past`. It has the id that the `cause` commands take. */
 function headline(incident: CurrentIncident, summary: string | undefined): string {
   const { title, since, causes } = incident;
-  const [group] = groupsOf(incident);
+  const [group] = incidentGroupsOf(incident);
   const isOfOne = groupCount(incident) === 1;
   const isOfDevice = causes[0]!.facts.client !== undefined;
 

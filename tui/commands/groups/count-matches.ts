@@ -1,4 +1,4 @@
-import { bothSearches } from '../../../proto/text/search-term.ts';
+import { joinSearches } from '../../../proto/text/search-term.ts';
 import type { Matches } from '../../client/client.ts';
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
@@ -41,7 +41,7 @@ export async function countEach(
  */
 export const requiredSearchOption: typeof searchOption = {
   ...searchOption,
-  join: (earlier, later) => (earlier.trim() && later.trim() ? bothSearches(earlier, later) : ''),
+  join: (earlier, later) => (earlier.trim() && later.trim() ? joinSearches(earlier, later) : ''),
 };
 
 /** Returns a search that is not empty. `whole` is the command that acts on all messages. */

@@ -1,5 +1,5 @@
-import { earlierText } from '../../../proto/diagnosis/postponing.ts';
-import { runTimeWords, webhookStopText } from '../../../proto/diagnosis/words.ts';
+import { earlierRulesText } from '../../../proto/diagnosis/postponing.ts';
+import { formatRunTime, webhookStopText } from '../../../proto/diagnosis/words.ts';
 import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/internal.ts';
@@ -150,7 +150,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     [
       'postponed',
       view.postponed
-        ? `${view.postponed} of the scheduled${earlierText(view.postponedEarlier)}`
+        ? `${view.postponed} of the scheduled${earlierRulesText(view.postponedEarlier)}`
         : undefined,
     ],
     ['runnable', view.runnable ? `${view.runnable} of the postponed` : undefined],
@@ -160,7 +160,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['waiting time', view.readySince && `${ageText(view.readySince)} for the oldest ready message`],
     [
       'run time',
-      view.meanRunMs === undefined ? undefined : `${runTimeWords(view.meanRunMs)} on average`,
+      view.meanRunMs === undefined ? undefined : `${formatRunTime(view.meanRunMs)} on average`,
     ],
     ['in', `${rateText(view.rates.inPerSecond)}/s`],
     ['out', `${rateText(view.rates.outPerSecond)}/s`],

@@ -1,4 +1,4 @@
-import { type Conditions, conditionsText } from '../../../proto/diagnosis/postponing.ts';
+import { conditionsText, type PostponeConditions } from '../../../proto/diagnosis/postponing.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import { parseRate, smoothRate } from '../../../proto/text/typed-rate.ts';
@@ -140,10 +140,10 @@ function printWarnings(warnings: readonly string[], context: CommandContext): vo
   }
 }
 
-const isTimed = (conditions: Conditions): boolean => conditionsText(conditions) === '';
+const isTimed = (conditions: PostponeConditions): boolean => conditionsText(conditions) === '';
 
 /** Says how to get an even flow, if the rate of a rule allows a burst. */
-function evenRateText({ rate }: Conditions): string[] {
+function evenRateText({ rate }: PostponeConditions): string[] {
   if (!rate || smoothRate(rate) === rate) {
     return [];
   }

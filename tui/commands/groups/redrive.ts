@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { rateOf } from '../../../proto/text/typed-rate.ts';
+import { parseRatePerSecond } from '../../../proto/text/typed-rate.ts';
 import type { Matches, RedriveResult, RedriveStep, RetryOptions } from '../../client/client.ts';
 import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/numbers.ts';
@@ -22,7 +22,7 @@ const rate: Option<number | undefined> = {
   placeholder: 'rate',
   absent: undefined,
   parse: (typed) => {
-    const perSecond = rateOf(typed);
+    const perSecond = parseRatePerSecond(typed);
     if (perSecond === undefined) {
       throw usageError(`"${typed}" is not a rate; write it like 100/s, 30/m or 5/h.`);
     }

@@ -1,9 +1,9 @@
-import { durationOf } from '../../../proto/text/typed-time.ts';
+import { parseDurationMs } from '../../../proto/text/typed-time.ts';
 import { usageError } from '../command-error.ts';
 
 /** Parses a duration such as `30s`, `5m`, `1h30m`, `250ms`, `2d` or `0` to whole milliseconds. */
 export function parseDuration(text: string): number {
-  const ms = durationOf(text);
+  const ms = parseDurationMs(text);
   if (ms === undefined) {
     throw usageError(`"${text}" is not a duration; write it like 30s, 5m, 2h or 250ms.`);
   }

@@ -1,11 +1,11 @@
-import { timeOf } from '../../../proto/text/typed-time.ts';
+import { parseTimeOrAge } from '../../../proto/text/typed-time.ts';
 
 /**
  * Converts user input, such as a date or `2h` (two hours before `now`), to RFC 3339. Undefined if
  * it is not a time.
  */
 export function instantOf(typed: string, now: number): string | undefined {
-  const ms = timeOf(typed, now);
+  const ms = parseTimeOrAge(typed, now);
   return ms === undefined ? undefined : new Date(ms).toISOString();
 }
 

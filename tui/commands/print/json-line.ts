@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
-import { escapeBare } from '../../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../../proto/text/escape-bare.ts';
 import { onOneLine } from '../../../proto/text/json-format.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { type PayloadJson, payloadBytes } from '../../client/internal.ts';
@@ -23,8 +23,8 @@ export function jsonLine(row: unknown, isTerminal: boolean, decode = false): str
   }
   const exact = (json: string) =>
     isTerminal
-      ? escapeBare(onOneLine(json))
-      : onOneLine(json).replace(/[\u2028\u2029]/g, escapeBare);
+      ? escapeForTerminal(onOneLine(json))
+      : onOneLine(json).replace(/[\u2028\u2029]/g, escapeForTerminal);
   const field = ([name, value]: [string, unknown]) => {
     if (name === 'resultBase64' && result !== undefined) {
       return `"result":${exact(result)}`;

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
-import { invalidLineOf, notText, textOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf, invalidLineOf, notTextMessage } from '../../../proto/text/text-file.ts';
 import { configDirectory } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
 import { parseSettings, type Setting } from './parse-settings.ts';
@@ -159,7 +159,7 @@ function readText(path: string, isNamed: boolean): string | undefined {
   }
   const line = invalidLineOf(bytes);
   if (line > 0) {
-    throw usageError(`${path}, line ${line}: ${notText}`);
+    throw usageError(`${path}, line ${line}: ${notTextMessage}`);
   }
-  return textOf(bytes);
+  return fileTextOf(bytes);
 }

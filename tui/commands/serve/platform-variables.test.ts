@@ -7,7 +7,7 @@ import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts
 import { serveSettings } from '../../../broker/test/deploy/serve-settings.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { parseServerAddress } from '../../../storage-adapters/dialects/server-address.ts';
+import { parseDatabaseAddress } from '../../../storage-adapters/dialects/server-address.ts';
 import { connect } from '../../client/client.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';
@@ -105,7 +105,7 @@ test("the database's CA goes into the store's URL, and is not printed", () =>
       const env = { CHASQUI_NODE_STORE: store + query, CHASQUI_NODE_STORE_CA: ca };
       const settings = await serveSettings(['serve'], env);
       const rest = settings.store.slice('postgres:'.length);
-      const address = parseServerAddress('postgres:', rest, 5432);
+      const address = parseDatabaseAddress('postgres:', rest, 5432);
       assert.equal([address.tls, address.authority], [tls, JSON.parse(ca)]);
       assert.match((await printConfig(env)).out, 'sslrootcert=…"');
     }

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { textOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/text/text-file.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
@@ -100,5 +100,5 @@ async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<strin
   const bytes = await readAtMost(stdin, bytesMax, () =>
     usageError('stdin holds more than a password.'),
   );
-  return textOf(bytes);
+  return fileTextOf(bytes);
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
-import { textOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/text/text-file.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -58,7 +58,7 @@ export const copy = defineCommand({
 
 function readUrl(file: string): string {
   try {
-    return textOf(readFileSync(file)).trim();
+    return fileTextOf(readFileSync(file)).trim();
   } catch (error) {
     throw usageError(`--to-file: ${(error as Error).message}`);
   }

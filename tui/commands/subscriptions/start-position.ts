@@ -1,11 +1,11 @@
-import { startOf, startRule } from '../../../proto/text/typed-start.ts';
+import { parseStartPosition, startRule } from '../../../proto/text/typed-start.ts';
 import type { SubscriptionStart } from '../../client/client.ts';
 import { usageError } from '../command-error.ts';
 import type { Option } from '../option.ts';
 
 /** Parses a subscription's start position. @throws CommandError `usage` */
 function parseStart(typed: string): SubscriptionStart {
-  const start = startOf(typed, Date.now());
+  const start = parseStartPosition(typed, Date.now());
   if (start === undefined) {
     throw usageError(`"${typed}" is no start: write ${startRule}.`);
   }

@@ -1,6 +1,6 @@
 // The advice of a finding as the screen words it: its key comes first.
 
-import { adviceOf, anyQueue, firstStep } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf, anyQueue, prerequisiteOf } from '../../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, severityOf } from '../../../proto/diagnosis/verdict.ts';
@@ -40,7 +40,7 @@ export function actionText(advice: Advice): string {
     return `${text} ${effect}`;
   }
 
-  const step = firstStep(advice);
+  const step = prerequisiteOf(advice);
   const note = keyHint ?? (step && `${capitalized(step)}.`);
   return note ? `${effect} ${note}` : effect;
 }

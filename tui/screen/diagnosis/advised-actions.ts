@@ -2,9 +2,9 @@
 // here, so a key does the same wherever the advice names it.
 
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import type { Command } from '../../../proto/diagnosis/cause-row.ts';
+import type { AdvisedCommand } from '../../../proto/diagnosis/cause-row.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
-import { isWait } from '../../../proto/diagnosis/missing-comparison.ts';
+import { isWaitReason } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';
 import type { Values } from '../../commands/verb.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
@@ -51,7 +51,7 @@ export function advisedPostpone(
   group: Queue | Subscription | undefined,
 ): Action {
   const form = postponeAction(screen, named);
-  if (!group?.why?.some(isWait)) {
+  if (!group?.why?.some(isWaitReason)) {
     return form;
   }
 
@@ -71,7 +71,7 @@ export function advisedPostpone(
 }
 
 /** The values of the form of `postpone` for the words of such a command. */
-export function offeredValues(command: Command): Values {
+export function offeredValues(command: AdvisedCommand): Values {
   const after = (option: string) =>
     command.filter((_, index) => command[index - 1] === option).join('\n');
   return {

@@ -6,8 +6,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import type { CauseKey } from '../../../proto/diagnosis/cause-row.ts';
-import type { Health } from '../../../proto/diagnosis/health.ts';
+import type { AdviceKeyName } from '../../../proto/diagnosis/cause-row.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';
@@ -37,11 +37,16 @@ async function fill(client: Chasqui, options: Partial<GroupOptions> = {}, leased
 }
 
 /** Lets the rules judge these facts, where the real state would take minutes. */
-const pretend = (health: Partial<Health>) =>
+const pretend = (health: Partial<GroupHealth>) =>
   mock.method(LeaderSurvey.prototype, 'health', () => ({ ...calmQueue, ...health }));
 
 /** The case of an advice whose key opens the options at the field of `flag`. */
-const option = (effect: string, flag: string, value: string, health: Partial<Health>): Case => ({
+const option = (
+  effect: string,
+  flag: string,
+  value: string,
+  health: Partial<GroupHealth>,
+): Case => ({
   effect,
   stage: async (client) => [await fill(client), pretend(health)],
   answer: `<ctrl-u>${value}`,
@@ -50,11 +55,11 @@ const option = (effect: string, flag: string, value: string, health: Partial<Hea
 
 const healthOf = (cause: string) => queueCases[cause]!.health;
 
-const webhookDown = (error: string): Partial<Health> => ({
+const webhookDown = (error: string): Partial<GroupHealth> => ({
   symptoms: { webhookDown: { host: 'shop.example', error, since: calmQueue.now } },
 });
 
-const cases: Record<CauseKey, readonly Case[]> = {
+const cases: Record<AdviceKeyName, readonly Case[]> = {
   redriveAll: [
     {
       effect: 'redrives the 3 dead letters',

@@ -5,11 +5,11 @@ import { incidentsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import {
   effectOf,
-  rankOf,
-  rowOf,
+  findingRankOf,
+  findingSummaryOf,
+  queueRowOf,
   severityOf,
-  shortOf,
-  summaryOf,
+  shortSentenceOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { causesIn } from '../../operations/cluster-findings.ts';
@@ -140,12 +140,16 @@ async function fetchFindings(screen: Screen, call: PollCall): Promise<Incidents>
     .flatMap(({ items }) =>
       items.flatMap((group) => troublesIn(group.why).map((reason) => ({ group, reason }))),
     )
-    .sort((a, b) => rankOf(a.reason) - rankOf(b.reason));
+    .sort((a, b) => findingRankOf(a.reason) - findingRankOf(b.reason));
 
   const reasons = new Map(findings.map(({ group, reason }) => [causeOf(group, reason), reason]));
   const incidents = incidentsOf([...reasons.keys()], (_group, cause) => {
     const reason = reasons.get(cause)!;
-    return { effect: effectOf(reason), summary: summaryOf(reason), short: shortOf(reason) };
+    return {
+      effect: effectOf(reason),
+      summary: findingSummaryOf(reason),
+      short: shortSentenceOf(reason),
+    };
   });
 
   const isCut = lists.some(
@@ -159,7 +163,7 @@ function causeOf(group: ListedGroup, reason: Reason): BrokerCause {
   const { name, paused } = group;
   const { cause: problem, sentence } = reason;
   const kind = words[nounOf(group)];
-  const title = rowOf(problem)?.title ?? sentence;
+  const title = queueRowOf(problem)?.title ?? sentence;
 
   const cause = { id: `${kind} ${name} ${problem}`, kind: problem, title, advice: '', facts: {} };
   const severity = severityOf(reason);

@@ -10,9 +10,14 @@ import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { readOnlyCommands } from '../../../broker/test/incidents/on-call.ts';
 import { adviceOf, commandLines, generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { wholeText } from '../../../proto/diagnosis/cause-row.ts';
+import { fullAdviceText } from '../../../proto/diagnosis/cause-row.ts';
 import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/node-causes.ts';
-import { causes, rowOf, severityOf, shortOf } from '../../../proto/diagnosis/verdict.ts';
+import {
+  causes,
+  queueRowOf,
+  severityOf,
+  shortSentenceOf,
+} from '../../../proto/diagnosis/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
 import { verbs } from '../../commands/verbs.ts';
@@ -73,7 +78,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   const [reason] = rows;
   const advice = adviceOf(reason, { noun: 'queue', name: 'q' });
   const { key, repair } = advice;
-  const text = wholeText(advice);
+  const text = fullAdviceText(advice);
   if (key?.[0] === 'options') {
     assert.ok(
       verbs['queue update'].fields.some(({ name }) => name === key[2]),
@@ -108,13 +113,13 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   const brief = (await run('why', onTerminal)).out;
   const [headline, ...lines] = brief.trimEnd().split('\n  ');
   assert.match(headline!, /^queue q: /);
-  assert.equal(lines.slice(0, 2), [shortOf(reason), action]);
+  assert.equal(lines.slice(0, 2), [shortSentenceOf(reason), action]);
 
   // A key that has no real message to act on gives way to its command.
   const actions = [actionText(advice), action!.replace('  (', ' --context ana (')];
-  const hasAction = actions.some((one) => home.includes(`${shortOf(reason)} ${one}`));
+  const hasAction = actions.some((one) => home.includes(`${shortSentenceOf(reason)} ${one}`));
   assert.ok(hasAction || key?.[0] === 4, `home lacks "${actions[0]}" after its fact:\n${home}`);
-  expectParts('home', home, shortOf(reason), key?.[0] === 4 ? text : '');
+  expectParts('home', home, shortSentenceOf(reason), key?.[0] === 4 ? text : '');
   assert.not.match(home + map + brief, /normal/i);
   // The start of the incident stands in for the ages.
   expectParts('home', home, ...(says.match(/\b\d+\b/g) ?? []));
@@ -130,7 +135,7 @@ async function checkPrivacy(cause: string, client: Chasqui): Promise<void> {
   const reasons = await client.queues.why('q');
   assert.is(reasons.at(-1)!.cause, cause);
   for (const name of Object.keys(reasons.at(-1)!.facts)) {
-    assert.is(rowOf(cause)!.facts[name], 'public');
+    assert.is(queueRowOf(cause)!.facts[name], 'public');
   }
   assert.not.match(
     JSON.stringify([reasons, await client.why(), await client.why({ byIncident: true })]),

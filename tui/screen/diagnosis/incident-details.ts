@@ -4,8 +4,8 @@ import { describeTrait } from '../../../broker/core/diagnosis/trait-words.ts';
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
-import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
-import { rowOf } from '../../../proto/diagnosis/verdict.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { queueRowOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup, headlineOf, scopeText } from '../../operations/current-incidents.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
@@ -242,7 +242,7 @@ function safetyLines({ connection }: Screen, cause: BrokerCause, width: number):
 
 /** The names of an incident's other queues and subscriptions, unless its scope has them. */
 function otherGroupsText(row: IncidentRow): string | undefined {
-  const names = groupsOf(row).flatMap((group) => (group === row.group ? [] : group.name));
+  const names = incidentGroupsOf(row).flatMap((group) => (group === row.group ? [] : group.name));
   if (names.every((name) => scopeText(row).split(', ').includes(name))) {
     return undefined;
   }
@@ -261,7 +261,7 @@ function exampleLines(
   const query =
     kind === 'error'
       ? ({ state: worst.retrying ? 'retrying' : 'dead', search: `cause:${id}` } as const)
-      : ({ state: rowOf(kind)?.example ?? 'ready' } as const);
+      : ({ state: queueRowOf(kind)?.example ?? 'ready' } as const);
   const fetch = async (call: PollCall) =>
     (
       await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)

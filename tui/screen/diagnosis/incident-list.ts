@@ -1,4 +1,4 @@
-import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { headlineOf, scopeText } from '../../operations/current-incidents.ts';
 import { counted, dayText, minuteText } from '../../text/numbers.ts';
 import { List } from '../lists/list.ts';
@@ -50,7 +50,8 @@ export class IncidentList extends List<IncidentRow> {
       rows: () => this.#read(),
       total: () =>
         this.search === '' ? this.all.length + (readIncidents(screen).value?.unlisted ?? 0) : 0,
-      searchText: (row) => [headlineOf(row), ...groupsOf(row).map(({ name }) => name)].join(' '),
+      searchText: (row) =>
+        [headlineOf(row), ...incidentGroupsOf(row).map(({ name }) => name)].join(' '),
       lines: {
         line: (row, width) => {
           this.#rowWidth = width;

@@ -5,7 +5,7 @@
 // that continues it. The cursor therefore stays on an incident for as long as that lasts.
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
-import { groupsOf } from '../../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { effects } from '../../../proto/diagnosis/effects.ts';
 import { effectOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
@@ -66,7 +66,7 @@ function tracesOf(causes: readonly BrokerCause[]): string[] {
 }
 
 function rowOf(incident: CurrentIncident, earlier: IncidentRow | undefined): IncidentRow {
-  const groups = groupsOf(incident);
+  const groups = incidentGroupsOf(incident);
   const chosen = earlier?.group && groupKey(earlier.group);
   const group = groups.find((one) => groupKey(one) === chosen) ?? groups[0];
   return { ...incident, id: earlier?.id ?? String(++rowCount), group };
@@ -91,7 +91,7 @@ function withoutSwaps(shown: readonly IncidentRow[], rows: readonly IncidentRow[
 
 /** The row with the next or the previous of its listed groups, in the order of their names. */
 export function withNextGroup(row: IncidentRow, step: 1 | -1): IncidentRow {
-  const groups = groupsOf(row).sort((a, b) => a.name.localeCompare(b.name, 'en'));
+  const groups = incidentGroupsOf(row).sort((a, b) => a.name.localeCompare(b.name, 'en'));
   const index = groups.indexOf(row.group!);
   return { ...row, group: groups.at((index + step) % groups.length) };
 }

@@ -1,20 +1,20 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Harm } from '../../../proto/diagnosis/effects.ts';
-import type { Health } from '../../../proto/diagnosis/health.ts';
+import type { HarmClass } from '../../../proto/diagnosis/effects.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import {
   causes,
   type Reason,
   type Severity,
   troubleScore,
-  verdict,
+  verdictOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import type { CurrentIncident } from '../../client/client.ts';
 import { incidentStyle, reasonStyle, troublesIn } from './verdict.ts';
 
 const reason = (cause: string): Reason => ({ cause, since: null, facts: {}, sentence: '' });
 const now = 10_000_000;
-const unattended: Health = {
+const unattended: GroupHealth = {
   now,
   counts: { ready: 31, dead: 0 },
   rates: { inPerSecond: 0, outPerSecond: 0 },
@@ -23,7 +23,7 @@ const unattended: Health = {
   paused: false,
   symptoms: {},
 };
-const withDeadLetter = (ageMs: number): Health => ({
+const withDeadLetter = (ageMs: number): GroupHealth => ({
   ...unattended,
   counts: { ready: 31, dead: 1 },
   symptoms: { lastDead: { since: now - ageMs, error: 'declined' } },
@@ -38,7 +38,7 @@ test('each sign has one colour, and a worse sign comes first', () => {
 });
 
 test('an incident has the sign of its worst cause, unless that only drops messages', () => {
-  const signOf = (harm: Harm, ...own: [kind: string, severity: Severity][]) => {
+  const signOf = (harm: HarmClass, ...own: [kind: string, severity: Severity][]) => {
     const incident = { harm, causes: own.map(([kind, severity]) => ({ kind, severity })) };
     return incidentStyle(incident as CurrentIncident).sign;
   };
@@ -55,7 +55,7 @@ test('a failing queue sorts above a larger one without consumers', () => {
 });
 
 test('old dead letters are neither red nor a trouble, also beside a warning', () => {
-  const why = verdict(withDeadLetter(3_600_000), true);
+  const why = verdictOf(withDeadLetter(3_600_000), true);
   assert.equal(
     why.map((each) => reasonStyle(each).token),
     ['warn', 'muted'],

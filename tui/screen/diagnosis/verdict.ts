@@ -1,11 +1,11 @@
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { effects, type Harm } from '../../../proto/diagnosis/effects.ts';
+import { effects, type HarmClass } from '../../../proto/diagnosis/effects.ts';
 import {
   causes,
   effectOf,
+  findingRankOf,
+  queueRowOf,
   type Reason,
-  rankOf,
-  rowOf,
   type Severity,
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
@@ -35,7 +35,7 @@ export const harmlessStyle: VerdictStyle = { sign: '·', token: 'muted' };
 const styles = [severityStyles.failure, severityStyles.warning, harmlessStyle, severityStyles.fine];
 
 /** The style of a trouble. A failure of the broker, or a loss of messages, is always a failure. */
-function troubleStyle(harm: Harm, severity: Severity): VerdictStyle {
+function troubleStyle(harm: HarmClass, severity: Severity): VerdictStyle {
   if (harm === 'broker' || harm === 'lost') {
     return severityStyles.failure;
   }
@@ -76,7 +76,7 @@ export function worstFirst<Row>(
 
 /** A number above 0 that is larger for a worse trouble: by its sign, and then by its cause. */
 export const weightOf = (trouble: Reason): number =>
-  (styles.length - styleRank(reasonStyle(trouble))) * causes.length - rankOf(trouble);
+  (styles.length - styleRank(reasonStyle(trouble))) * causes.length - findingRankOf(trouble);
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
 export function signedLines({ sign, token }: VerdictStyle, text: string, width: number): Line[] {
@@ -90,7 +90,7 @@ type Count = 'ready' | 'leased' | 'retrying' | 'dead';
 
 /** The count of messages that a finding is about. A finding about a node or a quota has none. */
 function countOf({ cause }: Reason): Count | undefined {
-  const { countedBy, example, edge } = rowOf(cause) ?? {};
+  const { countedBy, example, edge } = queueRowOf(cause) ?? {};
   if (edge === 'dead') {
     return 'dead';
   }

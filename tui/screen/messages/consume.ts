@@ -1,7 +1,7 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { refusalText } from '../../../proto/text/refusal-text.ts';
+import { accessDeniedText } from '../../../proto/text/refusal-text.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
@@ -44,7 +44,7 @@ export async function askToConsume(
     { signal },
   );
   if (!actions.includes('receive')) {
-    const forUser = refusalText('receive', { name: group.name, owner });
+    const forUser = accessDeniedText('receive', { name: group.name, owner });
     throw new Error(token === undefined ? forUser : `The token ${token} may not do this.`);
   }
   const isProtected = screen.connection.mark.protected === true;

@@ -1,5 +1,5 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
-import { errorWords } from '../../../proto/diagnosis/words.ts';
+import { errorPhrase } from '../../../proto/diagnosis/words.ts';
 import { listedByName } from '../../commands/verbs.ts';
 import { reasonText } from '../../text/event-text.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
@@ -46,7 +46,7 @@ function titleOf({ error, items }: ErrorGroup<Message>): string {
     return reasonText(reason);
   }
   return reason && items.every((letter) => letter.reason === reason)
-    ? `${reasonText(reason)}: ${errorWords(error)}`
+    ? `${reasonText(reason)}: ${errorPhrase(error)}`
     : error;
 }
 

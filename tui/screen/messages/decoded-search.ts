@@ -1,7 +1,7 @@
 // Keeps searches honest in a list with decoded payloads. A search reads the stored bytes, where it
 // finds none of the decoded fields. So `!json.state:paid` would select the paid orders too, and the
 // next key could delete them.
-import { jsonPathOf, type Term, termsOf } from '../../../proto/text/search-term.ts';
+import { jsonPathOf, type ParsedTerm, termsOf } from '../../../proto/text/search-term.ts';
 
 export const notSearchedText = 'A search cannot see decoded fields.';
 export const otherSearchText = 'Search by key or header.';
@@ -9,7 +9,7 @@ export const otherSearchText = 'Search by key or header.';
 /** The start of a term with a field that no node knows. */
 const refusedStart = '!decoded.';
 
-const isJsonTerm = ({ field }: Term): boolean =>
+const isJsonTerm = ({ field }: ParsedTerm): boolean =>
   jsonPathOf(field?.replace(/^exact\./i, '')) !== undefined;
 
 /** Whether a search has a word or a `json.` term. */

@@ -1,5 +1,5 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
-import { withoutFrames } from '../../../proto/diagnosis/error-pattern.ts';
+import { withoutStackFrames } from '../../../proto/diagnosis/error-pattern.ts';
 import type {
   BrowsedMessage,
   FinishedMessage,
@@ -74,7 +74,7 @@ export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): numbe
 
 /** The last error of a message's consumer, in one line and without its stack. */
 export const errorOf = ({ error = '' }: Message): string =>
-  withoutFrames(error).trimStart().split('\n', 1)[0]!;
+  withoutStackFrames(error).trimStart().split('\n', 1)[0]!;
 
 /**
  * A message's position among the messages of its key. Empty unless it waits for another, or others

@@ -1,6 +1,6 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
 import { prettyJson } from '../../../proto/text/json-format.ts';
-import { tokensOf } from '../../../proto/text/json-text.ts';
+import { jsonTokensOf } from '../../../proto/text/json-text.ts';
 import { type Decoded, decodingText } from '../../payloads/decode-payload.ts';
 import { isJsonDocument, isText } from '../../payloads/plain-format.ts';
 import { celeryTaskOf, unwrappedPayload } from '../../text/wrapped-payload.ts';
@@ -100,7 +100,7 @@ function cutToken(token: string, length: number): string {
 function firstTokens(json: Buffer, length: number): string[] {
   const tokens: string[] = [];
   let left = length;
-  for (const token of tokensOf(json)) {
+  for (const token of jsonTokensOf(json)) {
     tokens.push(cutToken(token, length));
     left -= token.length;
     if (left <= 0) {
@@ -184,7 +184,7 @@ export function jsonFieldsOf(content: Content): JsonField[] {
  */
 function jsonFields(json: Buffer): JsonField[] {
   const tokens: string[] = [];
-  for (const token of tokensOf(json)) {
+  for (const token of jsonTokensOf(json)) {
     if (tokens.push(cutToken(token, valueLengthMax)) === tokensMax) {
       break;
     }

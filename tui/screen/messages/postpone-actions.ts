@@ -1,4 +1,4 @@
-import { earlierText } from '../../../proto/diagnosis/postponing.ts';
+import { earlierRulesText } from '../../../proto/diagnosis/postponing.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { ruleText } from '../../text/postponement-text.ts';
@@ -57,7 +57,7 @@ export function postponementFacts(
   group: Queue | Subscription,
 ): string[] {
   const { postponed, postponeRule } = group;
-  const earlier = earlierText(group.postponedEarlier);
+  const earlier = earlierRulesText(group.postponedEarlier);
   const count = postponed
     ? [`${thousandsText(postponed)} of the scheduled are postponed${earlier}`]
     : [];

@@ -1,4 +1,4 @@
-import { jsonField, meantJsonTerm } from '../../../proto/text/search-term.ts';
+import { guessJsonTerm, jsonField } from '../../../proto/text/search-term.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { notSearchedText, searchesPayloads, withNegationsRefused } from './decoded-search.ts';
 import type { Message } from './message.ts';
@@ -67,7 +67,7 @@ export class ShownFields {
       if (quotedName !== undefined) {
         return (
           this.#jsonTerm(not, quotedName, value.replace(/[,}]+$/, '')) ??
-          meantJsonTerm(term) ??
+          guessJsonTerm(term) ??
           term
         );
       }

@@ -1,5 +1,5 @@
-import type { Measure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.ts';
-import { runTimeWords } from '../../../proto/diagnosis/words.ts';
+import type { ChartMeasure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.ts';
+import { formatRunTime } from '../../../proto/diagnosis/words.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { shortRateText, shortText } from '../../text/numbers.ts';
 import { clamp, type Size } from './box.ts';
@@ -82,7 +82,10 @@ export function rateLine(series: readonly ChartSeries[], seconds: number): Line 
 export interface Chart {
   readonly from: number;
   readonly stepSeconds: number;
-  readonly series: readonly { readonly name: Measure | TimeMeasure; readonly samples: Samples }[];
+  readonly series: readonly {
+    readonly name: ChartMeasure | TimeMeasure;
+    readonly samples: Samples;
+  }[];
   readonly markers: readonly { readonly at: number; readonly text: string }[];
   /**
    * The number beside the backlog's curve, if the pane has its own count. The last sample is up to
@@ -189,9 +192,9 @@ function describeTimes(name: TimeMeasure, samples: Samples) {
   const top = unit * roundUp(longest / unit);
   return {
     ...timeStyles[name],
-    now: latest === null ? '?' : runTimeWords(latest),
+    now: latest === null ? '?' : formatRunTime(latest),
     top,
-    topText: runTimeWords(top),
+    topText: formatRunTime(top),
   };
 }
 

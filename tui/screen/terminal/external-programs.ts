@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exactTextOf } from '../../../proto/text/text-file.ts';
+import { exactFileTextOf } from '../../../proto/text/text-file.ts';
 import { safeLines } from '../../text/safe-text.ts';
 import type { Terminal } from '../screen.ts';
 
@@ -39,7 +39,7 @@ export async function editInEditor(terminal: Terminal, text: string): Promise<st
       runOnTerminal(process.env.VISUAL || process.env.EDITOR || 'vi', [file]),
     );
     // Editors add a final newline.
-    return exactTextOf(await readFile(file)).replace(/\r?\n$/, '');
+    return exactFileTextOf(await readFile(file)).replace(/\r?\n$/, '');
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventTable, eventText } from '../../../proto/event-table.ts';
+import { eventTable, operatorEventText } from '../../../proto/event-table.ts';
 import { lineWidth } from '../terminal/line.ts';
 import { createShop } from '../test/shop.ts';
 import { steadyNow, withScreen } from '../test/with-screen.ts';
@@ -14,7 +14,7 @@ const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as co
       node: 'n1',
       code,
       level: eventTable[code].level,
-      text: eventText(code, facts),
+      text: operatorEventText(code, facts),
       facts,
     };
   },

@@ -1,7 +1,7 @@
 // Samples a simulated queue as its leader would, and compares its messages.
 import type { WaitFinding } from '../../../../proto/diagnosis/wait-findings.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import { finishAtOnce } from '../../../../proto/steps.ts';
+import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import type { Lease } from '../../dispatch/lease.ts';
 import { AttemptHistory } from '../attempt-record.ts';
@@ -30,7 +30,7 @@ export function messageOf({ name, key, sender, headers, payload }: Job): IMessag
   };
 }
 
-const sampled = (job: Job) => ({ ...finishAtOnce(traitsOf(messageOf(job))), sentAt: job.sentAt });
+const sampled = (job: Job) => ({ ...runAllSteps(traitsOf(messageOf(job))), sentAt: job.sentAt });
 const setOf = (jobs: readonly Job[]) => ({
   messages: spreadOver(jobs, setLengthMax).map(sampled),
   total: jobs.length,
@@ -89,5 +89,5 @@ export function findingsIn(queue: SimulatedQueue, question: WaitQuestion): WaitF
   const ends = queue.events.flatMap((event) =>
     event.type === 'finished' ? { ...identityOf(event.attempt), lastAt: event.at } : [],
   );
-  return finishAtOnce(compareWaits([sampleOf(queue, question)], question, queue.now, ends));
+  return runAllSteps(compareWaits([sampleOf(queue, question)], question, queue.now, ends));
 }

@@ -1,6 +1,6 @@
 // Feeds a simulated queue to a leader's timings, and asks at regular times whether it is late and
 // what changed.
-import type { Changes } from '../../../../proto/diagnosis/changes.ts';
+import type { LoadChanges } from '../../../../proto/diagnosis/changes.ts';
 import { isSilent, type Lateness, latenessOf } from '../../../../proto/diagnosis/lateness.ts';
 import { PartitionTimings } from '../timings.ts';
 import { waitSignalsOf, workerContactOf } from '../waiting.ts';
@@ -23,7 +23,7 @@ export interface Observation {
   readonly late: Lateness | undefined;
   /** Whether the leader takes the holders of leases for gone. */
   readonly areHoldersSilent: boolean;
-  readonly changes: Changes | undefined;
+  readonly changes: LoadChanges | undefined;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
-import { finishAtOnce } from '../../../../proto/steps.ts';
+import { runAllSteps } from '../../../../proto/steps.ts';
 import { assert } from '../../assert.ts';
 import type { DefinitionChange } from '../../catalog/definition-changes.ts';
 import { DataPartitionState } from '../../groups/group-fold.ts';
@@ -299,7 +299,7 @@ export class TestLeader {
     if (effect.type === 'rows') {
       const kept = effect.offsets.filter((offset) => this.isKept(offset));
       const rows = kept.slice(0, rowsMax).map((offset) => ({ offset, bytes: this.rows[offset]! }));
-      const tested = effect.test && { tested: finishAtOnce(matchRule(1, effect.test, rows)) };
+      const tested = effect.test && { tested: runAllSteps(matchRule(1, effect.test, rows)) };
       return { ...effect, type: 'rowsRead', rows, ...tested };
     }
     const { group, from, until } = effect;

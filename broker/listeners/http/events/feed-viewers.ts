@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { BusyMap } from '../../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../../proto/busy-map.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
@@ -24,7 +24,7 @@ const reservedPart = 0.1;
 export class FeedViewers {
   readonly #waiting: Pick<LongPolls, 'begin' | 'slotsOf'>;
   /** The number of open calls with tickets, by user and feed. */
-  readonly #withTickets = new BusyMap<string, number>();
+  readonly #withTickets = new HighChurnMap<string, number>();
 
   constructor(waiting: Pick<LongPolls, 'begin' | 'slotsOf'>) {
     this.#waiting = waiting;

@@ -7,7 +7,7 @@ import {
   ClusterSettings,
   ClusterSettingsPatch,
   KeyReplacement,
-  LeaderWish,
+  LeaderRequest,
   NodeName,
 } from '../../../../proto/http/cluster.ts';
 import {
@@ -15,7 +15,7 @@ import {
   PartitionContentsQuery,
 } from '../../../../proto/http/partition-contents.ts';
 import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
-import { exact } from '../../../../proto/http/shared.ts';
+import { exactObject } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';
@@ -27,7 +27,7 @@ const route = routeDefiner('cluster');
 
 const drainFacts = {
   permission: 'an admin',
-  params: exact({ name: NodeName }),
+  params: exactObject({ name: NodeName }),
   errors: ['node_not_found', 'node_alone', 'outcome_unknown'],
   writes: false,
 } as const;
@@ -135,10 +135,10 @@ export const clusterRoutes = [
     description:
       'The node needs an in-sync replica, and the current leader must be up. Leases stay valid, and the node becomes the preferred leader. The cluster keeps leaders balanced, so another partition may soon move the other way. If no other can, this one moves back. Partition 0 is the catalog.',
     permission: 'an admin',
-    params: exact({
+    params: exactObject({
       partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }),
     }),
-    body: LeaderWish,
+    body: LeaderRequest,
     responses: { 204: { description: 'The node is the leader' } },
     errors: [
       'partition_not_found',

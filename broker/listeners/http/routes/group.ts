@@ -12,7 +12,7 @@ import {
   PurgeResult,
   WorkerList,
 } from '../../../../proto/http/queues.ts';
-import { exact, QueueName } from '../../../../proto/http/shared.ts';
+import { exactObject, QueueName } from '../../../../proto/http/shared.ts';
 import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
@@ -207,7 +207,7 @@ function messageRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
       description:
         'Ends the lease as a failed attempt: the message is retried, or becomes a dead letter. The consumer may still finish its work, but neither a late ack nor an SQS handle settles the message.',
       permission: owner,
-      params: exact({ name: QueueName, id: MessageId }),
+      params: exactObject({ name: QueueName, id: MessageId }),
       body: schemas.TakeBackRequest,
       responses: { 200: { description: 'Taken back', schema: schemas.TakeBackResult } },
       errors: [
@@ -224,7 +224,7 @@ function messageRoutes({ noun, Noun, tag }: GroupRouteNames): RestRoute[] {
     route(`DELETE /v1/${tag}/:name/messages/:id`, `delete${Noun}Message`, {
       summary: `Drop one message of a ${noun}`,
       permission: owner,
-      params: exact({ name: QueueName, id: MessageId }),
+      params: exactObject({ name: QueueName, id: MessageId }),
       responses: { 204: { description: 'Dropped' } },
       errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
       handle: ({ router }, { identity, params }) =>

@@ -1,7 +1,7 @@
 import { Type } from 'typebox';
 import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { EndQuery, EndsRequest, MessageEnd, MessageEnds } from '../../../../proto/http/results.ts';
-import { exact } from '../../../../proto/http/shared.ts';
+import { exactObject } from '../../../../proto/http/shared.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routeDefiner } from '../describe-route.ts';
@@ -21,7 +21,7 @@ const MessageIdOrUuid = Type.String({
 export const messageRoutes = [
   route('GET /v1/messages/:id', 'getMessage', {
     summary: 'A message and its state in each group',
-    params: exact({ id: MessageIdOrUuid }),
+    params: exactObject({ id: MessageIdOrUuid }),
     querystring: MessageStatusQuery,
     responses: { 200: { description: 'The message', schema: MessageStatus } },
     errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
@@ -39,7 +39,7 @@ export const messageRoutes = [
     description:
       'Long polling: waits up to `waitMs` until the message is acked, dead, expired or dropped. After a 204, poll again.',
     permission: resultReaders,
-    params: exact({ id: MessageId }),
+    params: exactObject({ id: MessageId }),
     querystring: EndQuery,
     responses: {
       200: { description: 'It has ended', schema: MessageEnd },
@@ -102,7 +102,9 @@ export const messageRoutes = [
     description:
       'The id is the header `Chasqui-Poll` of the receive call, or else its `X-Request-Id`. Ask the node that got that call. Then read its response, and release the messages in it: they were already in flight.',
     permission: 'any signed-in user, for the calls of the same session or token',
-    params: exact({ id: Type.String({ minLength: 1, maxLength: 100, examples: ['poll-1'] }) }),
+    params: exactObject({
+      id: Type.String({ minLength: 1, maxLength: 100, examples: ['poll-1'] }),
+    }),
     responses: {
       200: { description: 'Whether such a call was waiting at this node', schema: EndedPoll },
     },

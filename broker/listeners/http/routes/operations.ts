@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { Health } from '../../../../proto/http/cluster.ts';
-import { exact, ListQuery } from '../../../../proto/http/shared.ts';
+import { exactObject, ListQuery } from '../../../../proto/http/shared.ts';
 import { routeDefiner } from '../describe-route.ts';
 import { checkMatch } from '../list-query.ts';
 
@@ -45,7 +45,7 @@ export const monitoringRoutes = [
     // No token is required, because Prometheus cannot refresh one. It may also send a password
     // meant for a proxy.
     token: 'ifBearer',
-    querystring: exact({ match: ListQuery.match }),
+    querystring: exactObject({ match: ListQuery.match }),
     responses: {
       200: {
         description: 'The Prometheus text format; docs/codes.md#metrics lists all metrics',

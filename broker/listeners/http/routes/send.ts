@@ -12,7 +12,7 @@ import {
   SendResults,
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
-import { exact, QueueName } from '../../../../proto/http/shared.ts';
+import { exactObject, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { invalidField } from '../../../router/input-checks.ts';
@@ -130,7 +130,7 @@ export const sendRoutes = [
     description:
       'Stores the new message and drops the original in one step, or does nothing. A full queue refuses it instead of dropping another message. Without `ttlMs`, it expires when a waiting original would have. A unique job keeps its dedup id unless another job has that, and its sender may still replace and cancel it.',
     permission: 'the owner of the queue or an admin, with permission to send',
-    params: exact({ name: QueueName, id: MessageId }),
+    params: exactObject({ name: QueueName, id: MessageId }),
     headers: Type.Pick(SendHeaders, ['idempotency-key']),
     body: CorrectRequest,
     responses: { 201: { description: 'Corrected', schema: CorrectResult } },

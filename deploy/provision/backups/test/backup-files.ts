@@ -1,9 +1,9 @@
 import { copyPartition } from '../../../../broker/offline/copy-store.ts';
 import { SimulatedCluster } from '../../../../broker/test/recovery/simulated-cluster.ts';
 import { openStorage } from '../../../../storage-adapters/open-storage.ts';
-import { fileIn, type SetOptions } from '../backup-set.ts';
+import { backupPathIn, type VerifySetOptions } from '../backup-set.ts';
 
-export const quietly: SetOptions = {
+export const quietOptions: VerifySetOptions = {
   signal: new AbortController().signal,
   progress: { showShare() {} },
 };
@@ -11,7 +11,7 @@ export const quietly: SetOptions = {
 export const threeNodes = ['n1', 'n2', 'n3'];
 
 /** Starts n1 to n3 with two data partitions. n4 is a spare node that does not run yet. */
-export const foundCluster = (minInSync = 1) =>
+export const createCluster = (minInSync = 1) =>
   SimulatedCluster.found({ nodes: 4, latecomers: 1, copies: 3, minInSync, partitions: 2 });
 
 /** Writes the stores of simulated nodes into `set`, as SQLite files. */
@@ -24,7 +24,7 @@ export async function writeFiles(
     const { store } = cluster.node(node).disk.copy();
     const { partitions } = await store.open();
 
-    const file = openStorage(`sqlite:${fileIn(set, node)}`, {});
+    const file = openStorage(`sqlite:${backupPathIn(set, node)}`, {});
     await file.open();
     for (const state of partitions) {
       await copyPartition(store, file, state);

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { DraftSet } from '../backup-directory.ts';
-import { type BackupSet, fileIn } from '../backup-set.ts';
+import { type BackupSet, backupPathIn } from '../backup-set.ts';
 
 interface SetFacts {
   readonly hour?: number;
@@ -16,7 +16,7 @@ export function publish(
   { hour = 0, cluster = 'c1', missing, bytes = 4 }: SetFacts = {},
 ): BackupSet {
   using draft = new DraftSet(directory);
-  writeFileSync(fileIn(draft.path, 'n1'), Buffer.alloc(bytes));
+  writeFileSync(backupPathIn(draft.path, 'n1'), Buffer.alloc(bytes));
 
   const now = Date.UTC(2030, 0, day, hour);
   const files = [{ node: 'n1', bytes, sha256: '' }];

@@ -2,7 +2,7 @@
 // commands and the screen.
 import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
 import type { ClusterHealth } from '../../../../proto/diagnosis/cause-row.ts';
-import type { Health } from '../../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
 
 export const now = Date.parse('2030-01-01T12:00:00Z');
 const since = now - 120_000;
@@ -11,7 +11,7 @@ const since = now - 120_000;
 export const secret = 'hush';
 
 /** The facts of a queue that keeps up. */
-export const calmQueue: Health = {
+export const calmQueue: GroupHealth = {
   now,
   counts: { ready: 0, dead: 0 },
   rates: { inPerSecond: 0, outPerSecond: 0 },
@@ -23,7 +23,7 @@ export const calmQueue: Health = {
 
 interface QueueCase {
   /** The facts in which the queue differs from a calm one. */
-  readonly health: Partial<Health>;
+  readonly health: Partial<GroupHealth>;
   /** The sentence of its only finding. */
   readonly says: string;
 }

@@ -1,4 +1,4 @@
-import { lackOf } from '../../../../proto/diagnosis/replica-causes.ts';
+import { partitionProblemOf } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ReportedNode } from '../../../operations/cluster-report.ts';
 import { replicaSyncState } from '../../../operations/placement.ts';
@@ -24,7 +24,7 @@ export const inSyncReplicas = (cluster: Cluster, { replicas }: Partition): numbe
 
 /** A partition's worst problem. */
 export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
-  const lack = lackOf(partition, inSyncReplicas(cluster, partition), cluster.copies);
+  const lack = partitionProblemOf(partition, inSyncReplicas(cluster, partition), cluster.copies);
   return lack ?? (partition.target && 'moving');
 }
 

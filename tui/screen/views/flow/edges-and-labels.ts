@@ -1,7 +1,7 @@
 // Draws the edges and bars of the map, and their labels.
 
-import { type Reason, rowOf } from '../../../../proto/diagnosis/verdict.ts';
-import { errorWords } from '../../../../proto/diagnosis/words.ts';
+import { queueRowOf, type Reason } from '../../../../proto/diagnosis/verdict.ts';
+import { errorPhrase } from '../../../../proto/diagnosis/words.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
@@ -98,7 +98,7 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
 export function troublesByEdge(lane: Lane) {
   const troubles = troublesOf(lane);
   const onEdge = (edge: string | undefined) =>
-    troubles.find(({ cause }) => rowOf(cause)?.edge === edge);
+    troubles.find(({ cause }) => queueRowOf(cause)?.edge === edge);
   return {
     worst: troubles.find(({ cause }) => cause !== 'dead_letters'),
     in: onEdge('in'),
@@ -120,7 +120,7 @@ export function troubleLabel(reason: Reason, width: number, explains: boolean): 
 
   const { facts, sentence } = reason;
   const starts = [/\.$/, /, .*/s, /[:,] .*/s].map((end) => sentence.replace(end, ''));
-  const texts = facts.error && !facts.errorPercent ? [errorWords(String(facts.error))] : starts;
+  const texts = facts.error && !facts.errorPercent ? [errorPhrase(String(facts.error))] : starts;
   return span(`${sign} ${fitting(texts, width - 2)}`, token);
 }
 
@@ -219,7 +219,7 @@ export function deadLabel(
   const share = errorPercent ? `, ${errorPercent}%` : '';
   const withError =
     error && explains
-      ? counts.map((count) => `${count}${share}: ${errorWords(String(error))}`)
+      ? counts.map((count) => `${count}${share}: ${errorPhrase(String(error))}`)
       : [];
   const texts =
     all > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];

@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../../broker/router/lists/leader-survey.ts';
-import type { Health } from '../../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { calmQueue, now, queueCases } from '../../diagnosis/test/cause-cases.ts';
 import { lineText } from '../../terminal/line.ts';
@@ -34,14 +34,14 @@ const countsOf = async (client: Chasqui, name: string) => (await client.queues.i
 const pausedIn = async (client: Chasqui) =>
   (await client.queues.list()).queues.filter(({ paused }) => paused).map(({ name }) => name);
 
-const fallingBehind: Health = { ...calmQueue, ...queueCases.falling_behind!.health };
-const late: Health = {
+const fallingBehind: GroupHealth = { ...calmQueue, ...queueCases.falling_behind!.health };
+const late: GroupHealth = {
   ...fallingBehind,
   symptoms: { waiting: { since: now - 120_000, isArriving: true, isDraining: false } },
 };
 
 /** Makes the node judge these queues by the given facts, and all others as calm. */
-function stage(queues: Record<string, Health>): void {
+function stage(queues: Record<string, GroupHealth>): void {
   mock.restoreAll();
   mock.method(
     LeaderSurvey.prototype,
@@ -138,7 +138,10 @@ test('after a repair, the cursor goes to the next incident, and the first key on
 
 test('the next incident is the one that followed at the repair, although the repaired one sank', () =>
   withHome(['bills', 'mails', 'orders'], async (ui) => {
-    const healthOf = (cause: string): Health => ({ ...calmQueue, ...queueCases[cause]!.health });
+    const healthOf = (cause: string): GroupHealth => ({
+      ...calmQueue,
+      ...queueCases[cause]!.health,
+    });
     const others = { mails: healthOf('dead_letters'), orders: late };
     stage({ bills: healthOf('webhook_down'), ...others });
     await notice(ui, /✖ bills.*✖ mails.*! orders/s);

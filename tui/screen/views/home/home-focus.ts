@@ -8,7 +8,7 @@
 // nothing, unless it does the same to the same queue as it would have done before.
 
 import { groupCount, groupKey } from '../../../../proto/diagnosis/affected-groups.ts';
-import { groupsOf } from '../../../../proto/diagnosis/current-incidents.ts';
+import { incidentGroupsOf } from '../../../../proto/diagnosis/current-incidents.ts';
 import type { AffectedGroup } from '../../../client/client.ts';
 import { readGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
 import type { IncidentList } from '../../diagnosis/incident-list.ts';
@@ -141,7 +141,8 @@ export class HomeFocus {
   /** Whether an incident has left the list, or its chosen queue has left the incident. */
   #hasEnded({ rowId, identity }: SeenIncident): boolean {
     const row = this.#panes.incidents.all.find(({ id }) => id === rowId);
-    const targets = row && [undefined, ...groupsOf(row)].map((group) => identityOf(row, group));
+    const targets =
+      row && [undefined, ...incidentGroupsOf(row)].map((group) => identityOf(row, group));
     return !targets?.includes(identity);
   }
 

@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../../broker/router/lists/leader-survey.ts';
-import type { Health } from '../../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { calmQueue, queueCases } from '../../diagnosis/test/cause-cases.ts';
 import { type Line, lineText } from '../../terminal/line.ts';
@@ -11,7 +11,7 @@ import { type TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const full = queueCases.full!.health;
 /** The troubles by the names of their queues. Neither names nor severities give the right order. */
-const troubles: Record<string, Partial<Health>> = {
+const troubles: Record<string, Partial<GroupHealth>> = {
   'b-drops': { ...full, options: { ...calmQueue.options, ...full.options, dropOldest: true } },
   'c-paused': queueCases.paused!.health,
   'd-expires': queueCases.expiring!.health,

@@ -2,7 +2,7 @@
 // than a filter.
 
 import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
-import { runTimeWords } from '../../../../proto/diagnosis/words.ts';
+import { formatRunTime } from '../../../../proto/diagnosis/words.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
@@ -407,7 +407,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
       ...(readySince
         ? [`waiting time ${shortDurationText(screen.connection.now() - Date.parse(readySince))}`]
         : []),
-      ...(meanRunMs === undefined ? [] : [`run time ${runTimeWords(meanRunMs)}`]),
+      ...(meanRunMs === undefined ? [] : [`run time ${formatRunTime(meanRunMs)}`]),
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
       ...changedOptionFacts(groupOptions, options),

@@ -1,7 +1,9 @@
 #!/usr/bin/env node
 // The first file. It loads no package before Node's version is known, because native modules
 // silently crash an old Node.
-const { isNewEnough, lacksIcuData } = await import('./commands/shell/second-node.ts');
+const { isSupportedNodejs: isNewEnough, lacksIcuData } = await import(
+  './commands/shell/second-node.ts'
+);
 
 // Before the branch, because an old Node stays in the process list as the parent of the newer one.
 const { hidePasswordArguments } = await import('./commands/storage/without-password.ts');

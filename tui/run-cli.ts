@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { CommandError } from './commands/command-error.ts';
-import type { Parsed } from './commands/parse-arguments.ts';
+import type { ParsedCommandLine } from './commands/parse-arguments.ts';
 import { reportError } from './commands/print/report-error.ts';
 import { commandNames, loadCommands, loadCommandsForHelp, nouns } from './commands/registry.ts';
 import { processShell } from './commands/shell/process-shell.ts';
-import { followFirstNode } from './commands/shell/second-node.ts';
-import { ClosedPipe, hasScreen, type Shell } from './commands/shell/shell.ts';
+import { exitWithLauncher } from './commands/shell/second-node.ts';
+import { ClosedPipe, canOpenScreen, type Shell } from './commands/shell/shell.ts';
 import { safeLines } from './text/safe-text.ts';
 
 /**
@@ -15,7 +15,7 @@ import { safeLines } from './text/safe-text.ts';
  */
 export async function runCli(argv: readonly string[], shell: Shell): Promise<number> {
   // `chasqui` without a command is the screen for a person and help for a script.
-  const wanted = namesOnlyBroker(argv) && hasScreen(shell) ? ['ui', ...argv] : argv;
+  const wanted = namesOnlyBroker(argv) && canOpenScreen(shell) ? ['ui', ...argv] : argv;
   try {
     const parsed = await parse(wanted, shell.terminal.columns);
     if (parsed.kind === 'run') {
@@ -49,7 +49,7 @@ function namesOnlyBroker([first, ...rest]: readonly string[]): boolean {
  * Parses the command line, loading only the commands that `argv` names. Help and usage errors may
  * need more.
  */
-async function parse(argv: readonly string[], columns: number): Promise<Parsed> {
+async function parse(argv: readonly string[], columns: number): Promise<ParsedCommandLine> {
   const version = packageVersion();
   if (['--version', '-V', 'version'].includes(argv[0] ?? '')) {
     return { kind: 'help', text: `${version}\n`, exitCode: 0 };
@@ -78,7 +78,7 @@ async function parse(argv: readonly string[], columns: number): Promise<Parsed> 
 
 /** The CLI's entry point. Runs the command, then exits the process. */
 export async function main(): Promise<void> {
-  followFirstNode();
+  exitWithLauncher();
   process.exit(await runCli(process.argv.slice(2), processShell()));
 }
 

@@ -9,7 +9,7 @@ import {
   probeEngine,
   withNodeSettings,
 } from './commands/serve/process-settings.ts';
-import { isNewEnough, secondNode } from './commands/shell/second-node.ts';
+import { isSupportedNodejs, relaunchVariable } from './commands/shell/second-node.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 
@@ -18,9 +18,11 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2']
  */
 export function runWithNewerNode(): void {
   const node =
-    process.env[secondNode] === undefined ? (findInstalledNode() ?? downloadNode()) : undefined;
+    process.env[relaunchVariable] === undefined
+      ? (findInstalledNode() ?? downloadNode())
+      : undefined;
   if (node === undefined) {
-    const problem = isNewEnough
+    const problem = isSupportedNodejs
       ? 'Chasqui needs a Node with full ICU, which your system may offer as the package nodejs-full-i18n.'
       : `Chasqui needs Node 24.7 or newer; this is ${process.versions.node}.`;
     process.stderr.write(`chasqui: ${problem} ${howToGetNode()} (failure)\n`);
@@ -30,9 +32,9 @@ export function runWithNewerNode(): void {
 
   const { execArgv, env } = settingsFor(node);
   const child = spawn(node, [...execArgv, ...process.argv.slice(1)], {
-    // The channel ends when this process does, even by kill -9: see `followFirstNode`.
+    // The channel ends when this process does, even by kill -9: see `exitWithLauncher`.
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
-    env: { ...env, [secondNode]: process.versions.node },
+    env: { ...env, [relaunchVariable]: process.versions.node },
   });
   for (const signal of signals) {
     process.on(signal, () => child.kill(signal));

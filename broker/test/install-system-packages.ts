@@ -6,7 +6,7 @@ import {
   installDebianPackages,
   isOnPath,
   mayInstall,
-  thisDebian,
+  realDebianMachine,
 } from '../../tui/commands/up/cluster/install-debian-packages.ts';
 import { type Tier, tiers } from './runner/list-test-files.ts';
 
@@ -344,7 +344,7 @@ interface Machine extends DebianMachine {
 
 const thisMachine: Machine = {
   canInstall: mayInstall(process.env),
-  ...thisDebian(console.log),
+  ...realDebianMachine(console.log),
   run,
   say: console.log,
 };

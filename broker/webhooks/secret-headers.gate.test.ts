@@ -6,7 +6,7 @@ import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type CommandRig, withCommands } from '../../tui/commands/test/with-commands.ts';
-import { verbs } from '../../tui/commands/verbs.ts';
+import { commandForms } from '../../tui/commands/verbs.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
 
@@ -117,7 +117,7 @@ test('headers need feature level 5', () =>
   ));
 
 test('a form hides the headers, also in its command line', () => {
-  const verb = verbs['queue update'];
+  const verb = commandForms['queue update'];
   assert.is(verb.fields.find(({ name }) => name === 'webhookHeader')?.kind, 'secret');
   const { shellText } = verb.prepare({
     name: 'q',

@@ -3,7 +3,12 @@
 
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type ClientOptions, connectUsage, createClient, fromOptions } from './create-client.ts';
+import {
+  type ClientOptions,
+  connectUsage,
+  createClient,
+  endpointFromOptions,
+} from './create-client.ts';
 import { knownOptions } from './known-options.ts';
 import { Reject } from './receive/worker.ts';
 import { type Fetch, FetchPool } from './transport/fetch-pool.ts';
@@ -46,7 +51,7 @@ export async function connect(options: ConnectOptions): Promise<Chasqui> {
   const { nodes, learnNodes = false, fetch = globalThis.fetch } = options;
   const isPage = 'document' in globalThis || 'importScripts' in globalThis;
   const endpoint = {
-    ...fromOptions(nodes, options),
+    ...endpointFromOptions(nodes, options),
     longestPollMs: isPage ? pagePollMs : undefined,
   };
   return createClient(endpoint, ({ origin }) => new FetchPool(origin, fetch), {

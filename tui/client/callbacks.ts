@@ -6,11 +6,11 @@ export async function callSafely(name: string, call: () => unknown): Promise<voi
   try {
     await call();
   } catch (error) {
-    printThrow(name, error);
+    printCallbackError(name, error);
   }
 }
 
-export function printThrow(name: string, error: unknown): void {
+export function printCallbackError(name: string, error: unknown): void {
   console.error(`chasqui: ${name} threw`, error);
 }
 

@@ -12,7 +12,7 @@ import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
 import { knownOptions, refuseUnknownOptions } from './known-options.ts';
-import { CallbackRuns } from './receive/callback-runs.ts';
+import { RunningCallbacks } from './receive/callback-runs.ts';
 import {
   type FeedMessage,
   type FeedOf,
@@ -22,7 +22,7 @@ import {
   type OpenFeed,
 } from './receive/follow-feed.ts';
 import { JobRun } from './receive/job.ts';
-import { type HandleOptions, PayloadCheck } from './receive/payload-schema.ts';
+import { type HandleOptions, PayloadValidator } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';
 import { Grants, ServiceTokens } from './resources/access.ts';
 import type { ConsumerContext } from './resources/group-client.ts';
@@ -171,7 +171,7 @@ export class Chasqui implements AsyncDisposable {
   /** Returns an untyped handle, for callbacks such as `names.map(chasqui.queue, chasqui)`. */
   queue(name: string): QueueClient;
   queue(name: string, options?: HandleOptions): QueueClient {
-    return new QueueClient(name, this.#queueParts, PayloadCheck.of('queue', options));
+    return new QueueClient(name, this.#queueParts, PayloadValidator.of('queue', options));
   }
 
   /** Returns a handle for a topic. Makes no request. */
@@ -179,7 +179,7 @@ export class Chasqui implements AsyncDisposable {
   /** Returns an untyped handle, for callbacks such as `names.map(chasqui.topic, chasqui)`. */
   topic(name: string): TopicClient;
   topic(name: string, options?: HandleOptions): TopicClient {
-    return new TopicClient(name, this.#topicParts, PayloadCheck.of('topic', options));
+    return new TopicClient(name, this.#topicParts, PayloadValidator.of('topic', options));
   }
 
   /** Returns a handle for a subscription. Makes no request. */
@@ -195,7 +195,7 @@ export class Chasqui implements AsyncDisposable {
     return new SubscriptionClient(
       name,
       this.#subscriptionParts,
-      PayloadCheck.of('subscription', options),
+      PayloadValidator.of('subscription', options),
     );
   }
 
@@ -474,7 +474,7 @@ export class Chasqui implements AsyncDisposable {
    * client's `timeoutMs` to be stored.
    */
   close(): Promise<void> {
-    CallbackRuns.forgetCallerOf(this.#closing.signal);
+    RunningCallbacks.forgetCallerOf(this.#closing.signal);
     this.#closed ??= this.#leave();
     return JobRun.isCallerOf(this.#closing.signal) ? Promise.resolve() : this.#closed;
   }

@@ -2,27 +2,27 @@ import { identityText } from '../../proto/http/broker-identity.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import {
-  type Context,
   ContextStore,
-  joinAuthorities,
-  readAuthority,
+  joinCaCertificates,
+  readCaCertificates,
+  type SavedContext,
 } from './contexts/context-store.ts';
 import {
+  type ClientEndpoint,
   type ClientOptions,
   connectUsage,
   createClient,
-  type Endpoint,
-  fromOptions,
-  toList,
+  endpointFromOptions,
+  toNodeList,
 } from './create-client.ts';
-import { knownOptions, type Usage } from './known-options.ts';
+import { knownOptions, type MethodUsage } from './known-options.ts';
 import type { OnLearned } from './transport/node-discovery.ts';
 import type { LearnedNodes } from './transport/node-list.ts';
 import {
-  fixedToken,
+  fixedTokenSource,
   type HeldTokens,
-  type Refresh,
-  RefreshedToken,
+  RefreshingTokenSource,
+  type RefreshTokens,
 } from './transport/token-source.ts';
 import { undiciPools } from './transport/undici-pool.ts';
 
@@ -41,11 +41,11 @@ export interface ConnectOptions extends ClientOptions {
   readonly transport?: 'auto' | 'rest' | undefined;
 }
 
-interface Origin extends Endpoint {
+interface Origin extends ClientEndpoint {
   readonly ca?: string | undefined;
 }
 
-const usage: Usage<ConnectOptions> = {
+const usage: MethodUsage<ConnectOptions> = {
   ...connectUsage,
   takes: { ...connectUsage.takes, ca: true, context: true, transport: true },
 };
@@ -74,11 +74,15 @@ export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
 
 /** Creates a client for a context's addresses, without its tokens. The context need not be saved. */
 export function connectWithoutLogin(
-  context: Context,
+  context: SavedContext,
   options: ClientOptions,
   onLearned: OnLearned,
 ): Chasqui {
-  const endpoint = { ...addressesOf(context), onLearned, tokens: () => fixedToken(undefined) };
+  const endpoint = {
+    ...addressesOf(context),
+    onLearned,
+    tokens: () => fixedTokenSource(undefined),
+  };
   return createClient(endpoint, undiciPools(context.ca), options);
 }
 
@@ -88,19 +92,19 @@ async function originOf(options: ConnectOptions): Promise<Origin> {
     return fromContext(options.context, options.ca);
   }
   if (options.nodes !== undefined) {
-    return { ...fromOptions(options.nodes, options), ca: options.ca };
+    return { ...endpointFromOptions(options.nodes, options), ca: options.ca };
   }
   if (options.token !== undefined || options.refreshToken !== undefined) {
     throw new ChasquiError('invalid_request', {
       detail: 'A token needs `nodes`: the addresses it is for.',
     });
   }
-  const givenCa = options.ca ?? (CHASQUI_CA ? readAuthority(CHASQUI_CA) : undefined);
+  const givenCa = options.ca ?? (CHASQUI_CA ? readCaCertificates(CHASQUI_CA) : undefined);
   if (CHASQUI_URL) {
     return {
-      nodes: toList(CHASQUI_URL.split(',')),
+      nodes: toNodeList(CHASQUI_URL.split(',')),
       ca: givenCa,
-      tokens: () => fixedToken(CHASQUI_TOKEN || undefined),
+      tokens: () => fixedTokenSource(CHASQUI_TOKEN || undefined),
     };
   }
   const origin = await fromContext(CHASQUI_CONTEXT || undefined, givenCa);
@@ -108,7 +112,7 @@ async function originOf(options: ConnectOptions): Promise<Origin> {
     return origin;
   }
   const { nodes, learned, identity, ca } = origin;
-  return { nodes, learned, identity, ca, tokens: () => fixedToken(CHASQUI_TOKEN) };
+  return { nodes, learned, identity, ca, tokens: () => fixedTokenSource(CHASQUI_TOKEN) };
 }
 
 async function fromContext(
@@ -119,9 +123,9 @@ async function fromContext(
   const { name, context } = await store.get(wanted);
   const tokens: Origin['tokens'] = (refresh) =>
     context.refreshToken === undefined
-      ? fixedToken(context.accessToken)
-      : new RefreshedToken(context, (refused) => exchange(store, name, refused, refresh));
-  const ca = joinAuthorities(context.ca, givenCa);
+      ? fixedTokenSource(context.accessToken)
+      : new RefreshingTokenSource(context, (refused) => exchange(store, name, refused, refresh));
+  const ca = joinCaCertificates(context.ca, givenCa);
   return {
     ...addressesOf(context),
     ca,
@@ -131,7 +135,7 @@ async function fromContext(
   };
 }
 
-function addressesOf({ nodes, learned, identity, accessToken }: Context) {
+function addressesOf({ nodes, learned, identity, accessToken }: SavedContext) {
   return { nodes, learned, identity: identity ?? identityInToken(accessToken) };
 }
 
@@ -156,7 +160,7 @@ function identityInToken(token = ''): string | undefined {
 async function keepLearned(
   store: ContextStore,
   name: string,
-  { nodes }: Context,
+  { nodes }: SavedContext,
   { learned, identity }: LearnedNodes,
 ): Promise<void> {
   await store.change((all) => {
@@ -176,7 +180,7 @@ async function exchange(
   store: ContextStore,
   name: string,
   refused: string | undefined,
-  refresh: Refresh,
+  refresh: RefreshTokens,
 ): Promise<HeldTokens> {
   const after = await store.change(async (all) => {
     const context = all.contexts[name];
@@ -201,7 +205,7 @@ async function exchange(
   return after.contexts[name]!;
 }
 
-function isFresh({ accessToken, expiresAt }: Context): boolean {
+function isFresh({ accessToken, expiresAt }: SavedContext): boolean {
   return (
     accessToken !== undefined &&
     expiresAt !== undefined &&

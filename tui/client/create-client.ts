@@ -3,7 +3,7 @@ import { userPaths } from '../../proto/http/paths.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import type { Usage } from './known-options.ts';
+import type { MethodUsage } from './known-options.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
 import { NodeDiscovery, type OnLearned } from './transport/node-discovery.ts';
@@ -12,10 +12,10 @@ import type { Outage } from './transport/outage-report.ts';
 import type { OpenPool } from './transport/pool.ts';
 import {
   type FetchToken,
-  fetchedToken,
-  fixedToken,
-  type Refresh,
-  refreshedToken,
+  fetchingTokenSource,
+  fixedTokenSource,
+  type RefreshTokens,
+  refreshingTokenSource,
   type TokenSource,
   tokensOf,
 } from './transport/token-source.ts';
@@ -77,7 +77,7 @@ export interface ClientOptions {
  * The usage of `connect` in every runtime. An address under another name would lead to another
  * broker.
  */
-export const connectUsage: Usage<ClientOptions> = {
+export const connectUsage: MethodUsage<ClientOptions> = {
   call: 'connect(…)',
   takes: {
     nodes: true,
@@ -109,17 +109,17 @@ const backoffDefault: Backoff = { baseMs: 50, maxMs: 5_000 };
 const refreshTimeoutMs = 15_000;
 
 /** The nodes that a client connects to, and the source of its tokens. */
-export interface Endpoint extends LearnedNodes {
+export interface ClientEndpoint extends LearnedNodes {
   readonly nodes: readonly string[];
   readonly name?: string;
   readonly onLearned?: OnLearned;
   /** Longer waits are split into several long-polls of this length. Default: no limit. */
   readonly longestPollMs?: number | undefined;
-  readonly tokens: (refresh: Refresh) => TokenSource;
+  readonly tokens: (refresh: RefreshTokens) => TokenSource;
 }
 
 export function createClient(
-  endpoint: Endpoint,
+  endpoint: ClientEndpoint,
   openPool: OpenPool,
   options: ClientOptions,
 ): Chasqui {
@@ -146,21 +146,22 @@ export function createClient(
   });
 }
 
-export function fromOptions(
+export function endpointFromOptions(
   addresses: string | readonly string[],
   options: ClientOptions,
-): Endpoint {
+): ClientEndpoint {
   const { token, refreshToken, onTokens } = options;
-  const nodes = toList(addresses);
+  const nodes = toNodeList(addresses);
   if (token !== undefined && refreshToken !== undefined) {
     throw new ChasquiError('invalid_request', { detail: 'Give either `token` or `refreshToken`.' });
   }
   if (refreshToken !== undefined) {
-    return { nodes, tokens: (refresh) => refreshedToken(refreshToken, refresh, onTokens) };
+    return { nodes, tokens: (refresh) => refreshingTokenSource(refreshToken, refresh, onTokens) };
   }
   return {
     nodes,
-    tokens: () => (typeof token === 'function' ? fetchedToken(token) : fixedToken(token)),
+    tokens: () =>
+      typeof token === 'function' ? fetchingTokenSource(token) : fixedTokenSource(token),
   };
 }
 
@@ -195,6 +196,6 @@ async function refresh(
   }
 }
 
-export function toList(nodes: string | readonly string[]): readonly string[] {
+export function toNodeList(nodes: string | readonly string[]): readonly string[] {
   return (typeof nodes === 'string' ? [nodes] : nodes).map((node) => node.trim());
 }

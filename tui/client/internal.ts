@@ -8,19 +8,26 @@ export {
   type ContextColor,
   type ContextMark,
   contextColors,
-  markOf,
+  contextMarkOf,
 } from './contexts/context-mark.ts';
 export {
-  type Context,
   ContextStore,
-  type Contexts,
   configDirectory,
-  joinAuthorities,
-  readAuthority,
+  joinCaCertificates,
+  readCaCertificates,
+  type SavedContext,
+  type SavedContexts,
 } from './contexts/context-store.ts';
-export { contentOf, isAlive, withFileLock } from './contexts/file-lock.ts';
-export { checkDefinitions, isMapping, readValue } from './definitions/check-definitions.ts';
-export { fieldsOf, type Item, itemsOf, type Kind, keyOf, kinds } from './definitions/sections.ts';
+export { isProcessAlive, readFileIfExists, withFileLock } from './contexts/file-lock.ts';
+export { checkDefinitions, isMapping, parseFieldValue } from './definitions/check-definitions.ts';
+export {
+  type DefinitionItem,
+  type DefinitionKind,
+  fieldsOf,
+  itemsOf,
+  keyOf,
+  kinds,
+} from './definitions/sections.ts';
 export { Fetcher } from './receive/fetcher.ts';
 export { abandonMs } from './receive/job.ts';
 export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
@@ -28,17 +35,17 @@ export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
 export { ackWithResult, nackBackoff, Reject } from './receive/worker.ts';
-export { askPatiently } from './resources/ask-patiently.ts';
+export { retryDuringOutage } from './resources/ask-patiently.ts';
 export { matchPages } from './resources/group-matches.ts';
 export type { GroupMessages } from './resources/group-messages.ts';
 export { Groups } from './resources/groups.ts';
-export { endText } from './resources/results.ts';
+export { messageEndText } from './resources/results.ts';
 export { encodeMessage } from './send/outgoing-message.ts';
 export { backoffMs } from './transport/backoff.ts';
 export { isLoopback, isWildcard, parseNodeAddress } from './transport/node-address.ts';
 export type { LearnedNodes } from './transport/node-list.ts';
-export { repeatIfLost } from './transport/repeat-if-lost.ts';
-export { after, sleep, unlessAborted } from './transport/timers.ts';
+export { retryIfResponseLost } from './transport/repeat-if-lost.ts';
+export { callAfter, sleep, unlessAborted } from './transport/timers.ts';
 
 /** Loads the functions that create clients, and with them undici. */
 export const loadConnect = () => import('./connect.ts');

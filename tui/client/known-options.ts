@@ -1,7 +1,7 @@
 import { ChasquiError } from './chasqui-error.ts';
 
 /** The options that a method takes. */
-export interface Usage<Options> {
+export interface MethodUsage<Options> {
   /** The call with `…` in place of its options, such as `send(message, …)`. */
   readonly call: string;
   /** The compiler checks that no option is missing here. */
@@ -29,7 +29,7 @@ const warningsMax = 1_000;
  */
 export function knownOptions<Options extends object>(
   options: Options | undefined,
-  usage: Usage<Options>,
+  usage: MethodUsage<Options>,
 ): Options {
   if (options === undefined || options === null) {
     return {} as Options;
@@ -72,7 +72,7 @@ export function knownOptions<Options extends object>(
 export function refuseUnknownOptions<Options extends object>(
   options: Options | false | undefined,
   call: string,
-  own?: Partial<Usage<Options>['takes']>,
+  own?: Partial<MethodUsage<Options>['takes']>,
 ): void {
   // A program may write `isCareful && { ifEmpty: true }`.
   if (options === false) {
@@ -99,7 +99,7 @@ function kindOf(value: unknown): string | undefined {
 }
 
 function complain<Options>(
-  { call, takes }: Usage<Options>,
+  { call, takes }: MethodUsage<Options>,
   what: string,
   correctCall?: string,
   isHarmful = false,

@@ -2,8 +2,8 @@ import type { AccessAction } from '../../proto/access-table.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { type CommonValues, commonOptions, outputOptions } from './common-options.ts';
 import type { ArgumentSet, ArgumentsOf, OptionSet, ValuesOf } from './option.ts';
-import type { Refused } from './print/report-error.ts';
-import type { View } from './print/view.ts';
+import type { RefusedItem } from './print/report-error.ts';
+import type { OutputView } from './print/view.ts';
 import type { Shell } from './shell/shell.ts';
 
 /** The input of a command's `run`. */
@@ -40,12 +40,12 @@ export interface CommandContext {
    */
   readonly screen?: {
     readonly values: TypedValues;
-    readonly onProgress: ((progress: Progress) => void) | undefined;
+    readonly onProgress: ((progress: CommandProgress) => void) | undefined;
   };
 }
 
 /** Whether a command's output is text for a person, and not JSON. */
-export const isForPerson = ({ shell, common }: CommandContext): boolean =>
+export const isHumanReadable = ({ shell, common }: CommandContext): boolean =>
   (shell.terminal.stdout || common.table) && !common.json;
 
 /**
@@ -54,7 +54,7 @@ export const isForPerson = ({ shell, common }: CommandContext): boolean =>
  */
 export type TypedValues = Readonly<Record<string, string>>;
 
-export interface Progress {
+export interface CommandProgress {
   readonly done: number;
   readonly total: number;
   readonly text: string;
@@ -65,7 +65,7 @@ export interface Progress {
 }
 
 /** A permission that a command needs, and the queue, subscription or topic that it applies to. */
-export interface Need {
+export interface RequiredPermission {
   readonly action: AccessAction;
   readonly kind?: 'queue' | 'subscription' | 'topic';
   readonly name?: string | undefined;
@@ -119,7 +119,7 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    * Returns the permission that the command needs, to check it before prompting. `args` may still
    * be incomplete.
    */
-  needs?(args: Partial<ArgumentsOf<A>>): Need;
+  needs?(args: Partial<ArgumentsOf<A>>): RequiredPermission;
   /**
    * Returns the command's confirmation prompt. The terminal UI always shows it, a shell only on
    * `context.confirm()`.
@@ -140,12 +140,12 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    * result.
    */
   sentence?(rows: readonly NoInfer<Row>[], invocation: Omit<Invocation<A, O>, 'context'>): string;
-  view(options: ValuesOf<O>, common: CommonValues): View<Row>;
+  view(options: ValuesOf<O>, common: CommonValues): OutputView<Row>;
   /**
    * Runs the command and returns the results to print: one, none or a stream. A result with an
    * `error` counts as refused.
    */
-  run(invocation: Invocation<A, O>): Promise<Row | undefined> | AsyncIterable<Row | Refused>;
+  run(invocation: Invocation<A, O>): Promise<Row | undefined> | AsyncIterable<Row | RefusedItem>;
 }
 
 export type AnyCommand = Command<ArgumentSet, OptionSet, unknown>;

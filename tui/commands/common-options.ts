@@ -44,5 +44,5 @@ export const searchOption = text(
 );
 
 /** The --search option of the commands that list names. Given twice, both must match. */
-export const wordsOption = (describe: string) =>
+export const nameSearchOption = (describe: string) =>
   text('words', describe, { join: (earlier, later) => `${earlier} ${later}` });

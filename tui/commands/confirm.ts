@@ -1,7 +1,7 @@
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
 import { accessDeniedText, noTokenText } from '../../proto/text/refusal-text.ts';
 import { safeText } from '../text/safe-text.ts';
-import type { AnyCommand, CommandContext, Invocation, Need } from './command.ts';
+import type { AnyCommand, CommandContext, Invocation, RequiredPermission } from './command.ts';
 import { CommandError } from './command-error.ts';
 import { type ArgumentSet, flag, type OptionSet } from './option.ts';
 import { canAsk } from './shell/shell.ts';
@@ -29,7 +29,7 @@ export async function confirm(
   }
   const question = (await command.question?.(invocation)) ?? `${command.summary}?`;
   if (command.needs) {
-    await mustBeAllowed(command.needs(args), context);
+    await requirePermission(command.needs(args), context);
   }
   const answer = await context.shell.ask(`${safeText(question)} [y/N] `, context.signal);
   if (!/^y(es)?$/i.test(answer?.trim() ?? '')) {
@@ -51,8 +51,11 @@ export async function planOnce<Plan>(args: object, read: () => Promise<Plan>): P
   return plans.get(args) as Plan;
 }
 
-export async function mustBeAllowed(need: Need, context: CommandContext): Promise<void> {
-  const refusal = await refusalOf(need, context);
+export async function requirePermission(
+  need: RequiredPermission,
+  context: CommandContext,
+): Promise<void> {
+  const refusal = await permissionRefusalOf(need, context);
   if (refusal !== undefined) {
     throw new CommandError('forbidden', refusal);
   }
@@ -64,8 +67,8 @@ const permissionsTimeoutMs = 1_000;
  * Checks a permission before a command runs, and returns a sentence if the user lacks it. Returns
  * undefined if it is granted or unknown, because the broker checks the real call anyway.
  */
-export async function refusalOf(
-  { action, kind, name }: Need,
+export async function permissionRefusalOf(
+  { action, kind, name }: RequiredPermission,
   context: CommandContext,
 ): Promise<string | undefined> {
   const { who, right }: AccessRule = accessTable[action];

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../client/client.ts';
 import { withCommands } from './test/with-commands.ts';
-import { verbs } from './verbs.ts';
+import { commandForms } from './verbs.ts';
 
 const codeOf = (call: Promise<unknown>) =>
   call.then(
@@ -74,8 +74,8 @@ test('the forms of the screen set and remove limits, which hold over all consume
       name: 'queue create' | 'queue update',
       changes: Record<string, string>,
     ) => {
-      const current = await verbs[name].current(client, { name: 'q', queue: 'q' });
-      await verbs[name].prepare({ ...current, ...changes }, current).run(client);
+      const current = await commandForms[name].current(client, { name: 'q', queue: 'q' });
+      await commandForms[name].prepare({ ...current, ...changes }, current).run(client);
     };
     const received = async () =>
       (await client.queues.messages.receive('q', { max: 9 })).map(({ priority }) => priority);
@@ -88,7 +88,7 @@ test('the forms of the screen set and remove limits, which hold over all consume
     assert.equal([await received(), await received()], [[3], []]);
     await submit('queue update', { rate: '' });
     assert.equal(await received(), [2, 1]);
-    assert.not(verbs['queue update'].fields.some(({ name }) => name === 'fairBy'));
+    assert.not(commandForms['queue update'].fields.some(({ name }) => name === 'fairBy'));
   }));
 
 test('contradicting options are invalid_options, and values out of range invalid_request', () =>

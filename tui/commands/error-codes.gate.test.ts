@@ -6,10 +6,10 @@ import * as assert from 'uvu/assert';
 import { type ErrorCode, errorCatalogue } from '../../proto/error-catalogue.ts';
 import { withClock } from '../client/test/with-clock.ts';
 import {
+  type CommandResult,
   type CommandRig,
   closedUrl,
   password,
-  type Ran,
   runCommandLine,
   runUntilError,
   withCommands,
@@ -18,7 +18,7 @@ import {
 const codes = Object.keys(errorCatalogue) as ErrorCode[];
 
 /** Asserts that a command reported the code with the catalogue's exit code and sentence. */
-function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
+function agrees(code: ErrorCode, { exitCode, err }: CommandResult): void {
   const { exit, sentence } = errorCatalogue[code];
   const report = JSON.parse(err.trimEnd().split('\n').at(-1)!) as {
     error: { code: string; message: string; exitCode: number };
@@ -35,7 +35,7 @@ function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
   );
 }
 
-type Provoke = (rig: CommandRig) => Promise<Ran>;
+type Provoke = (rig: CommandRig) => Promise<CommandResult>;
 
 const withQueue =
   (provoke: Provoke): Provoke =>

@@ -2,9 +2,9 @@
 import type { OptionSet } from './option.ts';
 
 /** Headings in their order, each with a pattern for the words below it. The first match wins. */
-export type Groups = Readonly<Record<string, RegExp>>;
+export type HelpGroups = Readonly<Record<string, RegExp>>;
 
-export const commandGroups: Groups = {
+export const commandGroups: HelpGroups = {
   Start: /^(up|down|ui|demo)$/,
   Messages: /^(queue|topic|sub|schedule)$/,
   Watch: /^(why|cause|stats|history|message|route|client)$/,
@@ -14,7 +14,7 @@ export const commandGroups: Groups = {
 };
 
 /** The groups of the verbs of queues, subscriptions and topics. */
-export const verbGroups: Groups = {
+export const verbGroups: HelpGroups = {
   Manage: /^(create|update|pause|resume)$/,
   'Send and receive': /^(send|publish|receive|work)$/,
   Inspect: /^(ls|info|why|history|consumers|browse|find|read|latest|tree|tail)$/,
@@ -24,19 +24,24 @@ export const verbGroups: Groups = {
   More: /./,
 };
 
-export const groupOf = (groups: Groups, word: string): string | undefined =>
+export const helpGroupOf = (groups: HelpGroups, word: string): string | undefined =>
   Object.keys(groups).find((heading) => groups[heading]!.test(word));
 
 /** Sorts items by their group. Items without a group come first. */
-export function byGroup<T>(groups: Groups, items: readonly T[], wordOf: (item: T) => string): T[] {
-  const position = (item: T) => Object.keys(groups).indexOf(groupOf(groups, wordOf(item)) ?? '');
+export function sortByGroup<T>(
+  groups: HelpGroups,
+  items: readonly T[],
+  wordOf: (item: T) => string,
+): T[] {
+  const position = (item: T) =>
+    Object.keys(groups).indexOf(helpGroupOf(groups, wordOf(item)) ?? '');
   return items.toSorted((a, b) => position(a) - position(b));
 }
 
 /**
  * Sorts options by the position of their group in `headings`. Options without a group come first.
  */
-export function byHeading<S extends OptionSet>(headings: readonly string[], options: S): S {
+export function sortByHeading<S extends OptionSet>(headings: readonly string[], options: S): S {
   const position = ({ group = '' }: OptionSet[string]) => headings.indexOf(group);
   return Object.fromEntries(
     Object.entries(options).sort(([, a], [, b]) => position(a) - position(b)),

@@ -2,7 +2,7 @@
  * Whether two names differ only in case and in one typo: a letter more, another letter, or two
  * letters swapped.
  */
-export function isSimilar(first: string, second: string): boolean {
+export function isSimilarName(first: string, second: string): boolean {
   const a = first.toLowerCase();
   const b = second.toLowerCase();
   let at = 0;

@@ -2,13 +2,17 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { clusterPaths, userPaths } from '../../proto/http/paths.ts';
-import { type Asked, problem, type Scripted } from '../client/test/scripted-node.ts';
+import {
+  problem,
+  type ScriptedRequest,
+  type ScriptedResponse,
+} from '../client/test/scripted-node.ts';
 import { type ClusterRig, withCluster } from '../client/test/with-cluster.ts';
 import { withEnvironment } from '../client/test/with-environment.ts';
 import { runCommandLine, runUntilError } from './test/with-commands.ts';
 
 /** Accepts every login and reports who is logged in. */
-function serve({ path }: Asked): Scripted {
+function serve({ path }: ScriptedRequest): ScriptedResponse {
   const expiresAt = new Date(Date.now() + 900_000).toISOString();
   if (path === clusterPaths.readyz) {
     return { body: { status: 'ok' } };

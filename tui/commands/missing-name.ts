@@ -1,13 +1,13 @@
 import type { AnyCommand, CommandContext } from './command.ts';
-import { liveNames } from './completion/live-names.ts';
-import { isSimilar } from './is-similar.ts';
+import { fetchResourceNames } from './completion/live-names.ts';
+import { isSimilarName } from './is-similar.ts';
 
 /**
  * Returns the detail for an error such as `queue_not_found`: the name that the user typed, and a
  * similar one that exists. Undefined with --json, for other errors, and if several arguments could
  * be meant.
  */
-export async function missingName(
+export async function notFoundHint(
   code: string,
   {
     command,
@@ -26,10 +26,10 @@ export async function missingName(
   const [name = ''] = typed.split('/');
   // A list is cut after 100 names, so the second one searches closer to the typed name.
   const lists = ['', name.slice(0, name.length / 2)].map((prefix) =>
-    liveNames(found![1].names!, prefix, context),
+    fetchResourceNames(found![1].names!, prefix, context),
   );
   const meant = (await Promise.all(lists))
     .flat()
-    .find((each) => each !== name && isSimilar(each, name));
+    .find((each) => each !== name && isSimilarName(each, name));
   return `There is no ${word} ${name}.${meant === undefined ? '' : ` Did you mean ${meant}?`}`;
 }

@@ -21,7 +21,7 @@ import {
 } from '../text/option-text.ts';
 import { isJson } from '../text/payload-text.ts';
 import { CommandError, usageError } from './command-error.ts';
-import { byHeading } from './help-groups.ts';
+import { sortByHeading } from './help-groups.ts';
 import {
   choice,
   duration,
@@ -58,14 +58,14 @@ export function flagsOf<T extends OptionTable>(
     flagKey(name),
     { ...flagOf(spec), ...formHints(name, spec), ...(isShellOnly?.(spec) && { shellOnly: true }) },
   ]);
-  return byHeading(optionHeadings, Object.fromEntries(flags));
+  return sortByHeading(optionHeadings, Object.fromEntries(flags));
 }
 
 /**
  * Adapts a resource's option flags for its `update` command. The terminal UI's form hides options
  * that cannot change, and an empty value unsets an optional limit.
  */
-export function forUpdate(
+export function flagsForUpdate(
   table: OptionTable,
   flags: Readonly<Record<string, Option<unknown>>> = flagsOf(table),
 ) {

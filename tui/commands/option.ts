@@ -4,7 +4,7 @@ import { parseDuration } from './parse/duration.ts';
 import { parseSize } from './parse/size.ts';
 
 /** The kinds of resources whose names a shell can complete. */
-export const namedThings = [
+export const resourceNameKinds = [
   'queue',
   'topic',
   'sub',
@@ -13,7 +13,7 @@ export const namedThings = [
   'user',
   'context',
 ] as const;
-export type NamedThing = (typeof namedThings)[number];
+export type ResourceNameKind = (typeof resourceNameKinds)[number];
 
 /** How an argument or option appears in a form on the screen. */
 export interface FormHints {
@@ -52,7 +52,7 @@ export interface Option<V> extends FormHints {
   readonly short?: string;
   readonly choices?: readonly string[];
   /** The kind of resource that the value names, for shell completion. */
-  readonly names?: NamedThing;
+  readonly names?: ResourceNameKind;
   /** Whether the option may be given more than once. The command then gets a list of values. */
   readonly repeatable?: boolean;
   /** Makes one value of an option that is given twice. Default: the last one, with a warning. */
@@ -180,7 +180,7 @@ export interface Argument<V> extends FormHints {
   readonly arity: 'one' | 'optional' | 'many' | 'any';
   readonly choices?: readonly string[];
   /** The kind of resource that the value names, for shell completion. */
-  readonly names?: NamedThing | undefined;
+  readonly names?: ResourceNameKind | undefined;
   /** The argument's name in help, if it is not its key. */
   readonly shownAs?: string;
   readonly check?: (typed: string) => unknown;
@@ -193,12 +193,15 @@ export type ArgumentsOf<S extends ArgumentSet> = {
   readonly [K in keyof S]: S[K] extends Argument<infer V> ? V : never;
 };
 
-export const one = (describe: string, names?: NamedThing): Argument<string> => ({
+export const one = (describe: string, names?: ResourceNameKind): Argument<string> => ({
   describe,
   arity: 'one',
   names,
 });
-export const optional = (describe: string, names?: NamedThing): Argument<string | undefined> => ({
+export const optional = (
+  describe: string,
+  names?: ResourceNameKind,
+): Argument<string | undefined> => ({
   describe,
   arity: 'optional',
   names,
@@ -209,7 +212,7 @@ export const many = (describe: string): Argument<readonly string[]> => ({
   arity: 'many',
 });
 /** An argument with zero or more values. It must come last. */
-export const any = (describe: string, names?: NamedThing): Argument<readonly string[]> => ({
+export const any = (describe: string, names?: ResourceNameKind): Argument<readonly string[]> => ({
   describe,
   arity: 'any',
   names,

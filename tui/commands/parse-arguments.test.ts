@@ -15,7 +15,7 @@ import {
   repeated,
   text,
 } from './option.ts';
-import { type Catalogue, parseArguments } from './parse-arguments.ts';
+import { type CommandCatalog, parseArguments } from './parse-arguments.ts';
 import { plain } from './print/view.ts';
 
 const rest = { view: () => plain(String), run: async () => undefined, examples: [] };
@@ -52,7 +52,7 @@ const shellCommand = defineCommand({
   arguments: { shell: optionalChoice(['bash', 'zsh'], 'Shell'), words: any('Words') },
   options: {},
 });
-const catalogue: Catalogue = {
+const catalogue: CommandCatalog = {
   version: '1.2.3',
   commands: [send, ack, shellCommand] as AnyCommand[],
   nouns: { queue: 'Work with queues' },

@@ -16,12 +16,12 @@ import {
   outputOptions,
 } from './common-options.ts';
 import { exitCodes } from './exit-codes.ts';
-import { byGroup, commandGroups, groupOf, verbGroups } from './help-groups.ts';
+import { commandGroups, helpGroupOf, sortByGroup, verbGroups } from './help-groups.ts';
 import type { Argument, Option, OptionSet } from './option.ts';
-import { suggestCommand, suggestOption, withGoodGuesses } from './suggest-command.ts';
+import { dropPoorSuggestions, suggestCommand, suggestOption } from './suggest-command.ts';
 
 /** A parsed command line. */
-export type Parsed =
+export type ParsedCommandLine =
   | {
       readonly kind: 'run';
       readonly command: AnyCommand;
@@ -33,10 +33,10 @@ export type Parsed =
     }
   /** A help page: requested (exit 0), or shown because the verb is missing (exit 2). */
   | { readonly kind: 'help'; readonly text: string; readonly exitCode: 0 | 2 };
-export type ParsedCommand = Extract<Parsed, { kind: 'run' }>;
+export type ParsedCommand = Extract<ParsedCommandLine, { kind: 'run' }>;
 type RawValues = Readonly<Record<string, unknown>>;
 
-export interface Catalogue {
+export interface CommandCatalog {
   readonly version: string;
   readonly commands: readonly AnyCommand[];
   /** The names of all commands, if only some are loaded. */
@@ -51,9 +51,9 @@ export interface Catalogue {
  */
 export function parseArguments(
   argv: readonly string[],
-  catalogue: Catalogue,
+  catalogue: CommandCatalog,
   columns: number,
-): Parsed {
+): ParsedCommandLine {
   let parsed: ParsedCommand | undefined;
   let output = '';
   /** The options of the command that has refused the command line. */
@@ -131,7 +131,7 @@ function repetitionWarnings(command: AnyCommand, given: readonly GivenOption[]):
   });
 }
 
-const namesOf = ({ names, commands }: Catalogue): readonly string[] =>
+const namesOf = ({ names, commands }: CommandCatalog): readonly string[] =>
   names ?? commands.map(({ name }) => name);
 
 function forEachLevel(command: CommanderCommand, visit: (level: CommanderCommand) => void): void {
@@ -143,7 +143,7 @@ function forEachLevel(command: CommanderCommand, visit: (level: CommanderCommand
 
 /** Builds the commander program. It calls `onRun` with the chosen command and its values. */
 function buildProgram(
-  catalogue: Catalogue,
+  catalogue: CommandCatalog,
   columns: number,
   onRun: (run: ParsedCommand) => void,
 ): CommanderCommand {
@@ -160,7 +160,7 @@ function buildProgram(
   }
   const byNoun = Map.groupBy(catalogue.commands, (command) => nounAndVerb(command)[0]);
   const firstWords = new Set(namesOf(catalogue).map((name) => name.split(' ')[0]!));
-  for (const noun of byGroup(commandGroups, [...firstWords], (word) => word)) {
+  for (const noun of sortByGroup(commandGroups, [...firstWords], (word) => word)) {
     const commands = byNoun.get(noun) ?? [];
     const about = catalogue.nouns[noun];
     if (!about && commands.length === 0) {
@@ -169,7 +169,7 @@ function buildProgram(
     const built = about
       ? buildNoun(noun, commands, onRun).description(about)
       : buildCommand(commands[0]!, noun, onRun);
-    program.addCommand(built.helpGroup(`${groupOf(commandGroups, noun)}:`));
+    program.addCommand(built.helpGroup(`${helpGroupOf(commandGroups, noun)}:`));
   }
   return program;
 }
@@ -191,7 +191,7 @@ function buildNoun(
 ): CommanderCommand {
   const groups = ['queue', 'sub', 'topic'].includes(noun) ? verbGroups : {};
   const verbOf = (command: AnyCommand) => nounAndVerb(command)[1]!;
-  const sorted = byGroup(groups, commands, verbOf);
+  const sorted = sortByGroup(groups, commands, verbOf);
   const built = new CommanderCommand(noun)
     .helpOption('-h, --help', 'Print help')
     .helpCommand(false);
@@ -199,10 +199,13 @@ function buildNoun(
     const verb = buildCommand(command, verbOf(command), onRun).aliases(
       verbOf(command) === 'ls' ? ['list'] : [],
     );
-    built.addCommand(verb.helpGroup(`${groupOf(groups, verb.name()) ?? 'Commands'}:`));
+    built.addCommand(verb.helpGroup(`${helpGroupOf(groups, verb.name()) ?? 'Commands'}:`));
   }
   const firsts = [
-    ...Map.groupBy(sorted, (command) => groupOf(groups, verbOf(command)) ?? command.name).values(),
+    ...Map.groupBy(
+      sorted,
+      (command) => helpGroupOf(groups, verbOf(command)) ?? command.name,
+    ).values(),
   ];
   return built.addHelpText(
     'after',
@@ -393,7 +396,8 @@ function sentenceOf(
     .replace(/\.$/, '');
   // A synonym is a better guess than a similar spelling.
   const hint = optionHintOf(error, flags) ?? hintOf(error, argv, names);
-  const said = hint === '' ? withGoodGuesses(message) : message.replace(/ \(Did you mean.*/, '');
+  const said =
+    hint === '' ? dropPoorSuggestions(message) : message.replace(/ \(Did you mean.*/, '');
   const typed = argv.slice(0, 2).join(' ');
   const known = names.find((name) => name === typed || name === argv[0]);
   const noun = names.some((name) => name.startsWith(`${argv[0]} `)) ? `${argv[0]} ` : '';

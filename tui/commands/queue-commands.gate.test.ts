@@ -2,12 +2,17 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withLostResponses } from '../client/test/with-lost-answers.ts';
-import type { ShellGiven } from './test/memory-shell.ts';
-import { type CommandRig, type Ran, startCommandLine, withCommands } from './test/with-commands.ts';
+import type { MemoryShellOptions } from './test/memory-shell.ts';
+import {
+  type CommandResult,
+  type CommandRig,
+  startCommandLine,
+  withCommands,
+} from './test/with-commands.ts';
 
 const person = { stdin: true, stdout: true, stderr: true };
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }
@@ -497,7 +502,7 @@ test('tail shows what comes in, consumes nothing, and ends with an interrupt', (
 test('tail ends after so many, when nothing comes, when its reader leaves and when the queue is deleted', () =>
   withCommands(async (rig) => {
     await fill(rig, 1);
-    const tailing = async (more: string, given: ShellGiven, then: string) => {
+    const tailing = async (more: string, given: MemoryShellOptions, then: string) => {
       const { shell, ended } = startCommandLine(`queue tail q${more}`, given);
       await waitUntil('it watches', () => shell.err().startsWith('Watching q.\n'));
       succeeded(await rig.run(then));

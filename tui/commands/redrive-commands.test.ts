@@ -1,9 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { type CommandRig, type Ran, startCommandLine, withCommands } from './test/with-commands.ts';
+import {
+  type CommandResult,
+  type CommandRig,
+  startCommandLine,
+  withCommands,
+} from './test/with-commands.ts';
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }

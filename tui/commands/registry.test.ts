@@ -6,7 +6,7 @@ import { optionName } from '../text/option-text.ts';
 import { nounAndVerb, optionsOf } from './command.ts';
 import { bashCompletion } from './completion/bash-completion.ts';
 import { fishCompletion } from './completion/fish-completion.ts';
-import { argumentText, type Parsed, parseArguments } from './parse-arguments.ts';
+import { argumentText, type ParsedCommandLine, parseArguments } from './parse-arguments.ts';
 import { commandNames, loadCommands, loadCommandsForHelp, nouns } from './registry.ts';
 
 const registry = await loadCommands();
@@ -15,7 +15,7 @@ const registry = await loadCommands();
  * Parses with only the command that `argv` names, if it names one: a parser of all commands is slow
  * to build.
  */
-function parse(...argv: string[]): Parsed {
+function parse(...argv: string[]): ParsedCommandLine {
   const named = registry.filter(({ name }) =>
     name.split(' ').every((word, index) => word === argv[index]),
   );
@@ -156,7 +156,10 @@ test('help lists commands, verbs and options under headings, and ends with examp
 });
 
 test('list is another name for ls, and a synonym is suggested before a similar spelling', () => {
-  assert.is((parse('sub', 'list') as Extract<Parsed, { kind: 'run' }>).command.name, 'sub ls');
+  assert.is(
+    (parse('sub', 'list') as Extract<ParsedCommandLine, { kind: 'run' }>).command.name,
+    'sub ls',
+  );
   assert.throws(() => parse('topic', 'send', 'a'), /'send' \(Did you mean publish\?\);/);
 });
 

@@ -173,7 +173,7 @@ const registry: Readonly<Loaders> = {
   ),
   demo: async () => (await import('./demo/demo.ts')).demo,
   completion: async () =>
-    (await import('./completion/completion.ts')).completionOf(loadCommands, nouns),
+    (await import('./completion/completion.ts')).completionCommand(loadCommands, nouns),
 };
 
 /** The description of each command group, such as `queue`, for the top-level help page. */

@@ -4,15 +4,15 @@ import type { AccessAction } from '../../proto/access-table.ts';
 import type { OptionTable } from '../../proto/option-spec.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/text/list-search.ts';
 import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
-import { repeatIfLost } from '../client/internal.ts';
+import { retryIfResponseLost } from '../client/internal.ts';
 import { defined } from '../operations/defined.ts';
 import { hasCode } from '../operations/has-code.ts';
 import { pageByPage } from '../operations/page-by-page.ts';
 import { optionSummary } from '../text/option-text.ts';
 import { safeText } from '../text/safe-text.ts';
-import { type CommandContext, defineCommand, type Need } from './command.ts';
+import { type CommandContext, defineCommand, type RequiredPermission } from './command.ts';
 import { usageError } from './command-error.ts';
-import { namesOptions, wordsOption } from './common-options.ts';
+import { nameSearchOption, namesOptions } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
 import { warnRetainedPayloads } from './groups/remains.ts';
 import {
@@ -24,10 +24,10 @@ import {
   one,
   text as textOption,
 } from './option.ts';
-import { flagsOf, forUpdate, readFlags, typedValues } from './option-flags.ts';
+import { flagsForUpdate, flagsOf, readFlags, typedValues } from './option-flags.ts';
 import { lossAnswer, lossQuestion, warnOfLoss } from './option-loss.ts';
-import { countingHidden } from './print/hidden-rows.ts';
-import { withCluster } from './print/placement-rows.ts';
+import { withHiddenCount } from './print/hidden-rows.ts';
+import { withClusterStatus } from './print/placement-rows.ts';
 import { type TableView, text } from './print/view.ts';
 
 interface Resource {
@@ -95,7 +95,7 @@ export interface RemovalPlan {
 }
 
 /** Describes the `create` command of queues or topics, which need only a name and options. */
-export interface Creatable {
+export interface CreatableKind {
   readonly word: 'queue' | 'topic';
   readonly create: { readonly table: OptionTable; readonly examples: readonly string[] };
 }
@@ -122,9 +122,9 @@ export const deletedView = (word: string, Word: string) =>
  */
 export const needsPermission =
   ({ word }: ResourceKind, action: AccessAction) =>
-  (args: NamedValues): Need => ({ action, kind: word, name: nameIn(args) });
+  (args: NamedValues): RequiredPermission => ({ action, kind: word, name: nameIn(args) });
 
-export const create = ({ word, Word, create: { table, examples } }: ResourceKind & Creatable) =>
+export const create = ({ word, Word, create: { table, examples } }: ResourceKind & CreatableKind) =>
   defineCommand({
     name: `${word} create`,
     summary: `Create a ${word}`,
@@ -143,7 +143,7 @@ export const create = ({ word, Word, create: { table, examples } }: ResourceKind
       const create = async () => calls.create({ name, ...readFlags(table, options) }, call);
       try {
         return {
-          ...(await (options.ifNotExists ? repeatIfLost(create) : create())),
+          ...(await (options.ifNotExists ? retryIfResponseLost(create) : create())),
           created: true,
         };
       } catch (error) {
@@ -163,7 +163,7 @@ export const ls = (kind: ResourceKind) =>
     options: {
       ...namesOptions,
       owner: textOption('user', `Only ${kind.word}s of this user; me for your own`),
-      search: wordsOption(listSearchHelp),
+      search: nameSearchOption(listSearchHelp),
       sort: choice('by', kind.noun === 'topic' ? topicSorts : groupSorts, 'Order by; default name'),
       order: choice('way', ['asc', 'desc'], 'Smallest or largest first'),
       ...kind.ls.options,
@@ -179,7 +179,7 @@ export const ls = (kind: ResourceKind) =>
     view: kind.table,
     async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
       const calls = kind.calls(await context.client());
-      const ask = countingHidden(context, kind.word, async (page) => {
+      const ask = withHiddenCount(context, kind.word, async (page) => {
         const response = await calls.list({ ...defined(query), ...page }, context.call);
         return { ...response, rows: (response as NamedValues)[`${kind.word}s`] as never[] };
       });
@@ -202,7 +202,7 @@ export const info = (kind: ResourceKind) =>
     async run({ args, context }) {
       const found = await kind.calls(await context.client()).info(nameIn(args), context.call);
       const view = (await kind.completed?.(found, context)) ?? found;
-      return withCluster(view, context);
+      return withClusterStatus(view, context);
     },
   });
 
@@ -211,7 +211,7 @@ export const update = (kind: ResourceKind) =>
     name: `${kind.noun} update`,
     summary: `Change options of a ${kind.word}`,
     arguments: nameArgument(kind),
-    options: forUpdate(kind.update.table, kind.update.options),
+    options: flagsForUpdate(kind.update.table, kind.update.options),
     examples: kind.update.examples ?? [`chasqui ${kind.noun} update ${kind.example} --lease 2m`],
     client: true,
     needs: needsPermission(kind, 'alter'),
@@ -273,7 +273,7 @@ export const rm = (kind: ResourceKind) =>
         // The plan is made for the question. With --yes, the command asks none and has no plan.
         const plan = await planOnce<RemovalPlan | undefined>(args, async () => undefined);
         const remove = () => calls.remove(name, { ...context.call, ...more, ...plan?.conditions });
-        await (ifExists ? repeatIfLost(remove) : remove());
+        await (ifExists ? retryIfResponseLost(remove) : remove());
         await warnRetainedPayloads(kind.word, context);
         return { name, deleted: true };
       } catch (error) {

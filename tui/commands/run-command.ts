@@ -1,19 +1,19 @@
 import type { Chasqui } from '../client/client.ts';
 import { aimCommands, type Target } from '../text/command-line.ts';
 import { safeText } from '../text/safe-text.ts';
-import { type CommandContext, isForPerson, rowsOf } from './command.ts';
+import { type CommandContext, isHumanReadable, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
-import { adviseOtherContext } from './connection/other-context.ts';
-import { targetOf } from './connection/target-of.ts';
-import { missingName } from './missing-name.ts';
+import { suggestOtherContext } from './connection/other-context.ts';
+import { connectionTargetOf } from './connection/target-of.ts';
+import { notFoundHint } from './missing-name.ts';
 import type { ParsedCommand } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
 import { endOutput } from './print/hidden-rows.ts';
-import { isRefused, type Refused, reportError, reportRefused } from './print/report-error.ts';
+import { isRefused, type RefusedItem, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
 import { warnUnusedDecoding } from './print/unused-decoding.ts';
-import { aimedView } from './print/view.ts';
+import { withConnectionFlags } from './print/view.ts';
 import { ClosedPipe, type Shell } from './shell/shell.ts';
 
 /** Time for cleanup after the second interrupt, such as killing child programs. */
@@ -36,7 +36,7 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
   let opened: Promise<Chasqui> | undefined;
   let advice: Promise<string | undefined> | undefined;
   const advise = () =>
-    (advice ??= adviseOtherContext(run.common, shell.env).catch(() => undefined));
+    (advice ??= suggestOtherContext(run.common, shell.env).catch(() => undefined));
   let isRunning = true;
   const onUnreachable = () =>
     void advise().then((sentence) => sentence && isRunning && note(sentence));
@@ -98,7 +98,7 @@ async function withAdvice(
   }
 
   const named =
-    code && !detail && !(error instanceof CommandError) && (await missingName(code, run, context));
+    code && !detail && !(error instanceof CommandError) && (await notFoundHint(code, run, context));
   return named ? new CommandError(code, describeRefusal(code, named).message) : error;
 }
 
@@ -115,7 +115,7 @@ function resendAdvice({ command, options }: ParsedCommand): string | undefined {
 /** The broker of a command: its connection, or else the files of the node that it works on. */
 function targetOfRun({ command, common, options }: ParsedCommand, shell: Shell): Target {
   if (command.client) {
-    return targetOf({ common, shell });
+    return connectionTargetOf({ common, shell });
   }
   const { data, config } = options as Target;
   return { data, config };
@@ -155,19 +155,19 @@ function listenForInterrupts(shell: Shell) {
 interface Tally {
   readonly done: number;
   readonly refused: number;
-  readonly firstRefusal: Refused | undefined;
+  readonly firstRefusal: RefusedItem | undefined;
 }
 
 async function printRows(run: ParsedCommand, context: CommandContext): Promise<Tally> {
   const { command, args, options, common } = run;
   const target = targetOfRun(run, context.shell);
   const { terminal, writeOut } = context.shell;
-  const forPerson = isForPerson(context);
+  const forPerson = isHumanReadable(context);
   // A command that runs until it is stopped would otherwise never end in a pipe.
   const stopsWithReader = command.stopsWithReader || command.stopsCleanly?.(options);
   const view = command.view(options, { ...common, ...target });
   warnUnusedDecoding(run, view, context);
-  const printer = rowPrinter(aimedView(view, target), {
+  const printer = rowPrinter(withConnectionFlags(view, target), {
     ...terminal,
     ...common,
     terminal: terminal.stdout,
@@ -175,7 +175,7 @@ async function printRows(run: ParsedCommand, context: CommandContext): Promise<T
   });
   let done = 0;
   let refused = 0;
-  let firstRefusal: Refused | undefined;
+  let firstRefusal: RefusedItem | undefined;
   // Leaving this loop early, also by a write error, closes the command's generator and runs its
   // cleanup.
   for await (const row of rowsOf(command.run({ args, options, context }))) {
@@ -183,7 +183,7 @@ async function printRows(run: ParsedCommand, context: CommandContext): Promise<T
       refused += 1;
       const {
         code,
-        detail = refused === 1 ? await missingName(code, { command, args }, context) : undefined,
+        detail = refused === 1 ? await notFoundHint(code, { command, args }, context) : undefined,
       } = row.error;
       const named = { ...row, error: { code, detail } };
       firstRefusal ??= named;
@@ -220,8 +220,8 @@ function exitCodeOfTally({ done, refused, firstRefusal }: Tally, context: Comman
     const sentence = `${refused} of ${done + refused} were refused.`;
     return reportError(new CommandError('partly_done', sentence), shell, common.json);
   }
-  if (isForPerson(context)) {
+  if (isHumanReadable(context)) {
     return exitCodeOf(firstRefusal.error.code);
   }
-  return reportRefused(firstRefusal, shell, common.json, targetOf(context));
+  return reportRefused(firstRefusal, shell, common.json, connectionTargetOf(context));
 }

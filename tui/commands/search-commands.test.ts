@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../client/client.ts';
-import { type CommandRig, type Ran, withCommands } from './test/with-commands.ts';
+import { type CommandResult, type CommandRig, withCommands } from './test/with-commands.ts';
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }
 
-const keysOf = ({ rows }: Ran): string[] => rows.map(({ key }) => key);
+const keysOf = ({ rows }: CommandResult): string[] => rows.map(({ key }) => key);
 
 /** Sends messages so large that a node searches only eight per call. */
 async function sendLarge({ run }: CommandRig, count: number): Promise<void> {

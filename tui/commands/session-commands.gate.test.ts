@@ -6,9 +6,9 @@ import { startNode } from '../../broker/main.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';
 import {
+  type CommandResult,
   closedUrl,
   password,
-  type Ran,
   runUntilError,
   startCommandLine,
   withCommands,
@@ -18,7 +18,7 @@ const nowhere = await closedUrl();
 
 const person = { stdin: true, stdout: true, stderr: true };
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }

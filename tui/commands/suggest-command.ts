@@ -1,4 +1,4 @@
-import { isSimilar } from './is-similar.ts';
+import { isSimilarName } from './is-similar.ts';
 
 /** Maps the verbs of other brokers and tools to ours. */
 const synonyms: Readonly<Record<string, string>> = {
@@ -114,13 +114,13 @@ const lettersOf = (word: string): string => [...word].sort().join('');
  * that is half the same, such as `send` for `dead`. A good guess is one typo away, or has the same
  * letters in another order, or one word begins with the other.
  */
-export function withGoodGuesses(message: string): string {
+export function dropPoorSuggestions(message: string): string {
   return message.replace(
     /'([^']*)' \(Did you mean (?:one of )?(.*)\?\)$/,
     (_, typed: string, guesses: string) => {
       const [word = ''] = typed.split('=');
       const isGood = (guess: string) =>
-        isSimilar(guess, word) ||
+        isSimilarName(guess, word) ||
         lettersOf(guess) === lettersOf(word) ||
         guess.startsWith(word) ||
         word.startsWith(guess);

@@ -7,7 +7,7 @@ import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
 import { readPeerTls, readSettingFiles } from '../../broker/start/setting-files.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { groupOptions } from '../../proto/options.ts';
-import { readAuthority } from '../client/contexts/context-store.ts';
+import { readCaCertificates } from '../client/contexts/context-store.ts';
 import { readFlags } from './option-flags.ts';
 import { readSecret } from './serve/cluster-options.ts';
 
@@ -39,7 +39,7 @@ test('certificates and keys are read in each encoding and with each line end', (
     const [caText, certText, keyText] = [ca, own.cert, own.key].map((file) =>
       readFileSync(file, 'utf8'),
     );
-    await readsAs(caText, caText!, readAuthority);
+    await readsAs(caText, caText!, readCaCertificates);
     await readsAs(caText, caText!, (file) => readServerTls(own, file).ca);
     await readsAs(caText, caText!, (file) => readPeerTls({ ...own, ca: file }).ca);
     await readsAs(certText, certText!, (cert) => readServerTls({ ...own, cert }).cert);

@@ -1,16 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { type CommandRig, type Ran, startCommandLine, withCommands } from './test/with-commands.ts';
+import {
+  type CommandResult,
+  type CommandRig,
+  startCommandLine,
+  withCommands,
+} from './test/with-commands.ts';
 
 const terminal = { stdin: true, stdout: true, stderr: true };
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }
 
-const payloads = ({ rows }: Ran) => rows.map(({ payload }) => payload);
+const payloads = ({ rows }: CommandResult) => rows.map(({ payload }) => payload);
 
 /** Topic orders and subscription eu, to orders/eu/#, with messages 1 … count. */
 async function fill({ run }: CommandRig, count: number): Promise<void> {
@@ -448,7 +453,8 @@ test('retained messages and the reserved topic wait for the feature level', () =
 
 test('a command says once on stderr that its messages went to @mqtt', () =>
   withCommands(async ({ run }) => {
-    const warningCountOf = ({ err }: Ran) => err.split('went to the shared topic @mqtt').length - 1;
+    const warningCountOf = ({ err }: CommandResult) =>
+      err.split('went to the shared topic @mqtt').length - 1;
     await run('topic create news');
 
     const lines = await run('topic publish /news/co --lines -', { stdin: '1\n2\n' });

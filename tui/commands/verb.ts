@@ -8,22 +8,22 @@ import { optionName } from '../text/option-text.ts';
 import {
   type AnyCommand,
   type CommandContext,
-  type Progress,
+  type CommandProgress,
   rowsOf,
   type TypedValues,
 } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
-import { refusalOf } from './confirm.ts';
-import { targetOf } from './connection/target-of.ts';
-import type { Argument, NamedThing, Option } from './option.ts';
+import { permissionRefusalOf } from './confirm.ts';
+import { connectionTargetOf } from './connection/target-of.ts';
+import type { Argument, Option, ResourceNameKind } from './option.ts';
 import { describeError, describeRefusal } from './print/describe-error.ts';
-import { isRefused, type Refused } from './print/report-error.ts';
+import { isRefused, type RefusedItem } from './print/report-error.ts';
 import type { Shell } from './shell/shell.ts';
 
-export type { Progress };
-export type Values = TypedValues;
+export type { CommandProgress };
+export type FormValues = TypedValues;
 
-export interface Field {
+export interface CommandField {
   readonly name: string;
   readonly label: string;
   readonly hint: string;
@@ -35,7 +35,7 @@ export interface Field {
   readonly rare: boolean;
   readonly isOption?: boolean;
   readonly group?: string | undefined;
-  readonly names?: NamedThing | undefined;
+  readonly names?: ResourceNameKind | undefined;
 }
 
 /** A wrong value in one field of a form. */
@@ -48,9 +48,9 @@ export class FieldError extends Error {
   }
 }
 
-interface VerbRunOptions {
+interface CommandRunOptions {
   readonly signal?: AbortSignal | undefined;
-  readonly onProgress?: ((progress: Progress) => void) | undefined;
+  readonly onProgress?: ((progress: CommandProgress) => void) | undefined;
   /** The id under which the node logs the requests. */
   readonly requestId?: string | undefined;
   /**
@@ -63,7 +63,7 @@ interface VerbRunOptions {
   readonly ca?: string | undefined;
 }
 
-export interface VerbOutcome {
+export interface CommandOutcome {
   readonly sentence: string;
   /** The results that `--json` would print. */
   readonly rows: readonly unknown[];
@@ -78,23 +78,23 @@ type Client = Chasqui | undefined;
 type ParsedForm = Record<'args' | 'options', Record<string, unknown>>;
 
 /** A command whose form values from the terminal UI are validated, ready to run. */
-export interface PreparedVerb {
+export interface PreparedCommand {
   /** The command line that is equivalent to the submitted form. It never contains a password. */
   readonly shellText: string;
   /** Returns the confirmation prompt to show before the command runs, if it has one. */
   question(client: Client): Promise<string | undefined>;
   /** Runs the command without asking for confirmation. Rejects if nothing was done. */
-  run(client: Client, options?: VerbRunOptions): Promise<VerbOutcome>;
+  run(client: Client, options?: CommandRunOptions): Promise<CommandOutcome>;
 }
 
 /**
  * Wraps a CLI command so that the terminal UI can run it from a form. Its texts may hold unescaped
  * user input.
  */
-export class Verb {
+export class CommandForm {
   readonly name: string;
   readonly summary: string;
-  readonly fields: readonly Field[];
+  readonly fields: readonly CommandField[];
   /** A text for the top of the command's form. */
   readonly formText: string | undefined;
   /** The label of the response that runs the command, if its question is about a loss. */
@@ -116,7 +116,7 @@ export class Verb {
     this.fields = [
       ...inputs.map((entry) => fieldOf(...entry)),
       ...Object.entries(command.passwords ?? {}).map(
-        (entry): Field => ({ ...fieldOf(...entry), kind: 'secret' }),
+        (entry): CommandField => ({ ...fieldOf(...entry), kind: 'secret' }),
       ),
     ];
   }
@@ -125,16 +125,16 @@ export class Verb {
    * Returns why the user may not run this command on the resource named in the form's `values`, or
    * undefined.
    */
-  async refusal(client: Client, values: Values): Promise<string | undefined> {
+  async refusal(client: Client, values: FormValues): Promise<string | undefined> {
     const need = this.#command.needs?.(values);
-    return need && refusalOf(need, screenContext(client, values));
+    return need && permissionRefusalOf(need, screenContext(client, values));
   }
 
   /**
    * Returns a form's initial values: the defaults, overridden by `values`, then by the resource's
    * current settings.
    */
-  async current(client: Client, values: Values): Promise<Values> {
+  async current(client: Client, values: FormValues): Promise<FormValues> {
     const defaults = Object.fromEntries(this.fields.map(({ name, initial }) => [name, initial]));
     const isNamed = this.fields.every(({ name, required }) => !required || values[name]);
     const present =
@@ -160,11 +160,11 @@ export class Verb {
    * @throws FieldError
    */
   prepare(
-    values: Values,
-    current: Values = {},
+    values: FormValues,
+    current: FormValues = {},
     target: Target = {},
     flags: readonly string[] = [],
-  ): PreparedVerb {
+  ): PreparedCommand {
     const command = this.#command;
     const given = new Map(flags.map((name) => [name, 'yes']));
     for (const { name, label, initial, required } of this.fields) {
@@ -218,7 +218,7 @@ const isFlag = (input: CommandInput): boolean =>
 const isList = (input: CommandInput): boolean =>
   'arity' in input ? input.arity === 'many' || input.arity === 'any' : input.repeatable === true;
 
-function fieldOf(name: string, input: CommandInput): Field {
+function fieldOf(name: string, input: CommandInput): CommandField {
   const {
     label = optionName(name).replaceAll('-', ' '),
     hint = input.describe,
@@ -305,7 +305,7 @@ async function runOnScreen(
   command: AnyCommand,
   parsed: ParsedForm,
   base: CommandContext,
-): Promise<VerbOutcome> {
+): Promise<CommandOutcome> {
   const notes: string[] = [];
   const rows: unknown[] = [];
   const context = { ...base, note: (sentence: string) => void notes.push(sentence) };
@@ -340,16 +340,16 @@ async function runOnScreen(
   if (done.length > 0 && view.kind === 'text') {
     notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
   }
-  const sentence = aimCommands(notes.join(' '), targetOf(context));
+  const sentence = aimCommands(notes.join(' '), connectionTargetOf(context));
   return { sentence, rows, complete: isFinished && refused === undefined };
 }
 
-const firstText = ({ id }: Refused): string => (id === undefined ? '' : `, first ${id}`);
+const firstText = ({ id }: RefusedItem): string => (id === undefined ? '' : `, first ${id}`);
 
 function screenContext(
   client: Client,
-  values: Values,
-  options: VerbRunOptions = {},
+  values: FormValues,
+  options: CommandRunOptions = {},
 ): CommandContext {
   const { signal = new AbortController().signal, onProgress, requestId, context, url } = options;
   const output = { json: false, table: false, decode: false, quiet: true };

@@ -6,13 +6,18 @@ import { payloadBytes } from '../client/receive/payload-bytes.ts';
 import { listWindow, totals } from '../operations/lists-and-totals.ts';
 import { messageValues } from './groups/resend.ts';
 import { password, startCommandLine, withCommands } from './test/with-commands.ts';
-import type { FieldError, Values } from './verb.ts';
-import { type VerbName, verbs } from './verbs.ts';
+import type { FieldError, FormValues } from './verb.ts';
+import { type CommandFormName, commandForms } from './verbs.ts';
 
-/** Opens a verb's form on `values`, types `changes`, and runs it. */
-async function submit(client: Chasqui, name: VerbName, values: Values, changes: Values = {}) {
-  const current = await verbs[name].current(client, values);
-  const call = verbs[name].prepare({ ...current, ...changes }, current);
+/** Opens a command's form on `values`, types `changes`, and runs it. */
+async function submit(
+  client: Chasqui,
+  name: CommandFormName,
+  values: FormValues,
+  changes: FormValues = {},
+) {
+  const current = await commandForms[name].current(client, values);
+  const call = commandForms[name].prepare({ ...current, ...changes }, current);
   return { ...call, ...(await call.run(client)) };
 }
 
@@ -28,11 +33,11 @@ async function rejectAll(client: Chasqui, noun: 'queue' | 'sub', name: string): 
   return taken.map(({ id }) => id);
 }
 
-test('every verb is the command of its name, and a wrong value names its field', () => {
-  for (const [name, verb] of Object.entries(verbs)) {
-    assert.is(verb.name, name);
+test('every command form is the command of its name, and a wrong value names its field', () => {
+  for (const [name, commandForm] of Object.entries(commandForms)) {
+    assert.is(commandForm.name, name);
   }
-  const wrong: [VerbName, Values, string][] = [
+  const wrong: [CommandFormName, FormValues, string][] = [
     ['queue create', { queue: ' ' }, 'queue'],
     ['queue create', { queue: 'q', lease: 'soon' }, 'lease'],
     ['queue send', { queue: 'q', payload: '1', header: 'a=1\nb' }, 'header'],
@@ -40,7 +45,7 @@ test('every verb is the command of its name, and a wrong value names its field',
   ];
   for (const [name, values, field] of wrong) {
     assert.throws(
-      () => verbs[name].prepare(values),
+      () => commandForms[name].prepare(values),
       (error: FieldError) => error.field === field,
     );
   }
@@ -90,7 +95,7 @@ test('a form and its shell command send the same bytes, and only changed options
       '2',
       'a copy keeps its options',
     );
-    const login = verbs.login.prepare({ username: 'bob', password });
+    const login = commandForms.login.prepare({ username: 'bob', password });
     await login.run(undefined, { context: 'bob' });
     assert.is(login.shellText, 'chasqui login bob');
     assert.is((await run('whoami')).rows[0].username, 'ana', 'shells keep their context');
@@ -101,21 +106,21 @@ test('a missing permission is reported before any question, in the same words on
     await run('queue create q');
     await using bob = await connect({ context: 'bob' });
     const refusal = 'q belongs to ana, so you may not do this. Ask ana or an admin.';
-    assert.is(await verbs['queue rm'].refusal(bob, { name: 'q' }), refusal);
+    assert.is(await commandForms['queue rm'].refusal(bob, { name: 'q' }), refusal);
     const { shell, ended } = startCommandLine('queue rm q --context bob', {
       terminal: { stdin: true, stderr: true },
     });
     assert.match((await ended).err, refusal);
     assert.equal(shell.questions, []);
-    assert.is(await verbs['cluster drain'].refusal(bob, {}), 'Only an admin may do this.');
+    assert.is(await commandForms['cluster drain'].refusal(bob, {}), 'Only an admin may do this.');
     await run('grant add bob q --admin');
-    assert.is(await verbs['queue rm'].refusal(bob, { name: 'q' }), undefined);
+    assert.is(await commandForms['queue rm'].refusal(bob, { name: 'q' }), undefined);
     await using program = await connect({
       nodes: url,
       token: (await run('token create ci --consume')).rows[0].token,
     });
     assert.match(
-      (await verbs['queue send'].refusal(program, { queue: 'q' }))!,
+      (await commandForms['queue send'].refusal(program, { queue: 'q' }))!,
       'The token ci may not',
     );
   }));
@@ -154,7 +159,7 @@ test('a dead letter is resent once, and a stopped redrive says how far it came',
       );
 
       const stop = new AbortController();
-      const redrive = verbs[`${noun} redrive`].prepare({
+      const redrive = commandForms[`${noun} redrive`].prepare({
         name: 'q',
         id: others.join('\n'),
         rate: '1/h',

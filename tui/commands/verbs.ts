@@ -27,9 +27,9 @@ import * as token from './token/token-commands.ts';
 import { previewDeletion } from './topics/deletion-plan.ts';
 import * as topic from './topics/topic-commands.ts';
 import * as user from './users/user-commands.ts';
-import { Verb } from './verb.ts';
+import { CommandForm } from './verb.ts';
 
-// These read and write the values of single verbs, for the screen's forms.
+// These read and write the values of single commands, for the screen's forms.
 export {
   type FoundBroker,
   findBroker,
@@ -45,15 +45,15 @@ export {
  * Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as
  * `'queue '`.
  */
-function verbsOf<Prefix extends string, Name extends string>(
+function formsOf<Prefix extends string, Name extends string>(
   prefix: Prefix,
   commands: Record<Name, AnyCommand>,
 ) {
   const entries = Object.entries<AnyCommand>(commands).map(([name, command]) => [
     prefix + name,
-    new Verb(command),
+    new CommandForm(command),
   ]);
-  return Object.fromEntries(entries) as Record<`${Prefix}${Name}`, Verb>;
+  return Object.fromEntries(entries) as Record<`${Prefix}${Name}`, CommandForm>;
 }
 
 function commandsOf<Kind, Name extends string>(
@@ -80,33 +80,33 @@ const ofGroups = {
 };
 
 /** The commands that the screen can run, by name. */
-export const verbs = {
-  ...verbsOf('queue ', {
+export const commandForms = {
+  ...formsOf('queue ', {
     ...commandsOf(queueKind, { create, ...ofGroups }),
     send,
     move,
     find,
     cancel,
   }),
-  ...verbsOf('sub ', {
+  ...formsOf('sub ', {
     ...commandsOf(sub.subscriptionKind, ofGroups),
     create: sub.create,
     seek: sub.seek,
   }),
-  ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
-  ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish, clear: topic.clear }),
-  ...verbsOf('schedule ', { create: schedule.create, update: schedule.update, rm: schedule.rm }),
-  ...verbsOf('schedule ', { pause: schedule.pause, resume: schedule.resume, run: schedule.run }),
-  ...verbsOf('cause ', cause),
-  ...verbsOf('route ', { explain }),
-  ...verbsOf('client ', { disconnect: client.disconnect, rm: client.rm, prune: client.prune }),
-  ...verbsOf('user ', user),
-  ...verbsOf('grant ', { add: grant.add, rm: grant.rm }),
-  ...verbsOf('access ', { explain: grant.explain }),
-  ...verbsOf('token ', { create: token.create, rm: token.rm }),
-  ...verbsOf('context ', context),
-  ...verbsOf('cluster ', { drain, lead, settings }),
-  ...verbsOf('', { login, logout, register }),
+  ...formsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
+  ...formsOf('topic ', { purge: topic.purge, publish: topic.publish, clear: topic.clear }),
+  ...formsOf('schedule ', { create: schedule.create, update: schedule.update, rm: schedule.rm }),
+  ...formsOf('schedule ', { pause: schedule.pause, resume: schedule.resume, run: schedule.run }),
+  ...formsOf('cause ', cause),
+  ...formsOf('route ', { explain }),
+  ...formsOf('client ', { disconnect: client.disconnect, rm: client.rm, prune: client.prune }),
+  ...formsOf('user ', user),
+  ...formsOf('grant ', { add: grant.add, rm: grant.rm }),
+  ...formsOf('access ', { explain: grant.explain }),
+  ...formsOf('token ', { create: token.create, rm: token.rm }),
+  ...formsOf('context ', context),
+  ...formsOf('cluster ', { drain, lead, settings }),
+  ...formsOf('', { login, logout, register }),
 };
 
-export type VerbName = keyof typeof verbs;
+export type CommandFormName = keyof typeof commandForms;

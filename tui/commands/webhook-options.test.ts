@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { secret } from '../../broker/webhooks/test/with-target.ts';
 import { withCommands } from './test/with-commands.ts';
-import { verbs } from './verbs.ts';
+import { commandForms } from './verbs.ts';
 
 /** Starts the example target, on a port that the system chooses. */
 function startDocumentedTarget() {
@@ -35,10 +35,10 @@ test('the example target gets an order, with the secret read from a file', () =>
   ));
 
 test('a form hides the secret, also in its command line', () => {
-  const verb = verbs['queue create'];
-  assert.is(verb.fields.find(({ name }) => name === 'webhookSecret')?.kind, 'secret');
+  const commandForm = commandForms['queue create'];
+  assert.is(commandForm.fields.find(({ name }) => name === 'webhookSecret')?.kind, 'secret');
   assert.match(
-    verb.prepare({ queue: 'q', webhookSecret: secret }).shellText,
+    commandForm.prepare({ queue: 'q', webhookSecret: secret }).shellText,
     /--webhook-secret '?…'?$/,
   );
 });

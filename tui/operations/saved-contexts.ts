@@ -1,8 +1,13 @@
-import { type Context, type ContextMark, ContextStore, markOf } from '../client/internal.ts';
+import {
+  type ContextMark,
+  ContextStore,
+  contextMarkOf,
+  type SavedContext,
+} from '../client/internal.ts';
 
 export interface NamedContext {
   readonly name: string;
-  readonly context: Context;
+  readonly context: SavedContext;
 }
 
 /** A saved connection (context) as it is shown to the user, without its tokens. */
@@ -29,7 +34,7 @@ export async function listContexts(store: ContextStore): Promise<readonly Listed
       learned,
       username,
       loggedIn,
-      ...markOf(context),
+      ...contextMarkOf(context),
     };
   });
 }
@@ -40,5 +45,5 @@ export async function listContexts(store: ContextStore): Promise<readonly Listed
  */
 export async function markOfContext(name: string): Promise<ContextMark> {
   const { contexts } = await new ContextStore().read();
-  return Object.hasOwn(contexts, name) ? markOf(contexts[name]) : {};
+  return Object.hasOwn(contexts, name) ? contextMarkOf(contexts[name]) : {};
 }

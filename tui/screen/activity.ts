@@ -1,4 +1,4 @@
-import type { Values } from '../commands/verb.ts';
+import type { FormValues } from '../commands/verb.ts';
 import { aimCommands, type Target } from '../text/command-line.ts';
 
 /** The sign and the style of each kind of status message. */
@@ -30,7 +30,7 @@ export interface BackgroundJob {
   readonly command: string;
   readonly stop: AbortController;
   /** The verb that the job runs, and its values. */
-  runs?: { readonly verb: string; readonly values: Values };
+  runs?: { readonly verb: string; readonly values: FormValues };
   /** The end of the time for undo. Undefined once the job has started. */
   dueAt: number | undefined;
   /** Set for a job of many steps, which Esc can stop. */

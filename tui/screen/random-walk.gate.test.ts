@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../client/client.ts';
-import { dice } from '../client/test/dice.ts';
+import { seededRandom } from '../client/test/dice.ts';
 import { withNode } from '../client/test/with-node.ts';
 import { actionsHere } from './actions.ts';
 import type { DrawnPane } from './frame.ts';
@@ -232,7 +232,7 @@ for (const [width, height] of [
       await ui.resize(width, height);
       await ui.press('j');
 
-      const walk = new Walk(ui, other, dice(seed * width));
+      const walk = new Walk(ui, other, seededRandom(seed * width));
       for (let step = 0; step < steps; step++) {
         await walk.step();
       }

@@ -2,14 +2,19 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { capitalized } from '../../proto/diagnosis/words.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import {
-  type Field,
+  type CommandField,
+  type CommandOutcome,
+  type CommandProgress,
   FieldError,
-  type PreparedVerb,
-  type Progress,
-  type Values,
-  type VerbOutcome,
+  type FormValues,
+  type PreparedCommand,
 } from '../commands/verb.ts';
-import { parseDuration, previewDeletion, type VerbName, verbs } from '../commands/verbs.ts';
+import {
+  type CommandFormName,
+  commandForms,
+  parseDuration,
+  previewDeletion,
+} from '../commands/verbs.ts';
 import { defined } from '../operations/defined.ts';
 import { aimCommands } from '../text/command-line.ts';
 import { optionName } from '../text/option-text.ts';
@@ -37,7 +42,7 @@ export interface VerbForm {
   readonly title?: string;
   readonly text?: string | undefined;
   /** Suggested values, which the user can change. */
-  readonly values?: Values;
+  readonly values?: FormValues;
   /** Limits the form to these fields. */
   readonly fields?: readonly string[];
   readonly focus?: string | undefined;
@@ -47,7 +52,7 @@ export interface VerbForm {
 
 /** A use of one of the command line's verbs. */
 export interface VerbUse {
-  readonly verb: VerbName;
+  readonly verb: CommandFormName;
   readonly key?: Action['key'];
   /** The verb's label in the footer and among the answers of its question. */
   readonly label: string;
@@ -55,7 +60,7 @@ export interface VerbUse {
    * The values that the selection supplies. A form does not show their fields. Everything that a
    * form's title names belongs here, or in its `path`.
    */
-  readonly values?: Values;
+  readonly values?: FormValues;
   /** Asks for the other values first. */
   readonly form?: VerbForm;
   /** Further answers to the verb's question, such as purging instead of deleting. */
@@ -68,8 +73,8 @@ export interface VerbUse {
    * Whether the user must type the name. The default is yes for deletions in a protected context.
    */
   readonly isProtected?: boolean;
-  onProgress?(progress: Progress): void;
-  onDone?(outcome: VerbOutcome, values: Values): unknown;
+  onProgress?(progress: CommandProgress): void;
+  onDone?(outcome: CommandOutcome, values: FormValues): unknown;
 }
 
 /** An action that runs a verb. `:` finds it under the verb's name. */
@@ -96,8 +101,8 @@ export function optionActions(
   });
 }
 
-const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
-  verbs[verb].fields
+const fieldsOf = ({ verb, form, values = {} }: VerbUse): CommandField[] =>
+  commandForms[verb].fields
     .filter(({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true))
     .map((field) => (field.name === form?.path?.name ? form.path : field));
 
@@ -108,7 +113,7 @@ const sendsPayload = ({ verb }: VerbUse): boolean =>
  * Takes a command through its steps: permission, form, question, time for undo, call and feedback.
  */
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
-  const verb = verbs[use.verb];
+  const verb = commandForms[use.verb];
   const { form, values: given = {} } = use;
   const { target } = screen.connection;
   const path = form?.path;
@@ -128,7 +133,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
   const current = await verb.current(screen.client, given);
   signal.throwIfAborted();
   const fields = fieldsOf(use);
-  const prepare = ({ repeated: _, ...typed }: Values): Prepared => {
+  const prepare = ({ repeated: _, ...typed }: FormValues): Prepared => {
     const values = { ...current, ...known, ...typed };
     if (path) {
       values[path.name] = path.complete(typed[path.name]!);
@@ -175,8 +180,8 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
  * Throws if the verb would delete messages that a job is saving or redriving, or send ones that a
  * job is about to delete.
  */
-function refuseConflict(screen: Screen, verb: VerbName, { name, id }: Values): void {
-  if (verbs[verb].destroys) {
+function refuseConflict(screen: Screen, verb: CommandFormName, { name, id }: FormValues): void {
+  if (commandForms[verb].destroys) {
     refuseWhileSaving(screen);
   }
 
@@ -203,14 +208,14 @@ function refuseConflict(screen: Screen, verb: VerbName, { name, id }: Values): v
   }
 }
 
-const repeatedPassword: Field = formField('repeated', 'Repeat', 'The same password again', {
+const repeatedPassword: CommandField = formField('repeated', 'Repeat', 'The same password again', {
   kind: 'secret',
 });
 
 interface Prepared {
   readonly use: VerbUse;
-  readonly values: Values;
-  readonly call: PreparedVerb;
+  readonly values: FormValues;
+  readonly call: PreparedCommand;
   /** The secret that the form has made for a new webhook. */
   readonly secret?: string | undefined;
   /** Returns from a question to the form, so that the typed values are not lost. */
@@ -221,10 +226,11 @@ interface Prepared {
  * Whether a verb changes the broker's data. The others explain something, or change contexts and
  * sessions.
  */
-const changesBroker = (verb: VerbName): boolean => !/^context | explain$|^log(in|out)$/.test(verb);
+const changesBroker = (verb: CommandFormName): boolean =>
+  !/^context | explain$|^log(in|out)$/.test(verb);
 
 const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): boolean =>
-  isProtected ?? (verbs[verb].destroys && connection.mark.protected === true);
+  isProtected ?? (commandForms[verb].destroys && connection.mark.protected === true);
 
 /** The verb's question, after a warning if it deletes messages that the user has not saved. */
 async function questionOf(
@@ -246,7 +252,7 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
   const others = alternatives.map((use) => ({
     use,
     values: use.values ?? {},
-    call: verbs[use.verb].prepare(use.values ?? {}, {}, screen.connection.target),
+    call: commandForms[use.verb].prepare(use.values ?? {}, {}, screen.connection.target),
   }));
   const choices = [first, ...others];
   const questions = isConfirmed
@@ -279,8 +285,8 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
     return;
   }
 
-  const deletes = key === 'delete' || verbs[verb].destroys || verb.endsWith(' rm');
-  const { lossAnswer } = verbs[verb];
+  const deletes = key === 'delete' || commandForms[verb].destroys || verb.endsWith(' rm');
+  const { lossAnswer } = commandForms[verb];
   const isRisky =
     deletes ||
     lossAnswer !== undefined ||
@@ -308,7 +314,7 @@ async function guard(
   if (!needsName(screen, use)) {
     return await start(screen, prepared, signal);
   }
-  const name = values[verbs[use.verb].fields[0]!.name];
+  const name = values[commandForms[use.verb].fields[0]!.name];
   openForm(screen, {
     title: capitalized(use.label),
     text: `${question} ${use.isProtected ? '' : protectedText}`.trim(),
@@ -326,7 +332,7 @@ async function guard(
 async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
   const { activity, options } = screen;
   const { use, values, call } = prepared;
-  const { destroys } = verbs[use.verb];
+  const { destroys } = commandForms[use.verb];
   refuseConflict(screen, use.verb, values);
   if (!destroys && !use.isJob) {
     return await execute(screen, prepared, signal);
@@ -362,7 +368,7 @@ async function execute(
   const { activity, client, connection } = screen;
   const command = call.shellText;
   const requestId = randomUUID();
-  const onProgress = (progress: Progress): void => {
+  const onProgress = (progress: CommandProgress): void => {
     if (job !== undefined) {
       job.progress = progress;
     }
@@ -409,7 +415,7 @@ async function withSubscriptions(
   if (!preview?.isInUse) {
     return prepared;
   }
-  const call = verbs[use.verb].prepare(values, {}, connection.target, ['withSubscriptions']);
+  const call = commandForms[use.verb].prepare(values, {}, connection.target, ['withSubscriptions']);
   return { ...prepared, call };
 }
 
@@ -417,7 +423,7 @@ async function withSubscriptions(
  * Asks the node for the next runs of the schedule in a form, and formats them in the schedule's
  * time zone.
  */
-function nextRuns(screen: Screen, typed: Values, before: Values): Reading<string> {
+function nextRuns(screen: Screen, typed: FormValues, before: FormValues): Reading<string> {
   // A new interval replaces the old cron expression with its zone, and the other way round.
   const isReplaced = (name: string, by: string) =>
     typed[name] === before[name] && typed[by] && typed[by] !== before[by];

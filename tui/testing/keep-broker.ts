@@ -5,16 +5,16 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { followFirstNode, isNewEnough } from '../commands/shell/second-node.ts';
+import { exitWithLauncher, isSupportedNodejs } from '../commands/shell/second-node.ts';
 import type { ChildNode } from '../commands/up/start-child.ts';
 import { runWithNewerNode } from '../run-with-newer-node.ts';
 
 async function keepBroker(): Promise<void> {
-  followFirstNode();
+  exitWithLauncher();
   // Unlike a service, this broker starts often.
   const { compileCache = '' } = await import('../compile-cache.ts');
   process.env.NODE_COMPILE_CACHE ??= compileCache;
-  const { startChild } = await import('../commands/up/start-child.ts');
+  const { startChildNode } = await import('../commands/up/start-child.ts');
   const stop = new AbortController();
   const input = createInterface(process.stdin).on('close', () => stop.abort());
   const restarts = input[Symbol.asyncIterator]();
@@ -38,7 +38,7 @@ async function keepBroker(): Promise<void> {
   let node: ChildNode | undefined;
   do {
     const listen: string[] = [node?.address ?? 'http://127.0.0.1:0'];
-    node = await startChild({ ...location, ...rules, listen, logLevel: 'warn' }, stop);
+    node = await startChildNode({ ...location, ...rules, listen, logLevel: 'warn' }, stop);
     console.log(
       JSON.stringify({
         url: node.address,
@@ -50,7 +50,7 @@ async function keepBroker(): Promise<void> {
   } while (!stop.signal.aborted);
 }
 
-if (isNewEnough) {
+if (isSupportedNodejs) {
   await keepBroker().catch((error: Error) => console.log(JSON.stringify({ error: error.message })));
   process.exit();
 } else {

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { Connectors } from '../../../tui/client/transport/connectors.ts';
-import { upgrade } from '../../../tui/client/transport/upgrade.ts';
+import { upgradeToWebSocket } from '../../../tui/client/transport/upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { AdmissionQueues } from '../../runtime/call-line.ts';
 import { accessToken, withHttpEdge } from '../../test/rig/with-http-edge.ts';
@@ -33,7 +33,7 @@ test('an overloaded node refuses a packed batch unparsed, and keeps its connecti
 test('an overloaded node refuses a send on a socket unparsed', () =>
   withHttpEdge(overloaded, async ({ app }) => {
     const url = new URL('/v1/socket', await app.listen(loopback));
-    const socket = await upgrade(url, new Connectors({}), accessToken);
+    const socket = await upgradeToWebSocket(url, new Connectors({}), accessToken);
     await socket.echoed;
 
     const refusal = await new Promise<object>((onFailure, onResult) => {

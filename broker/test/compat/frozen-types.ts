@@ -4,7 +4,7 @@ import type { BackupManifest } from '../../../deploy/provision/backups/backup-se
 import type { BackupRecord } from '../../../deploy/provision/backups/last-backup.ts';
 import type { LoadChanges } from '../../../proto/diagnosis/changes.ts';
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
-import type { Contexts } from '../../../tui/client/contexts/context-store.ts';
+import type { SavedContexts } from '../../../tui/client/contexts/context-store.ts';
 import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-note.ts';
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
@@ -64,7 +64,7 @@ export interface StoredTypes {
   'history.bin': PartitionCharts;
   'node.json': LocalNode;
   'cluster.json': ClusterFile;
-  'contexts.json': Contexts;
+  'contexts.json': SavedContexts;
   'set.json': BackupManifest;
   'last-backup.json': BackupRecord;
 }

@@ -5,7 +5,7 @@ import {
   type CreateQueue,
   type Receipt,
 } from '../../../tui/client/client.ts';
-import { isNumberLost, isUnknown } from '../../../tui/client/send/send-errors.ts';
+import { isOutcomeUnknown, isSequenceLost } from '../../../tui/client/send/send-errors.ts';
 import { payloadOf, StormLedger } from '../faults/storm-ledger.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type Clients, type Payload, roundSize } from './clients.ts';
@@ -27,8 +27,8 @@ const paddedEnd = 200;
 
 /** Whether a send has an unknown outcome because the broker has lost its producer's numbers. */
 function isOfLostProducer(error: unknown): boolean {
-  const cause = isUnknown(error) ? error.cause : undefined;
-  return cause instanceof ChasquiError && (isNumberLost(cause) || isOfLostProducer(cause));
+  const cause = isOutcomeUnknown(error) ? error.cause : undefined;
+  return cause instanceof ChasquiError && (isSequenceLost(cause) || isOfLostProducer(cause));
 }
 
 /** One row in one column. It keeps the row's ledger, and its first failure. */

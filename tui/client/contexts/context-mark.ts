@@ -17,7 +17,7 @@ export function isContextMark({ color, protected: isProtected }: Record<string, 
   return isColor && (isProtected === undefined || typeof isProtected === 'boolean');
 }
 
-export function markOf({ color, protected: isProtected }: ContextMark = {}): ContextMark {
+export function contextMarkOf({ color, protected: isProtected }: ContextMark = {}): ContextMark {
   return {
     ...(color === undefined ? {} : { color }),
     ...(isProtected === undefined ? {} : { protected: isProtected }),

@@ -7,9 +7,13 @@ import { connect } from '../connect.ts';
 import { rejection } from '../test/rejection.ts';
 import { problem, withScriptedNode } from '../test/scripted-node.ts';
 import { withEnvironment } from '../test/with-environment.ts';
-import { type Context, ContextStore, configDirectory } from './context-store.ts';
+import { ContextStore, configDirectory, type SavedContext } from './context-store.ts';
 
-const local: Context = { nodes: ['http://127.0.0.1:7470'], username: 'admin', refreshToken: 'r1' };
+const local: SavedContext = {
+  nodes: ['http://127.0.0.1:7470'],
+  username: 'admin',
+  refreshToken: 'r1',
+};
 
 const withStore = (action: (store: ContextStore) => Promise<void>) =>
   withTemporaryDirectory((directory) => action(new ContextStore(join(directory, 'chasqui'))));

@@ -12,14 +12,14 @@ import {
 import { fileTextOf } from '../../../proto/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { LearnedNodes } from '../transport/node-list.ts';
-import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
-import { contentOf, withFileLock } from './file-lock.ts';
+import { type ContextMark, contextMarkOf, isContextMark } from './context-mark.ts';
+import { readFileIfExists, withFileLock } from './file-lock.ts';
 
 /**
  * A saved client connection. Without a refresh token the access token is used as it is (a service
  * token).
  */
-export interface Context extends ContextMark, LearnedNodes {
+export interface SavedContext extends ContextMark, LearnedNodes {
   /** Node addresses that the user gave. Discovery never removes them. */
   readonly nodes: readonly string[];
   /** The CA certificate of the nodes, as PEM, if the CA is private. */
@@ -33,10 +33,10 @@ export interface Context extends ContextMark, LearnedNodes {
   readonly expiresAt?: string;
 }
 
-export interface Contexts {
+export interface SavedContexts {
   /** Name of the saved connection (context) that is used when none is named. */
   readonly current?: string;
-  readonly contexts: Readonly<Record<string, Context>>;
+  readonly contexts: Readonly<Record<string, SavedContext>>;
 }
 
 /**
@@ -77,8 +77,8 @@ export class ContextStore {
    * Reads all saved connections (contexts). A missing file means that there are none.
    * @throws ChasquiError `invalid_request` when the file is damaged.
    */
-  async read(): Promise<Contexts> {
-    const text = await contentOf(this.file);
+  async read(): Promise<SavedContexts> {
+    const text = await readFileIfExists(this.file);
     return text === undefined ? { contexts: {} } : parseContexts(text, this.file);
   }
 
@@ -86,7 +86,7 @@ export class ContextStore {
    * Returns the saved connection of this name, or the current one if no name is given.
    * @throws ChasquiError `unauthenticated` when there is none.
    */
-  async get(name?: string): Promise<{ name: string; context: Context }> {
+  async get(name?: string): Promise<{ name: string; context: SavedContext }> {
     const { current, contexts } = await this.read();
     const wanted = name ?? current;
     if (wanted === undefined) {
@@ -109,12 +109,12 @@ export class ContextStore {
    */
   async save(
     name: string,
-    context: Context,
+    context: SavedContext,
     options: { readonly makeCurrent?: boolean } = {},
   ): Promise<void> {
     await this.change((all) => {
       const current = options.makeCurrent ? name : (all.current ?? name);
-      const marked = { ...markOf(all.contexts[name]), ...context };
+      const marked = { ...contextMarkOf(all.contexts[name]), ...context };
       return { current, contexts: { ...all.contexts, [name]: marked } };
     });
   }
@@ -148,7 +148,9 @@ export class ContextStore {
    * Updates the file of saved connections under a lock between processes. Writes nothing if
    * `change` returns its argument.
    */
-  async change(change: (all: Contexts) => Contexts | Promise<Contexts>): Promise<Contexts> {
+  async change(
+    change: (all: SavedContexts) => SavedContexts | Promise<SavedContexts>,
+  ): Promise<SavedContexts> {
     await mkdir(this.directory, { recursive: true, mode: 0o700 });
     return withFileLock(`${this.file}.lock`, staleLockMs, async () => {
       const before = await this.read();
@@ -160,7 +162,7 @@ export class ContextStore {
     });
   }
 
-  async #write(all: Contexts): Promise<void> {
+  async #write(all: SavedContexts): Promise<void> {
     const draft = `${this.file}.${randomBytes(6).toString('hex')}`;
     try {
       await writeFile(draft, `${JSON.stringify(all, undefined, 2)}\n`, {
@@ -176,7 +178,7 @@ export class ContextStore {
   }
 }
 
-function parseContexts(text: string, file: string): Contexts {
+function parseContexts(text: string, file: string): SavedContexts {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -194,10 +196,10 @@ function parseContexts(text: string, file: string): Contexts {
       throw damaged(file, `the context ${JSON.stringify(name)} has a field of the wrong kind`);
     }
   }
-  return value as unknown as Contexts;
+  return value as unknown as SavedContexts;
 }
 
-function isContext(value: unknown): value is Context {
+function isContext(value: unknown): value is SavedContext {
   if (!isRecord(value)) {
     return false;
   }
@@ -227,7 +229,7 @@ function damaged(file: string, why: string): ChasquiError {
  * Reads CA certificates from PEM text, or from the PEM or DER file of this name, and returns PEM.
  * @throws ChasquiError `invalid_request` when there is none
  */
-export function readAuthority(setting: string): string {
+export function readCaCertificates(setting: string): string {
   try {
     const text = isPemText(setting) ? certificatesOf(setting) : readCertificateFile(setting);
     new X509Certificate(text ?? '');
@@ -261,5 +263,5 @@ function problemOf(setting: string, cause: unknown): string {
 }
 
 /** Joins CA certificates (PEM), so that each of them is trusted. */
-export const joinAuthorities = (...pems: (string | undefined)[]): string | undefined =>
+export const joinCaCertificates = (...pems: (string | undefined)[]): string | undefined =>
   pems.filter(Boolean).join('\n') || undefined;

@@ -20,7 +20,7 @@ export async function withFileLock<T>(
     return await action();
   } finally {
     // Remove only our own lock. Another process may have taken over a lock that we held too long.
-    if ((await contentOf(path)) === own) {
+    if ((await readFileIfExists(path)) === own) {
       await rm(path, { force: true });
     }
   }
@@ -40,7 +40,7 @@ async function acquire(path: string, staleMs: number): Promise<string> {
       if (await tryLink(draft, path)) {
         return own;
       }
-      const held = await contentOf(path);
+      const held = await readFileIfExists(path);
       if (held !== undefined && isStale(held, staleMs)) {
         await breakLock(path, held);
       } else {
@@ -78,7 +78,7 @@ async function breakLock(path: string, held: string): Promise<void> {
     }
     throw error;
   }
-  if ((await contentOf(aside)) !== held) {
+  if ((await readFileIfExists(aside)) !== held) {
     await tryLink(aside, path);
   }
   await rm(aside, { force: true });
@@ -87,11 +87,14 @@ async function breakLock(path: string, held: string): Promise<void> {
 function isStale(held: string, staleMs: number): boolean {
   const [pid, since] = held.split(' ').map(Number);
   return (
-    Number.isNaN(pid) || Number.isNaN(since) || Date.now() - since! > staleMs || !isAlive(pid!)
+    Number.isNaN(pid) ||
+    Number.isNaN(since) ||
+    Date.now() - since! > staleMs ||
+    !isProcessAlive(pid!)
   );
 }
 
-export function isAlive(pid: number): boolean {
+export function isProcessAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
@@ -101,7 +104,7 @@ export function isAlive(pid: number): boolean {
 }
 
 /** Reads a text file. Returns undefined if it does not exist. */
-export async function contentOf(path: string): Promise<string | undefined> {
+export async function readFileIfExists(path: string): Promise<string | undefined> {
   try {
     return fileTextOf(await readFile(path));
   } catch (error) {

@@ -17,12 +17,12 @@ import { canonicalMessage, isExactJson } from './schedule-message.ts';
 import {
   type DefinitionField,
   type DefinitionFields,
+  type DefinitionItem,
+  type DefinitionKind,
   type DefinitionSet,
   entriesOf,
   fieldsOf,
-  type Item,
   isInEffect,
-  type Kind,
   keyOf,
   kinds,
   messageFields,
@@ -31,7 +31,7 @@ import {
   unsetValue,
 } from './sections.ts';
 
-export interface Checked {
+export interface CheckedDefinitions {
   /** The valid part of the input. Durations are milliseconds, and sizes are bytes. */
   readonly definitions: DefinitionSet;
   /** The mistakes, as sentences. Each `path` is a JSON pointer into the input. */
@@ -40,15 +40,15 @@ export interface Checked {
 
 type Report = (path: string, message: string) => void;
 
-export const isMapping = (value: unknown): value is Item =>
+export const isMapping = (value: unknown): value is DefinitionItem =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Checks parsed YAML or JSON. Durations and sizes may have units, such as `30s` and `1GiB`. */
-export function checkDefinitions(input: unknown): Checked {
+export function checkDefinitions(input: unknown): CheckedDefinitions {
   const issues: Issue[] = [];
   const report: Report = (path, message) => void issues.push({ path, message });
   const sections = kinds.map((kind) => `${kind}s`);
-  const definitions: Record<string, Item[]> = {};
+  const definitions: Record<string, DefinitionItem[]> = {};
   if (!isMapping(input)) {
     report('', `Definitions are a mapping with some of these lists: ${sections.join(', ')}.`);
   }
@@ -65,8 +65,12 @@ export function checkDefinitions(input: unknown): Checked {
   return { definitions, issues };
 }
 
-function checkList(kind: Kind, list: readonly unknown[], report: Report): Item[] {
-  const items = new Map<string, Item>();
+function checkList(
+  kind: DefinitionKind,
+  list: readonly unknown[],
+  report: Report,
+): DefinitionItem[] {
+  const items = new Map<string, DefinitionItem>();
   for (const [index, given] of list.entries()) {
     let isValid = true;
     const reportHere: Report = (field, message) => {
@@ -94,14 +98,14 @@ function checkList(kind: Kind, list: readonly unknown[], report: Report): Item[]
 function readFields(
   table: DefinitionFields,
   noun: string,
-  given: Item,
+  given: DefinitionItem,
   report: Report,
 ): Record<string, unknown> {
   const fields = new Map(Object.entries(table));
   const item: Record<string, unknown> = {};
   for (const [name, written] of Object.entries(given).filter(([, value]) => value !== undefined)) {
     const field = fields.get(name);
-    const { value, rule } = field ? readValue(field, written) : {};
+    const { value, rule } = field ? parseFieldValue(field, written) : {};
     if (field === undefined) {
       report(name, unknownName(name, `field of a ${noun}`, [...fields.keys()]));
     } else if (value === undefined) {
@@ -119,7 +123,7 @@ function readFields(
 }
 
 /** Reports the options that are set without another option that they need. */
-function checkNeeds(kind: Kind, item: Record<string, unknown>, report: Report): void {
+function checkNeeds(kind: DefinitionKind, item: Record<string, unknown>, report: Report): void {
   for (const [name, field] of entriesOf(kind)) {
     const isSet = name in item && item[name] !== unsetValue(field);
     if (isSet && !isInEffect(field, item)) {
@@ -134,7 +138,7 @@ function checkNeeds(kind: Kind, item: Record<string, unknown>, report: Report): 
 }
 
 /** Applies the rules that concern several fields, or that the option tables cannot express. */
-function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report): void {
+function checkTogether(kind: DefinitionKind, item: Record<string, unknown>, report: Report): void {
   checkNeeds(kind, item, report);
   if (typeof item.filter === 'string') {
     item.filter = storedFilter(item.filter);
@@ -172,7 +176,7 @@ function checkSchedule(item: Record<string, unknown>, report: Report): void {
   if (item.timezone === 'UTC') {
     item.timezone = '';
   }
-  const given = item.message as Item;
+  const given = item.message as DefinitionItem;
   const inMessage: Report = (field, sentence) => report(`message${field && `/${field}`}`, sentence);
   const message = readFields(messageFields, 'message', given, inMessage);
   const { payload, payloadBase64, contentType } = message;
@@ -208,7 +212,7 @@ const numberTypes = {
  * Checks and converts the value of a field. `value` is undefined if it is invalid. `rule` describes
  * a valid one.
  */
-export function readValue(
+export function parseFieldValue(
   field: DefinitionField,
   given: unknown,
 ): { value: unknown; rule: string } {

@@ -1,15 +1,20 @@
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
-import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
-import { ignoring } from '../resources/create-if-not-exists.ts';
-import { repeatIfLost } from '../transport/repeat-if-lost.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../known-options.ts';
+import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
+import { retryIfResponseLost } from '../transport/repeat-if-lost.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
-import { type DefinitionClients, kindCalls } from './kind-calls.ts';
+import { callsByKind, type DefinitionClients } from './kind-calls.ts';
 import {
   type BrokerState,
   type Change,
-  type Existing,
+  type ExistingDefinition,
   planChanges,
   referencedKeys,
 } from './plan-changes.ts';
@@ -37,7 +42,7 @@ export interface PlanOptions extends CallOptions {
 }
 
 const planOptions = { prune: true, onWarning: true } as const;
-const carryOutUsage: Usage<CallOptions> = {
+const carryOutUsage: MethodUsage<CallOptions> = {
   call: 'carryOut(plan, …)',
   takes: callOptions,
   // A program may pass the same options that it gave to `plan`.
@@ -107,7 +112,10 @@ export class Definitions {
       }
       // A node of an older release cannot check times.
       const times = this.#api.schedules.times(everyMs ? { everyMs } : { cron, timezone }, call);
-      Object.assign(change, await times.catch(ignoring('route_not_found')).catch(asConflict));
+      Object.assign(
+        change,
+        await times.catch(ignoreErrorCode('route_not_found')).catch(asConflict),
+      );
     }
     for (const batch of batchesOf(plan)) {
       await Promise.all(batch.map((change) => this.#addWarning(change, call)));
@@ -197,9 +205,9 @@ export class Definitions {
     if (change.action !== 'delete') {
       return change;
     }
-    const calls = kindCalls(this.#api, options)[change.kind];
-    const reason = await repeatIfLost(async () => calls.remove?.(change.name))
-      .catch(ignoring(`${change.kind}_not_found`))
+    const calls = callsByKind(this.#api, options)[change.kind];
+    const reason = await retryIfResponseLost(async () => calls.remove?.(change.name))
+      .catch(ignoreErrorCode(`${change.kind}_not_found`))
       .catch(reasonIfInUse);
     return typeof reason === 'string' ? { ...change, action: 'keep', reason } : change;
   }
@@ -209,7 +217,7 @@ export class Definitions {
     me: string,
     options: CallOptions,
   ): Promise<void> {
-    const calls = kindCalls(this.#api, options)[kind];
+    const calls = callsByKind(this.#api, options)[kind];
     const { owner, ...values } = Object.fromEntries(
       fields.map(({ field, to }) => [field, to instanceof Secret ? to.reveal() : to]),
     );
@@ -236,7 +244,7 @@ export class Definitions {
       return;
     }
     const handover = { to: String(owner), pattern: name, kind: kind as 'queue' };
-    await repeatIfLost(() => this.#api.users.handOver(String(from), handover, options));
+    await retryIfResponseLost(() => this.#api.users.handOver(String(from), handover, options));
   }
 
   async #read(options: CallOptions): Promise<BrokerState> {
@@ -246,8 +254,8 @@ export class Definitions {
       this.#api.users.rights({}, options),
     ]);
     const isAdmin = actions.includes('manageUsers');
-    const calls = kindCalls(this.#api, options);
-    const existing = new Map<string, Existing>();
+    const calls = callsByKind(this.#api, options);
+    const existing = new Map<string, ExistingDefinition>();
     for (const kind of readableKinds(isAdmin)) {
       for (const found of await calls[kind].list()) {
         existing.set(keyOf(kind, found.item), { kind, ...found });

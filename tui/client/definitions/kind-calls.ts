@@ -10,17 +10,17 @@ import { limits } from '../../../proto/limits.ts';
 import { parseStartPosition } from '../../../proto/text/typed-start.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Grants } from '../resources/access.ts';
-import { ignoring } from '../resources/create-if-not-exists.ts';
+import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import type { Queues } from '../resources/queues.ts';
 import type { NewSchedule, Schedules } from '../resources/schedules.ts';
 import type { Subscriptions } from '../resources/subscriptions.ts';
 import type { Topics } from '../resources/topics.ts';
 import type { Users } from '../resources/users.ts';
-import { repeatIfLost } from '../transport/repeat-if-lost.ts';
+import { retryIfResponseLost } from '../transport/repeat-if-lost.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { Existing } from './plan-changes.ts';
+import type { ExistingDefinition } from './plan-changes.ts';
 import { canonicalMessage, outgoingMessage } from './schedule-message.ts';
-import type { Item, Kind } from './sections.ts';
+import type { DefinitionItem, DefinitionKind } from './sections.ts';
 
 /** The parts of a client that definitions use. */
 export interface DefinitionClients {
@@ -32,12 +32,12 @@ export interface DefinitionClients {
   readonly schedules: Schedules;
 }
 
-type Found = Omit<Existing, 'kind'>;
+type Found = Omit<ExistingDefinition, 'kind'>;
 
 interface KindCalls {
   list(): Promise<Found[]>;
-  create(name: string, fields: Item): Promise<unknown>;
-  update(name: string, fields: Item): Promise<unknown>;
+  create(name: string, fields: DefinitionItem): Promise<unknown>;
+  update(name: string, fields: DefinitionItem): Promise<unknown>;
   /**
    * Deletes a resource if it is empty. Otherwise resolves with a sentence that says why it is not.
    */
@@ -103,7 +103,7 @@ function foundTopic(topic: Topic): Found {
 }
 
 /** Parses a new subscription's `start`. A time such as `2h` counts back from the creation. */
-function withParsedStart({ start, ...fields }: Item): PutSubscription {
+function withParsedStart({ start, ...fields }: DefinitionItem): PutSubscription {
   const parsed = typeof start === 'string' && parseStartPosition(start, Date.now());
   return { ...fields, ...(parsed && { start: parsed }) } as PutSubscription;
 }
@@ -119,7 +119,10 @@ async function listAll<Page extends { readonly cursor?: string }>(
   return convert(page).concat(page.cursor ? await listAll(source, call, convert, page.cursor) : []);
 }
 
-export function kindCalls(api: DefinitionClients, call: CallOptions): Record<Kind, KindCalls> {
+export function callsByKind(
+  api: DefinitionClients,
+  call: CallOptions,
+): Record<DefinitionKind, KindCalls> {
   const { queues, topics, subscriptions } = api;
   return {
     ...accessCalls(api, call),
@@ -161,12 +164,12 @@ function foundSchedule({ timezone, message, ...rest }: Schedule): Found {
 
 function scheduleCalls({ schedules }: DefinitionClients, call: CallOptions): KindCalls {
   // `cron` and `everyMs` replace each other, so the one that is reset is not sent.
-  const toSchedule = ({ cron, everyMs, message, ...rest }: Item) => {
+  const toSchedule = ({ cron, everyMs, message, ...rest }: DefinitionItem) => {
     const timing = { cron: cron || undefined, everyMs: everyMs || undefined };
     return {
       ...rest,
       ...timing,
-      message: message && outgoingMessage(message as Item),
+      message: message && outgoingMessage(message as DefinitionItem),
     } as NewSchedule;
   };
   return {
@@ -203,7 +206,7 @@ function accessCalls(
   call: CallOptions,
 ): Record<'user' | 'grant', KindCalls> {
   const split = (name: string) => name.split(/\/(.*)/s, 2) as [user: string, pattern: string];
-  const putGrant = (name: string, fields: Item) =>
+  const putGrant = (name: string, fields: DefinitionItem) =>
     grants.put(...split(name), fields.rights as [], {
       ...call,
       owner: fields.owner as string | undefined,
@@ -221,7 +224,7 @@ function accessCalls(
           typeof passwordHash === 'string'
             ? users.importUser({ username, passwordHash }, call)
             : users.register({ username, password }, call);
-        await repeatIfLost(create).catch(ignoring('user_exists'));
+        await retryIfResponseLost(create).catch(ignoreErrorCode('user_exists'));
         // Even without fields, this call refuses the reserved name of a deleted user.
         await users.update(username, fields, call);
       },

@@ -5,13 +5,13 @@ import { everyUser, nameOfPattern } from '../../../proto/text/address-pattern.ts
 import { firstLevel, reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { isSecretSent, Secret } from './secret.ts';
 import {
+  type DefinitionItem,
+  type DefinitionKind,
   type DefinitionSet,
   entriesOf,
-  type Item,
   isInEffect,
   isSameUser,
   itemsOf,
-  type Kind,
   keyOf,
   kinds,
   nameOf,
@@ -32,7 +32,7 @@ export interface FieldChange {
 export interface Change {
   /** `keep`: only the broker has it, and it stays. `conflict`: the difference cannot be applied. */
   readonly action: 'create' | 'update' | 'delete' | 'keep' | 'conflict';
-  readonly kind: Kind;
+  readonly kind: DefinitionKind;
   /** The name, or `user/pattern` for a grant. */
   readonly name: string;
   readonly fields: readonly FieldChange[];
@@ -47,9 +47,9 @@ export interface Change {
 }
 
 /** A definition that a broker has. */
-export interface Existing {
-  readonly kind: Kind;
-  readonly item: Item;
+export interface ExistingDefinition {
+  readonly kind: DefinitionKind;
+  readonly item: DefinitionItem;
   /** A sentence such as `It has 3 messages.` Absent if the resource is empty. */
   readonly whyNotEmpty?: string | undefined;
   /** Whether an MQTT client created this topic. The broker removes such a topic by itself. */
@@ -61,14 +61,14 @@ export interface BrokerState {
    * The definitions that the user may see, by `keyOf`. Users and grants are included only for
    * admins.
    */
-  readonly existing: ReadonlyMap<string, Existing>;
+  readonly existing: ReadonlyMap<string, ExistingDefinition>;
   readonly user: string;
   readonly isAdmin: boolean;
   /** Whether new resources are private by default. */
   readonly isClosed?: boolean | undefined;
 }
 
-type Lookup = (kind: Kind, name: unknown) => Item | undefined;
+type Lookup = (kind: DefinitionKind, name: unknown) => DefinitionItem | undefined;
 
 /**
  * Lists the changes that make a broker match checked definitions, in the order in which they can be
@@ -102,14 +102,18 @@ export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: bo
   return [...disablingLast(changes), ...planRemovals(new Map(extra), wanted, state, prune)];
 }
 
-const existingItem = ({ existing }: BrokerState, kind: Kind, name: unknown) =>
+const existingItem = ({ existing }: BrokerState, kind: DefinitionKind, name: unknown) =>
   existing.get(keyOf(kind, { name }))?.item;
 
 /**
  * Fills in an omitted `private` for a closed broker: an existing resource keeps its value, and a
  * new one is private.
  */
-function withPrivacy(kind: Kind, item: Item, state: BrokerState): Item {
+function withPrivacy(
+  kind: DefinitionKind,
+  item: DefinitionItem,
+  state: BrokerState,
+): DefinitionItem {
   if (!state.isClosed) {
     return item;
   }
@@ -119,7 +123,12 @@ function withPrivacy(kind: Kind, item: Item, state: BrokerState): Item {
   };
 }
 
-function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Change | undefined {
+function compare(
+  kind: DefinitionKind,
+  given: DefinitionItem,
+  state: BrokerState,
+  find: Lookup,
+): Change | undefined {
   // A subscription to a private topic is always private.
   const item = find('topic', topicOf(given))?.private
     ? { ...given, private: true }
@@ -144,7 +153,11 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
   return reason === undefined ? change : { ...change, action: 'conflict', reason };
 }
 
-function creationFields(kind: Kind, item: Item, { isClosed }: BrokerState): FieldChange[] {
+function creationFields(
+  kind: DefinitionKind,
+  item: DefinitionItem,
+  { isClosed }: BrokerState,
+): FieldChange[] {
   const set = withoutDefaults(kind, item, isClosed);
   return entriesOf(kind).flatMap(([field, spec]) =>
     spec.inName || !(field in set)
@@ -153,7 +166,11 @@ function creationFields(kind: Kind, item: Item, { isClosed }: BrokerState): Fiel
   );
 }
 
-function differencesOf(kind: Kind, before: Item, after: Item): FieldChange[] {
+function differencesOf(
+  kind: DefinitionKind,
+  before: DefinitionItem,
+  after: DefinitionItem,
+): FieldChange[] {
   return entriesOf(kind).flatMap(([field, spec]): FieldChange[] => {
     const isIgnored =
       spec.inName || spec.onlyAtCreation || (spec.keptIfAbsent && after[field] === undefined);
@@ -173,12 +190,12 @@ const isSame = (field: string, a: unknown, b: unknown) =>
   field === 'owner' ? isSameUser(a, b) : JSON.stringify(a) === JSON.stringify(b);
 
 /** The topic that a subscription's filter names. Undefined if the filter begins with a wildcard. */
-function topicOf({ filter }: Item): string | undefined {
+function topicOf({ filter }: DefinitionItem): string | undefined {
   return typeof filter !== 'string' || /^[*#]/.test(filter) ? undefined : firstLevel(filter);
 }
 
 /** The users and resources that a definition needs. */
-function referencesOf(item: Item): [Kind, string][] {
+function referencesOf(item: DefinitionItem): [DefinitionKind, string][] {
   const all = [
     ['topic', topicOf(item)],
     ['queue', item.queue ?? (item.deadTo || undefined)],
@@ -190,13 +207,13 @@ function referencesOf(item: Item): [Kind, string][] {
   );
 }
 
-export const referencedKeys = (item: Item) =>
+export const referencedKeys = (item: DefinitionItem) =>
   referencesOf(item).map(([kind, name]) => keyOf(kind, { name }));
 
 /** Says why a change cannot be made. Undefined if it can, as far as a client can tell. */
 function conflictOf(
   change: Change,
-  item: Item,
+  item: DefinitionItem,
   state: BrokerState,
   find: Lookup,
 ): string | undefined {
@@ -271,13 +288,13 @@ function disablingLast(changes: readonly Change[]): Change[] {
  * its topic.
  */
 function planRemovals(
-  extra: ReadonlyMap<string, Existing>,
+  extra: ReadonlyMap<string, ExistingDefinition>,
   wanted: DefinitionSet,
   state: BrokerState,
   prune: boolean,
 ) {
   const neededBy = new Map<string, string>();
-  const retain = (kind: Kind, item: Item) => {
+  const retain = (kind: DefinitionKind, item: DefinitionItem) => {
     const needed = referencedKeys(item);
     // Deleting a resource also deletes the grants for its exact name, and for its addresses.
     if (kind === 'grant' && wanted.grants) {
@@ -325,8 +342,8 @@ function planRemovals(
  * schedule.
  */
 function restartsOf(
-  before: Item,
-  after: Item,
+  before: DefinitionItem,
+  after: DefinitionItem,
   createsQueue: boolean,
   state: BrokerState,
 ): FieldChange[] {
@@ -346,7 +363,7 @@ function restartsOf(
       due.add('deadTo');
     }
   }
-  const wanted: Item = { missed: 'once', ...after };
+  const wanted: DefinitionItem = { missed: 'once', ...after };
   const same = [...due].filter((field) => before[field] && before[field] === wanted[field]);
   return same.map((field) => ({ field, from: before[field], to: before[field] }));
 }

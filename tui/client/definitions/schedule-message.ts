@@ -6,13 +6,13 @@ import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { payloadBytes } from '../receive/payload-bytes.ts';
-import type { Item } from './sections.ts';
+import type { DefinitionItem } from './sections.ts';
 
 const json = 'application/json';
 const binary = 'application/octet-stream';
 
 /** Removes a message's defaults, and makes its payload readable if that loses nothing. */
-export function canonicalMessage(message: Item): Item {
+export function canonicalMessage(message: DefinitionItem): DefinitionItem {
   const {
     payload,
     payloadBase64,
@@ -23,10 +23,10 @@ export function canonicalMessage(message: Item): Item {
     typeof payload === 'string' && !isJson ? encodeUtf8(payload) : payloadBytes(message);
   const content = readable(bytes, isJson) ?? { payloadBase64: encodeBase64(bytes) };
   const named = message.name ? { [jobNameHeader]: message.name } : {};
-  const headers = Object.entries({ ...(message.headers as Item), ...named }).sort(([a], [b]) =>
-    a < b ? -1 : 1,
+  const headers = Object.entries({ ...(message.headers as DefinitionItem), ...named }).sort(
+    ([a], [b]) => (a < b ? -1 : 1),
   );
-  const options: Item = {
+  const options: DefinitionItem = {
     ...message,
     headers: headers.length > 0 && Object.fromEntries(headers),
     contentType: contentType !== ('payload' in content ? json : binary) && contentType,
@@ -55,7 +55,7 @@ function readable(bytes: Uint8Array, isJson: boolean): { payload: unknown } | un
 }
 
 /** Converts a canonical message to the form that the SDK sends. */
-export function outgoingMessage({ payloadBase64, ...message }: Item): Item {
+export function outgoingMessage({ payloadBase64, ...message }: DefinitionItem): DefinitionItem {
   return payloadBase64 === undefined
     ? message
     : { ...message, payload: decodeBase64(String(payloadBase64)) };

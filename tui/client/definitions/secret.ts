@@ -1,4 +1,4 @@
-import type { Item } from './sections.ts';
+import type { DefinitionItem } from './sections.ts';
 
 /** The value of a secret option. It shows as `(secret)` wherever a change is printed or logged. */
 export class Secret {
@@ -21,7 +21,11 @@ export class Secret {
  * Whether an update sends a secret field. Its value cannot be compared, but the URL and the
  * headers' names can.
  */
-export function isSecretSent(field: string, before: Item, after: Item): boolean {
+export function isSecretSent(
+  field: string,
+  before: DefinitionItem,
+  after: DefinitionItem,
+): boolean {
   if (!after[field] || field !== 'webhookHeaders') {
     return Boolean(after[field]) && !before.webhook;
   }

@@ -105,7 +105,7 @@ const filter = text(
   'a filter such as shop/*/created, with each wildcard alone in its level',
 );
 
-export type Kind = 'user' | 'topic' | 'queue' | 'subscription' | 'schedule' | 'grant';
+export type DefinitionKind = 'user' | 'topic' | 'queue' | 'subscription' | 'schedule' | 'grant';
 export type DefinitionFields = Readonly<Record<string, DefinitionField>>;
 
 /** An option as a field of a subscription. An option for queues only can have just one value. */
@@ -130,7 +130,7 @@ export const messageFields: DefinitionFields = {
 };
 
 /** The fields of each kind, in the order in which the kinds are created. */
-export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
+export const fieldsOf: Readonly<Record<DefinitionKind, DefinitionFields>> = {
   user: {
     name: { ...userName, ...inName },
     admin: flag,
@@ -176,25 +176,25 @@ export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
   },
 };
 
-export const kinds = Object.keys(fieldsOf) as Kind[];
-export const entriesOf = (kind: Kind) => Object.entries(fieldsOf[kind]);
+export const kinds = Object.keys(fieldsOf) as DefinitionKind[];
+export const entriesOf = (kind: DefinitionKind) => Object.entries(fieldsOf[kind]);
 
 /** One definition of any kind. */
-export type Item = Readonly<Record<string, unknown>>;
+export type DefinitionItem = Readonly<Record<string, unknown>>;
 
-export const itemsOf = (set: DefinitionSet, kind: Kind) =>
-  set[`${kind}s`] as readonly Item[] | undefined;
-export const nameOf = (kind: Kind, item: Item) =>
+export const itemsOf = (set: DefinitionSet, kind: DefinitionKind) =>
+  set[`${kind}s`] as readonly DefinitionItem[] | undefined;
+export const nameOf = (kind: DefinitionKind, item: DefinitionItem) =>
   String(kind === 'grant' ? `${item.user}/${item.pattern}` : item.name);
 
 export const isSameUser = (a: unknown, b: unknown) =>
   String(a).toLowerCase() === String(b).toLowerCase();
 
 /** Whether only admins can read and apply this kind. */
-export const needsAdmin = (kind: Kind) => kind === 'user' || kind === 'grant';
+export const needsAdmin = (kind: DefinitionKind) => kind === 'user' || kind === 'grant';
 
 /** The key by which a definition is found. User names ignore case. */
-export function keyOf(kind: Kind, item: Item): string {
+export function keyOf(kind: DefinitionKind, item: DefinitionItem): string {
   if (kind === 'grant') {
     return `grant ${String(item.user).toLowerCase()}/${item.pattern}`;
   }
@@ -219,14 +219,18 @@ export function unsetValue(field: DefinitionField): unknown {
 }
 
 /** Whether a field has an effect: `overflow` has none without a limit. */
-export const isInEffect = ({ needs }: DefinitionField, item: Item): boolean =>
+export const isInEffect = ({ needs }: DefinitionField, item: DefinitionItem): boolean =>
   needs?.some((other) => item[other]) ?? true;
 
 /**
  * Copies the known fields of a definition that differ from their defaults and have an effect. A
  * closed broker needs `private` too.
  */
-export function withoutDefaults(kind: Kind, item: Item, isClosed = false): Item {
+export function withoutDefaults(
+  kind: DefinitionKind,
+  item: DefinitionItem,
+  isClosed = false,
+): DefinitionItem {
   const isSet = ([name, field]: [string, DefinitionField]) =>
     item[name] !== undefined &&
     (item[name] !== unsetValue(field) || (isClosed && name === 'private')) &&

@@ -1,5 +1,5 @@
 import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
-import type { Item } from './sections.ts';
+import type { DefinitionItem } from './sections.ts';
 
 /**
  * The field that is sent to take a schedule over. The broker has no call for that, but any update
@@ -12,7 +12,7 @@ const anyScheduleField = 'missed';
  * schedule. That changes no value, but the webhook, `deadTo` or schedule then runs on the program's
  * permissions. `found` is the broker's view.
  */
-export function fieldsToTakeOver(found: Item): string[] {
+export function fieldsToTakeOver(found: DefinitionItem): string[] {
   const fields: string[] = [];
   const webhookStop = found.webhookStopped as WebhookStop | undefined;
   if (found.tokenOutdated || webhookStop?.setBy) {

@@ -1,21 +1,21 @@
 // A stop waits for `onDone` and `onDead`. But such a callback may itself stop its worker or close
 // its client, and await that. So these calls find out which callback has made them.
 
-import { Caller } from './caller.ts';
+import { CallerTracker } from './caller.ts';
 
 /** How long a worker without `stopGraceMs` waits for its callbacks after its last job. */
 export const callbackGraceMs = 5_000;
 
 interface CallbackRun {
-  readonly owner: CallbackRuns;
+  readonly owner: RunningCallbacks;
   /** Whether the callback has called `stop()`, and may be waiting for it. */
   hasStopped: boolean;
 }
 
-const caller = new Caller<CallbackRun>();
+const caller = new CallerTracker<CallbackRun>();
 
 /** The calls of a worker's `onDone` and `onDead` that have not ended. */
-export class CallbackRuns {
+export class RunningCallbacks {
   readonly #closing: AbortSignal;
   readonly #runs = new Set<CallbackRun>();
   readonly #waiters: (() => void)[] = [];

@@ -11,6 +11,6 @@ export interface DeliveredMessage extends PublishedMessage {
  * Whether the work on a message may go on under the lease of a later delivery. A take-back rules
  * that out.
  */
-export function continuesAs(message: DeliveredMessage, later: DeliveredMessage): boolean {
+export function canContinueUnder(message: DeliveredMessage, later: DeliveredMessage): boolean {
   return PublishedMessage.areSame(message, later) && message.attempt > later.takenBack;
 }

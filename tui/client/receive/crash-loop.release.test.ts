@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withCommands } from '../../commands/test/with-commands.ts';
 import { type Chasqui, connect } from '../client.ts';
-import { type Pass, withClock } from '../test/with-clock.ts';
+import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 
 const program = join(import.meta.dirname, '../test/crashing-consumer.js');
 
@@ -14,7 +14,7 @@ const program = join(import.meta.dirname, '../test/crashing-consumer.js');
  * Starts the program again whenever it ends, as a service manager does. The node's time passes only
  * after a crash, so no lease of a running consumer ends. Returns a function that stops it.
  */
-function superviseConsumer(pass: Pass, ...args: string[]): () => Promise<void> {
+function superviseConsumer(pass: AdvanceClock, ...args: string[]): () => Promise<void> {
   let isStopped = false;
   let child = spawn(process.execPath, [program, ...args], { stdio: 'inherit' });
   const running = (async () => {
@@ -37,7 +37,7 @@ function superviseConsumer(pass: Pass, ...args: string[]): () => Promise<void> {
 /** Payloads of the dead letters after 30 messages were handled or given up by such a consumer. */
 async function deadAfterCrashes(
   client: Chasqui,
-  pass: Pass,
+  pass: AdvanceClock,
   maxAttempts: number,
   ...how: readonly string[]
 ): Promise<unknown[]> {

@@ -25,12 +25,12 @@ export function failureText(thrown: unknown): string {
       0,
       framesMax,
     );
-    const stack = frames.map((frame) => `\n  ${cut(frame, frameBytesMax)}`).join('');
+    const stack = frames.map((frame) => `\n  ${truncateReason(frame, frameBytesMax)}`).join('');
     // Each error gets an equal share, so that a long message cannot push out its cause.
     const share =
       Math.floor((limits.reasonBytesMax - utf8Length(stack) + joint.length) / chain.size) -
       joint.length;
-    return [...chain].map((error) => cut(headline(error), share)).join(joint) + stack;
+    return [...chain].map((error) => truncateReason(headline(error), share)).join(joint) + stack;
   } catch {
     return 'The handler threw a value that cannot be read.';
   }
@@ -56,7 +56,7 @@ function headline(error: unknown): string {
  * Makes a text fit to be the reason of a nack or reject: whole characters only, and at most
  * `bytesMax` bytes.
  */
-export function cut(text: string, bytesMax: number = limits.reasonBytesMax): string {
+export function truncateReason(text: string, bytesMax: number = limits.reasonBytesMax): string {
   const whole = String(text).toWellFormed();
   const bytes = encodeUtf8(whole);
   if (bytes.length <= bytesMax) {

@@ -2,7 +2,7 @@ import type { Delivery, ReceiveRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { GroupMessages } from '../resources/group-messages.ts';
-import type { Signal } from '../transport/aborter.ts';
+import type { AbortSignalLike } from '../transport/aborter.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 
 export interface ReceiveOptions {
@@ -69,7 +69,7 @@ export class Fetcher {
   async poll(
     max: number,
     until = Number.POSITIVE_INFINITY,
-    signal: Signal = this.#options.signal,
+    signal: AbortSignalLike = this.#options.signal,
   ): Promise<Delivery[] | undefined> {
     const { leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
     try {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { FeedPage } from '../../../proto/http/feeds.ts';
 import { rejection } from '../test/rejection.ts';
-import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
 import { withClient } from '../test/with-client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
@@ -16,10 +16,10 @@ const message = (n: number) => ({
 });
 
 /** Scripts successive feed pages. Other responses are passed on unchanged. */
-function pages(...responses: (Partial<FeedPage> | Scripted)[]) {
+function pages(...responses: (Partial<FeedPage> | ScriptedResponse)[]) {
   const asked: URLSearchParams[] = [];
   let at = 0;
-  const script = ({ path }: Asked): Scripted => {
+  const script = ({ path }: ScriptedRequest): ScriptedResponse => {
     asked.push(new URLSearchParams(path.split('?')[1]));
     const response = responses[at++] ?? problem('queue_not_found');
     if ('status' in response || 'drop' in response) {

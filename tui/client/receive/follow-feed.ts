@@ -3,11 +3,11 @@ import { feedPaths, isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import type { Usage } from '../known-options.ts';
+import type { MethodUsage } from '../known-options.ts';
 import { type AuthorizedCalls, renewable } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { sleep } from '../transport/timers.ts';
-import { fetchedToken, type TokenSource } from '../transport/token-source.ts';
+import { fetchingTokenSource, type TokenSource } from '../transport/token-source.ts';
 import { PublishedMessage } from './published-message.ts';
 
 export interface FeedOptions {
@@ -39,7 +39,7 @@ export interface FeedOptions {
   readonly onDropped?: ((count: number | undefined) => void) | undefined;
 }
 
-export const feedUsage: Usage<FeedOptions> = {
+export const feedUsage: MethodUsage<FeedOptions> = {
   call: 'feed(…)',
   takes: {
     signal: true,
@@ -129,7 +129,7 @@ async function* pagesOf(
 ): AsyncGenerator<FeedPage, void, undefined> {
   const { signal } = options;
   const retries = new RetryBudget(options);
-  const tickets = ticket && fetchedToken(ticket, 'ticket');
+  const tickets = ticket && fetchingTokenSource(ticket, 'ticket');
   let cursor: string | undefined;
   while (!signal.aborted) {
     const query = { ...of, cursor, waitMs: cursor === undefined ? 0 : waitMs };

@@ -7,7 +7,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { gate } from '../test/gate.ts';
 import { withClock } from '../test/with-clock.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
-import { Heartbeat } from './heartbeat.ts';
+import { LeaseHeartbeat } from './heartbeat.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 const leaseMs = 600_000;
@@ -18,7 +18,7 @@ const stale = { lease: '', error: { code: 'stale_lease' } };
 function recorded(respond: (request: SettleRequest) => unknown = () => extended) {
   const requests: NonNullable<SettleRequest['extend']>[] = [];
   const otherCalls: string[] = [];
-  const heartbeat = new Heartbeat('jobs', {
+  const heartbeat = new LeaseHeartbeat('jobs', {
     async settle(_group, request) {
       requests.push(request.extend!);
       const result = (await respond(request)) as typeof extended;

@@ -4,12 +4,12 @@ import type { Settled, SettleRefused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
-import { encodeJson, wrongField } from '../send/encode-json.ts';
+import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import { Aborter } from '../transport/aborter.ts';
-import { after } from '../transport/timers.ts';
-import { continuesAs } from './continues-as.ts';
-import { cancellation, type Interruption, JobRun, lostLease } from './job.ts';
-import { activeHeartbeats, isOwnEnd } from './own-ends.ts';
+import { callAfter } from '../transport/timers.ts';
+import { canContinueUnder } from './continues-as.ts';
+import { cancellationError, type Interruption, JobRun, lostLeaseError } from './job.ts';
+import { activeHeartbeats, isSelfSettled } from './own-ends.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 /** A lease in the heartbeat. Its times are in `performance.now()` ms, not by the node's clock. */
@@ -48,7 +48,7 @@ const refusedBackoffMs = 60_000;
  * and carries their progress. The response says which leases are lost or cancelled. A message that
  * is settled before it is due causes no request.
  */
-export class Heartbeat {
+export class LeaseHeartbeat {
   readonly #group: string;
   readonly #messages: Pick<GroupMessages, 'settle' | 'stateOf'>;
   /** The held leases by the id of their message, and the other leases by their message. */
@@ -76,7 +76,7 @@ export class Heartbeat {
     }
 
     if (known !== undefined) {
-      void this.#lose(known, lostLease());
+      void this.#lose(known, lostLeaseError());
     }
     this.#add(message, leaseMs, onLost);
   }
@@ -88,7 +88,7 @@ export class Heartbeat {
    */
   adopt(again: ReceivedMessage): boolean {
     const { message, leaseMs, onLost } = this.#leases.get(again.id) ?? {};
-    if (message === undefined || message.settled || !continuesAs(message, again)) {
+    if (message === undefined || message.settled || !canContinueUnder(message, again)) {
       return false;
     }
 
@@ -181,7 +181,10 @@ export class Heartbeat {
   #beatBy(at: number): void {
     if (at < (this.#timer?.at ?? Number.POSITIVE_INFINITY)) {
       this.#timer?.cancel();
-      this.#timer = { at, cancel: after(Math.ceil(at - performance.now()), () => this.#beat(at)) };
+      this.#timer = {
+        at,
+        cancel: callAfter(Math.ceil(at - performance.now()), () => this.#beat(at)),
+      };
     }
   }
 
@@ -210,7 +213,7 @@ export class Heartbeat {
         lease.hadLastChance = true;
         lease.until = now + lastChanceMs;
       } else {
-        void this.#lose(lease, lostLease(lease.failure ?? noResponse()));
+        void this.#lose(lease, lostLeaseError(lease.failure ?? noResponse()));
       }
     }
   }
@@ -240,7 +243,7 @@ export class Heartbeat {
     if (progress === undefined && !ReceivedMessage.hasSignal(message)) {
       this.unwatch(message);
     } else if (confirmedAt < sentAt && message.leaseUntil.getTime() < Date.now()) {
-      void this.#lose(lease, lostLease(failure));
+      void this.#lose(lease, lostLeaseError(failure));
     }
   }
 
@@ -316,7 +319,7 @@ export class Heartbeat {
 
     // After the lease's end, the ack may have been that of another worker.
     if (result.acked && isUnexpired(lease)) {
-      void this.#lose(lease, lostLease(), true);
+      void this.#lose(lease, lostLeaseError(), true);
       return false;
     }
 
@@ -331,7 +334,7 @@ export class Heartbeat {
   #failed(lease: Tracked, error: unknown, late: boolean): void {
     lease.failure = error;
     if (hasCode(error, 'queue_not_found', 'subscription_not_found')) {
-      void this.#lose(lease, cancellation());
+      void this.#lose(lease, cancellationError());
     } else if (late && isFromOlderNode(error)) {
       void this.#lose(lease, this.#reasonOf(lease, {}));
     }
@@ -343,7 +346,7 @@ export class Heartbeat {
       const state = this.#messages.stateOf(this.#group, lease.message.id, { timeoutMs: lookUpMs });
       cancelled = (await state.catch(() => undefined)) === 'dropped';
     }
-    return cancelled ? cancellation() : lostLease();
+    return cancelled ? cancellationError() : lostLeaseError();
   }
 
   /** Ends a lease, and aborts its job unless the job has ended its own message. */
@@ -360,7 +363,7 @@ export class Heartbeat {
     const { message } = lease;
     const reason = await pendingReason;
     ReceivedMessage.lose(message, reason);
-    if (isOwnAck || (await isOwnEnd(message, reason))) {
+    if (isOwnAck || (await isSelfSettled(message, reason))) {
       return;
     }
 
@@ -409,7 +412,7 @@ const noResponse = () =>
 function encodeProgress(value: unknown): string {
   const json = encodeJson(value, '/progress');
   if (encodeUtf8(json).length > limits.progressBytesMax) {
-    throw wrongField('/progress', `has more than ${limits.progressBytesMax} bytes as JSON`);
+    throw invalidFieldError('/progress', `has more than ${limits.progressBytesMax} bytes as JSON`);
   }
   return json;
 }

@@ -1,7 +1,7 @@
 import { ChasquiError } from '../chasqui-error.ts';
-import { after } from '../transport/timers.ts';
+import { callAfter } from '../transport/timers.ts';
 import { assignable } from './assignable.ts';
-import { Caller } from './caller.ts';
+import { CallerTracker } from './caller.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
@@ -9,7 +9,7 @@ export interface Interruption extends Error {
   readonly kind: 'timeout' | 'stop' | 'lease_lost' | 'cancelled';
 }
 
-export function interruption(
+export function interruptionError(
   kind: 'timeout' | 'stop',
   message: string,
   cause?: unknown,
@@ -20,13 +20,13 @@ export function interruption(
 }
 
 /** The error of a lease whose message was deleted. */
-export function cancellation(): ChasquiError & Interruption {
+export function cancellationError(): ChasquiError & Interruption {
   const error = new ChasquiError('stale_lease', { detail: 'The job was cancelled.' });
   return Object.assign(error, { kind: 'cancelled' as const, stack: String(error) });
 }
 
 /** The error of a lease that has ended for another reason. */
-export function lostLease(cause?: unknown): Interruption {
+export function lostLeaseError(cause?: unknown): Interruption {
   return Object.assign(new ChasquiError('stale_lease', { cause }), { kind: 'lease_lost' as const });
 }
 
@@ -34,9 +34,9 @@ export function lostLease(cause?: unknown): Interruption {
 export const abandonMs = 5_000;
 
 /** How a handler ended. An abandoned handler still runs, until the promise resolves. */
-export type JobEnd = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
+export type JobOutcome = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
 
-const caller = new Caller<JobRun>();
+const caller = new CallerTracker<JobRun>();
 
 /** One call of a handler, with its signal and its time limit. */
 export class JobRun {
@@ -90,13 +90,13 @@ export class JobRun {
   }
 
   /** Calls the handler. Resolves when it has ended or is abandoned, and never rejects. */
-  run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobEnd> {
+  run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobOutcome> {
     return new Promise((resolve) => {
       const timeOut = () =>
-        this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
+        this.expire(interruptionError('timeout', `The job took longer than ${timeoutMs} ms.`));
       const until = timeoutMs && performance.now() + timeoutMs;
-      const cancels = timeoutMs === undefined ? [] : [after(timeoutMs, timeOut)];
-      const finish = (end: JobEnd) => {
+      const cancels = timeoutMs === undefined ? [] : [callAfter(timeoutMs, timeOut)];
+      const finish = (end: JobOutcome) => {
         // A handler that blocks the event loop ends before its timer can fire.
         if (until && performance.now() > until) {
           timeOut();
@@ -108,7 +108,8 @@ export class JobRun {
         }
         resolve(end);
       };
-      this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
+      this.#abandonSoon = () =>
+        cancels.push(callAfter(abandonMs, () => finish({ abandoned: ended })));
       const ended = endOf(() => caller.callAs(this, handler), finish);
     });
   }
@@ -138,7 +139,7 @@ export class JobContext {
   }
 }
 
-async function endOf(handler: () => unknown, finish: (end: JobEnd) => void): Promise<void> {
+async function endOf(handler: () => unknown, finish: (end: JobOutcome) => void): Promise<void> {
   try {
     finish({ result: await handler() });
   } catch (error) {

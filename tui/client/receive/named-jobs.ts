@@ -1,5 +1,5 @@
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
-import { wrongField } from '../send/encode-json.ts';
+import { invalidFieldError } from '../send/encode-json.ts';
 import { type Handler, Reject } from './worker.ts';
 
 /** One handler per job name. `Jobs` maps each name to the type of its payload. */
@@ -13,11 +13,11 @@ export function handlerOf(given: unknown): Handler {
   const isRecord = typeof given === 'object' && given !== null && !Array.isArray(given);
   const handlers = new Map<string | undefined, unknown>(isRecord ? Object.entries(given) : []);
   if (handlers.size === 0) {
-    throw notAFunction(given, 'work(async (message) => …) or work({ resize, mail })');
+    throw notAFunctionError(given, 'work(async (message) => …) or work({ resize, mail })');
   }
   for (const [name, handler] of handlers) {
     if (typeof handler !== 'function') {
-      throw wrongField(`/${name}`, 'is not a handler: write work(handlers, options)');
+      throw invalidFieldError(`/${name}`, 'is not a handler: write work(handlers, options)');
     }
   }
   const known = `This worker handles: ${[...handlers.keys()].join(', ')}.`;
@@ -37,8 +37,8 @@ export function handlerOf(given: unknown): Handler {
 }
 
 /** The error for a handler that is none. `call` shows the right form. */
-export function notAFunction(given: unknown, call: string): Error {
+export function notAFunctionError(given: unknown, call: string): Error {
   const advice =
     typeof given === 'string' || given instanceof URL ? 'import the file, and write' : 'write';
-  return wrongField('/handler', `is not a function: ${advice} ${call}`);
+  return invalidFieldError('/handler', `is not a function: ${advice} ${call}`);
 }

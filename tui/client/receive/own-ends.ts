@@ -25,7 +25,7 @@ export const activeHeartbeats = new Set<LeaseTracker>();
 const effects = new WeakMap<ReceivedMessage, Promise<Effect>>();
 
 /** Whether a job has caused the loss of its lease. Undefined if it has made no such call. */
-export function isOwnEnd(
+export function isSelfSettled(
   message: ReceivedMessage,
   { kind }: Interruption,
 ): Promise<boolean> | undefined {

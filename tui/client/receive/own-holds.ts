@@ -1,11 +1,11 @@
 import type { HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { Signal } from '../transport/aborter.ts';
-import { within } from '../transport/timers.ts';
+import type { AbortSignalLike } from '../transport/aborter.ts';
+import { withTimeout } from '../transport/timers.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 /** Keeps a consumer from fetching or starting a message ahead of its own nack with a hold. */
-export class OwnHolds {
+export class PendingHolds {
   /** Called at each such nack. The consumer then releases the held messages that it has buffered. */
   onHold: () => void = () => {};
   /** The responses that such nacks wait for. */
@@ -30,14 +30,16 @@ export class OwnHolds {
   }
 
   /** Records that a fetch begins. Returns a promise if it must first wait for responses. */
-  beginFetch(signal: Signal): Promise<unknown> | undefined {
+  beginFetch(signal: AbortSignalLike): Promise<unknown> | undefined {
     this.#isQueueHeld = false;
     if (this.#keys.size > 0) {
       this.#keys.clear();
     }
 
     const isOpen = this.#open.size > 0;
-    return isOpen ? within(limits.leaseMsMax, Promise.allSettled(this.#open), signal) : undefined;
+    return isOpen
+      ? withTimeout(limits.leaseMsMax, Promise.allSettled(this.#open), signal)
+      : undefined;
   }
 
   /** Removes the held messages from a list, and returns them. */

@@ -1,4 +1,4 @@
-import { soon } from '../transport/timers.ts';
+import { atEndOfTick } from '../transport/timers.ts';
 
 /** How long handlers may start one after another, before timers and sockets are served. */
 const sliceMs = 100;
@@ -16,14 +16,14 @@ function endSlice(): void {
   if (performance.now() - sliceStart! <= sliceMs) {
     sliceStart = undefined;
   } else {
-    soon(() => (sliceStart = undefined));
+    atEndOfTick(() => (sliceStart = undefined));
   }
 }
 
 function startInSlice(start: () => void): void {
   const now = performance.now();
   if (sliceStart === undefined) {
-    soon(endSlice);
+    atEndOfTick(endSlice);
   }
   sliceStart ??= now;
   if (now - sliceStart <= sliceMs) {
@@ -31,7 +31,7 @@ function startInSlice(start: () => void): void {
   }
   // The extra round lets acks and extensions leave first.
   else {
-    soon(() => startInOwnTick(start));
+    atEndOfTick(() => startInOwnTick(start));
   }
 }
 
@@ -41,7 +41,7 @@ function startInSlice(start: () => void): void {
  * share a request.
  */
 export function startInOwnTick(start: () => void): void {
-  soon(() => startInSlice(start));
+  atEndOfTick(() => startInSlice(start));
 }
 
 /**

@@ -12,7 +12,8 @@ export interface PayloadJson {
  * Whether a payload is the stored bytes, as in a delivery from the socket. Parsed JSON is never a
  * view of bytes.
  */
-export const isRaw = (payload: unknown): payload is Uint8Array => ArrayBuffer.isView(payload);
+export const isRawPayload = (payload: unknown): payload is Uint8Array =>
+  ArrayBuffer.isView(payload);
 
 /**
  * Locates the payloads in the bytes of a response. The search is lazy, because most programs only
@@ -118,7 +119,7 @@ export function keepPayloadText(json: Uint8Array, body: unknown): void {
  */
 export function payloadBytes(message: PayloadJson): Uint8Array {
   const { payload, payloadBase64, payloadText } = message;
-  if (isRaw(payload)) {
+  if (isRawPayload(payload)) {
     return payload;
   }
   if (payloadBase64 !== undefined) {

@@ -2,7 +2,7 @@ import { isAnyArrayBuffer } from '../../../proto/bytes.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';
-import { encodeJson, wrongField } from '../send/encode-json.ts';
+import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { ReceivedMessage } from './received-message.ts';
@@ -41,13 +41,13 @@ interface Refusal {
 }
 
 /** The refusal of each message of a call. A valid message has none. */
-export type Refusals = readonly (Refusal | undefined)[];
+export type SchemaRefusals = readonly (Refusal | undefined)[];
 
 /** The maximum number of issues in an error. */
 const issuesMax = 10;
 
 /** Checks the payloads that one handle sends and receives. */
-export class PayloadCheck {
+export class PayloadValidator {
   readonly #schema: PayloadSchema['~standard'];
   /**
    * Resolves when all sends so far have been checked. Undefined unless an asynchronous check is
@@ -62,21 +62,24 @@ export class PayloadCheck {
   static of(
     kind: string,
     options: HandleOptions<unknown, unknown> | undefined,
-  ): PayloadCheck | undefined {
+  ): PayloadValidator | undefined {
     // Catches `queue(name, schema)`, which would otherwise check nothing.
     if (Object(options)['~standard'] !== undefined) {
-      throw wrongField('/schema', 'goes into the options: write { schema }');
+      throw invalidFieldError('/schema', 'goes into the options: write { schema }');
     }
     // As a callback of `map`, the method gets an index here.
     if (typeof options !== 'number') {
       knownOptions(options, { call: `${kind}(name, …)`, takes: { schema: true } });
     }
-    return options?.schema === undefined ? undefined : new PayloadCheck(options.schema);
+    return options?.schema === undefined ? undefined : new PayloadValidator(options.schema);
   }
 
   private constructor(schema: PayloadSchema) {
     if (schema?.['~standard']?.version !== 1) {
-      throw wrongField('/schema', 'is not a Standard Schema: use one of Zod, Valibot or ArkType');
+      throw invalidFieldError(
+        '/schema',
+        'is not a Standard Schema: use one of Zod, Valibot or ArkType',
+      );
     }
     this.#schema = schema['~standard'];
   }
@@ -85,10 +88,10 @@ export class PayloadCheck {
    * Checks the messages of one call. The result is a promise while this or an earlier check is
    * asynchronous. These promises resolve in the order of their calls.
    */
-  refusalsOf(messages: readonly OutgoingMessage[]): Refusals | Promise<Refusals> {
+  refusalsOf(messages: readonly OutgoingMessage[]): SchemaRefusals | Promise<SchemaRefusals> {
     const checks = messages.map((message) => this.#refusalOf(message));
     if (this.#latest === undefined && !checks.some((check) => check instanceof Promise)) {
-      return checks as Refusals;
+      return checks as SchemaRefusals;
     }
 
     const latest = Promise.all([Promise.all(checks), this.#latest]).then(([refusals]) => refusals);
@@ -147,14 +150,14 @@ export class PayloadCheck {
 function asReceived(message: OutgoingMessage | undefined): unknown {
   const { payload, contentType } = message ?? {};
   if (payload === undefined) {
-    throw wrongField('/payload', 'is missing: write send({ payload: … })');
+    throw invalidFieldError('/payload', 'is missing: write send({ payload: … })');
   }
   const isText =
     typeof payload === 'string' && contentType !== undefined && !isJsonContent(contentType);
   const isBytes =
     ArrayBuffer.isView(payload) || isAnyArrayBuffer(payload) || payload instanceof Blob;
   if (isText || isBytes) {
-    throw wrongField(
+    throw invalidFieldError(
       '/payload',
       'is not a JSON value: send bytes and plain text through a handle without a schema',
     );

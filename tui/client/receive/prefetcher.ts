@@ -1,9 +1,9 @@
 import type { Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
-import type { Signal } from '../transport/aborter.ts';
+import type { AbortSignalLike } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
-import { OwnHolds } from './own-holds.ts';
+import { PendingHolds } from './own-holds.ts';
 import type { OwnerGuard } from './owner-guard.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement } from './settlement.ts';
@@ -28,7 +28,7 @@ export class Prefetcher {
   readonly #settler: Settler;
   readonly #options: PrefetcherOptions;
   readonly #settleRate = new SettleRate();
-  readonly #holds = new OwnHolds();
+  readonly #holds = new PendingHolds();
   /**
    * Whether the last response contained redelivered messages. More may follow, so prefetching is
    * off.
@@ -81,7 +81,7 @@ export class Prefetcher {
   async fetch(
     now: number,
     size: number,
-    signal?: Signal,
+    signal?: AbortSignalLike,
     until?: number,
   ): Promise<ReceivedMessage[]> {
     const nacksConfirmed = this.#holds.beginFetch(signal ?? this.#options.signal);

@@ -4,7 +4,7 @@ import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { parseWithBigints } from '../../../proto/text/json-format.ts';
 import { knownOptions } from '../known-options.ts';
 import { makeAssignable } from './assignable.ts';
-import { isRaw, payloadBytes } from './payload-bytes.ts';
+import { isRawPayload, payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */
 export type PublishedJson = Omit<FeedMessageJson, 'queue' | 'dueAt'>;
@@ -109,7 +109,7 @@ export class PublishedMessage<Payload = unknown> {
       return parseWithBigints(this.text()) as T;
     }
     const { payload } = this.#json;
-    if (payload !== undefined && !isRaw(payload)) {
+    if (payload !== undefined && !isRawPayload(payload)) {
       return payload as T;
     }
     this.#parsed ??= JSON.parse(this.text());

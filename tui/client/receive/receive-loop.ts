@@ -1,12 +1,12 @@
 import { limits } from '../../../proto/limits.ts';
-import { after, eitherSignal, unlessAborted } from '../transport/timers.ts';
-import type { Heartbeat } from './heartbeat.ts';
+import { callAfter, eitherSignal, unlessAborted } from '../transport/timers.ts';
+import type { LeaseHeartbeat } from './heartbeat.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 export interface ReceiveLoopParts {
   readonly prefetcher: Prefetcher;
-  readonly heartbeat: Heartbeat;
+  readonly heartbeat: LeaseHeartbeat;
   readonly leaseMs: number;
   /** How many messages are fetched at a time, at most. */
   readonly max: number;
@@ -179,7 +179,7 @@ export class ReceiveLoop<Payload = unknown>
     }
 
     const late = new AbortController();
-    const cancel = after(aloneMs, () => late.abort());
+    const cancel = callAfter(aloneMs, () => late.abort());
     const lateOrStopped = eitherSignal(late.signal, this.#signal);
     await unlessAborted(this.#settledAlone, lateOrStopped).catch(() => {});
     cancel();

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
-import { type Asked, problem } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
 import type { ReceivedMessage } from './received-message.ts';
@@ -361,7 +361,7 @@ test('the loop goes on through refusals and cut connections once it has begun', 
   const queue = new ScriptedQueue('jobs');
   let failures = 0;
   await withClient(
-    (asked: Asked) => {
+    (asked: ScriptedRequest) => {
       const failing =
         asked.path.endsWith('/receive') && queue.received.length === 1 && failures < 4;
       if (!failing) {

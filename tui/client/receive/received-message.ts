@@ -1,12 +1,12 @@
 import { holdScopes } from '../../../proto/holds.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { knownOptions, type Usage } from '../known-options.ts';
+import { knownOptions, type MethodUsage } from '../known-options.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
-import { wrongField } from '../send/encode-json.ts';
-import { wholeDelay } from '../send/whole-delay.ts';
+import { invalidFieldError } from '../send/encode-json.ts';
+import { roundUpDelay } from '../send/whole-delay.ts';
 import { makeAssignable } from './assignable.ts';
-import { cut } from './failure-text.ts';
+import { truncateReason } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { Settlement } from './settlement.ts';
 
@@ -35,11 +35,11 @@ export interface NackOptions {
   readonly hold?: 'queue' | 'key' | undefined;
 }
 
-const ackUsage: Usage<AckOptions> = {
+const ackUsage: MethodUsage<AckOptions> = {
   call: 'ack(…)',
   takes: { result: true, contentType: true, late: true },
 };
-const nackUsage: Usage<NackOptions> = {
+const nackUsage: MethodUsage<NackOptions> = {
   call: 'nack(…)',
   takes: { delayMs: true, error: true, temporary: true, hold: true },
 };
@@ -259,15 +259,22 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    */
   async nack(given: NackOptions = {}): Promise<void> {
     const options = knownOptions(given, nackUsage);
-    const error = options.error === undefined ? {} : { error: cut(options.error) };
+    const error = options.error === undefined ? {} : { error: truncateReason(options.error) };
     const delayMs =
       options.delayMs === undefined
         ? {}
-        : { delayMs: checked('delayMs', wholeDelay(options.delayMs), 0, limits.delayMsMax) };
+        : {
+            delayMs: requireIntegerInRange(
+              'delayMs',
+              roundUpDelay(options.delayMs),
+              0,
+              limits.delayMsMax,
+            ),
+          };
     const temporary = options.temporary ? { temporary: true } : {};
     const { hold } = options;
     if (hold && !(options.temporary && holdScopes.includes(hold))) {
-      throw wrongField('/hold', "must be 'queue' or 'key', and needs temporary: true");
+      throw invalidFieldError('/hold', "must be 'queue' or 'key', and needs temporary: true");
     }
 
     this.#failure = options.error;
@@ -287,7 +294,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     this.#outcome = await this.#end({
       kind: 'reject',
       lease: this.lease,
-      ...(reason === undefined ? {} : { reason: cut(reason) }),
+      ...(reason === undefined ? {} : { reason: truncateReason(reason) }),
     });
   }
 
@@ -305,7 +312,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * lease that has expired.
    */
   async extend(leaseMs: number, options?: Pick<AckOptions, 'late'>): Promise<Date> {
-    checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
+    requireIntegerInRange('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
 
     // A heartbeat that leaves during this call must not shorten the lease either.
     this.#extendedUntil = performance.now() + leaseMs;
@@ -335,7 +342,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   async #ackWithResult(options: AckOptions): Promise<void> {
     if (this.address !== undefined) {
-      throw wrongField('/result', 'is for queues only');
+      throw invalidFieldError('/result', 'is for queues only');
     }
     await this.#end(
       { kind: 'ackWithResult', lease: this.lease, message: this, ...encodeResult(options) },
@@ -351,9 +358,14 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 }
 
 /** Returns `value` if it is an integer in range. @throws ChasquiError `invalid_request` */
-export function checked(name: string, value: number, min: number, max: number): number {
+export function requireIntegerInRange(
+  name: string,
+  value: number,
+  min: number,
+  max: number,
+): number {
   if (Number.isInteger(value) && value >= min && value <= max) {
     return value;
   }
-  throw wrongField(`/${name}`, `is not an integer from ${min} to ${max}`);
+  throw invalidFieldError(`/${name}`, `is not an integer from ${min} to ${max}`);
 }

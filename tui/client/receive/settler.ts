@@ -7,10 +7,10 @@ import { Batcher } from '../send/batcher.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
-import { after, sleep } from '../transport/timers.ts';
-import { continuesAs, type DeliveredMessage } from './continues-as.ts';
-import { Heartbeat } from './heartbeat.ts';
-import { cancellation } from './job.ts';
+import { callAfter, sleep } from '../transport/timers.ts';
+import { canContinueUnder, type DeliveredMessage } from './continues-as.ts';
+import { LeaseHeartbeat } from './heartbeat.ts';
+import { cancellationError } from './job.ts';
 import type { Settlement } from './settlement.ts';
 
 interface Pending {
@@ -65,7 +65,7 @@ const resultsLengthMax = 1024 * 1024;
  * retried later and does not block the others.
  */
 export class Settler {
-  readonly heartbeat: Heartbeat;
+  readonly heartbeat: LeaseHeartbeat;
   readonly #group: string;
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
@@ -85,7 +85,7 @@ export class Settler {
     this.#group = group;
     this.#messages = messages;
     this.#options = options;
-    this.heartbeat = new Heartbeat(group, messages);
+    this.heartbeat = new LeaseHeartbeat(group, messages);
     this.#batcher = new Batcher(batchSize, (batch) => this.#deliver(batch));
   }
 
@@ -112,7 +112,7 @@ export class Settler {
   adopt(again: DeliveredMessage): boolean {
     const pending = this.#acks.get(again.id);
     const message = pending && messageOf(pending);
-    if (message === undefined || !continuesAs(message, again)) {
+    if (message === undefined || !canContinueUnder(message, again)) {
       return false;
     }
 
@@ -140,7 +140,7 @@ export class Settler {
    */
   hurry(ms = this.#options.timeoutMs): void {
     this.#hurry?.cancel();
-    const cancel = after(ms, () => {
+    const cancel = callAfter(ms, () => {
       const open = this.#aborter;
       this.#aborter = new Aborter();
       const detail = 'The worker stopped before a node answered.';
@@ -254,7 +254,7 @@ export class Settler {
       if (pending.settlement.kind === 'release') {
         pending.resolve({ outcome: 'released' });
       } else {
-        pending.reject(cancellation());
+        pending.reject(cancellationError());
       }
       return;
     }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
 import { connect } from '../connect.ts';
-import { filledQueues, totals } from '../test/filled-queues.ts';
+import { createFilledQueues, totals } from '../test/filled-queues.ts';
 import { gate } from '../test/gate.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
@@ -11,7 +11,7 @@ for (const transport of ['rest', 'auto'] as const) {
     withNodeAndClient((admin, { url, adminToken }) =>
       withProxy(url, async (proxy) => {
         proxy.delayMs = 15;
-        const queues = await filledQueues(admin, 50, 100);
+        const queues = await createFilledQueues(admin, 50, 100);
         let done = 0;
         for (let round = 0; round < 2; round++) {
           const client = await connect({

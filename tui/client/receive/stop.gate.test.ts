@@ -4,13 +4,13 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
 import { pollHeader, pollPaths, queuePaths } from '../../../proto/http/paths.ts';
 import { connect } from '../connect.ts';
-import { filledQueues, totals } from '../test/filled-queues.ts';
+import { createFilledQueues, totals } from '../test/filled-queues.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 test('an aborted batch and a closed loop give back the messages that were on their way', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
-      const queues = await filledQueues(admin, 1, 2);
+      const queues = await createFilledQueues(admin, 1, 2);
       const client = await connect({
         nodes: proxy.address,
         learnNodes: false,

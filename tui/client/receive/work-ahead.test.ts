@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Pass, withClock } from '../test/with-clock.ts';
-import { type FarRig, roundTripMs, withFarQueue } from '../test/with-far-queue.ts';
+import { type AdvanceClock, withClock } from '../test/with-clock.ts';
+import { type HighLatencyRig, roundTripMs, withHighLatencyQueue } from '../test/with-far-queue.ts';
 import type { ReceivedMessage } from './received-message.ts';
-import { WorkAhead } from './work-ahead.ts';
+import { PrefetchSizer } from './work-ahead.ts';
 import type { WorkOptions } from './work-options.ts';
 
 const concurrency = 10;
@@ -15,7 +15,11 @@ const warmUpMs = 1_000;
 const noticeMs = 2_200;
 
 /** Starts a worker whose jobs take `jobs.runMs`, which a test may replace. */
-async function startWorker(rig: FarRig, runMs: (payload: number) => number, more?: WorkOptions) {
+async function startWorker(
+  rig: HighLatencyRig,
+  runMs: (payload: number) => number,
+  more?: WorkOptions,
+) {
   const jobs = { runMs, started: 0, end: (_job: ReceivedMessage): unknown => 0 };
   const worker = rig.jobs.work(
     async (job, { signal }) => {
@@ -30,7 +34,7 @@ async function startWorker(rig: FarRig, runMs: (payload: number) => number, more
 }
 
 /** Starts a worker on a backlog of quick jobs, and waits until it has a large buffer. */
-async function startQuickWorker(rig: FarRig) {
+async function startQuickWorker(rig: HighLatencyRig) {
   rig.fill(10_000);
   const started = await startWorker(rig, () => 1);
   await rig.pass(warmUpMs);
@@ -44,13 +48,13 @@ async function startQuickWorker(rig: FarRig) {
 }
 
 /** The sizes of the receives from the one with the index `from`. */
-const sizesOf = ({ queue }: FarRig, from = 0) =>
+const sizesOf = ({ queue }: HighLatencyRig, from = 0) =>
   queue.received.slice(from).map(({ max }) => Number(max));
 
 test('quick handlers far from the broker do over four times the jobs with a prefetch', async () => {
   const jobsPerRoundTrip: number[] = [];
   for (const more of [{ prefetch: 0 }, { prefetch }]) {
-    await withFarQueue(async (rig) => {
+    await withHighLatencyQueue(async (rig) => {
       rig.fill(10_000);
       const { jobs } = await startWorker(rig, () => 1, more);
       await rig.pass(warmUpMs);
@@ -68,7 +72,7 @@ test('quick handlers far from the broker do over four times the jobs with a pref
 });
 
 test('a new worker asks for its free slots, and never for more jobs than it has done', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     rig.fill(10_000);
     const { jobs } = await startWorker(rig, () => 1);
 
@@ -85,7 +89,7 @@ for (const [name, runMs] of [
   ['1 ms and 100 ms in turn', (payload: number) => (payload % 2 ? 100 : 1)],
 ] as const) {
   test(`a worker with jobs of ${name} never asks for more than its slots`, () =>
-    withFarQueue(async (rig) => {
+    withHighLatencyQueue(async (rig) => {
       rig.fill(1_000);
       await startWorker(rig, runMs);
       await rig.pass(20 * roundTripMs + runMs(1));
@@ -101,7 +105,7 @@ for (const [name, runMs] of [
   ['take 5 s in every other job', (payload: number) => (payload % 2 ? 5_000 : 1)],
 ] as const) {
   test(`a worker gives its buffer back when its quick handlers begin to ${name}`, () =>
-    withFarQueue(async (rig) => {
+    withHighLatencyQueue(async (rig) => {
       const { jobs } = await startQuickWorker(rig);
       jobs.runMs = runMs;
       await rig.pass(noticeMs);
@@ -113,7 +117,7 @@ for (const [name, runMs] of [
 }
 
 test('the time of hung handlers counts, so the last slot gets a buffer for one slot', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     const { jobs } = await startQuickWorker(rig);
     let hung = 0;
     jobs.runMs = () => (++hung < concurrency ? hangMs : 5);
@@ -125,7 +129,7 @@ test('the time of hung handlers counts, so the last slot gets a buffer for one s
   }));
 
 test('one hung handler does not slow down the other slots, and no job is given back', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     rig.fill(10_000);
     const { jobs } = await startWorker(rig, (payload) => (payload === 0 ? hangMs : 1));
     await rig.pass(50 * roundTripMs);
@@ -135,7 +139,7 @@ test('one hung handler does not slow down the other slots, and no job is given b
   }));
 
 test('a worker that has been idle takes only its slots from a burst of slow jobs', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     rig.fill(1_000);
     const { jobs } = await startWorker(rig, () => 1);
     await rig.pass(warmUpMs + 2_500);
@@ -148,7 +152,7 @@ test('a worker that has been idle takes only its slots from a burst of slow jobs
   }));
 
 test('slow jobs that reach a poll from the time of the quick ones are given back', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     rig.fill(1_000);
     const { jobs } = await startWorker(rig, () => 1);
     while (rig.queue.leases('ack').length < 1_000) {
@@ -163,7 +167,7 @@ test('slow jobs that reach a poll from the time of the quick ones are given back
   }));
 
 test('a quick worker fetches nothing ahead while messages are redelivered', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     await startQuickWorker(rig);
     for (let payload = 0; payload < 10_000; payload++) {
       rig.queue.attempts.set(payload, 2);
@@ -176,7 +180,7 @@ test('a quick worker fetches nothing ahead while messages are redelivered', () =
   }));
 
 test('a holding nack releases the buffer', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     const { jobs } = await startQuickWorker(rig);
     jobs.end = (job) => void job.nack({ temporary: true, delayMs: 5_000, hold: 'queue' });
     await rig.pass(2 * roundTripMs);
@@ -185,7 +189,7 @@ test('a holding nack releases the buffer', () =>
   }));
 
 test('a stop releases the buffer', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     const { jobs, worker } = await startQuickWorker(rig);
     void worker.stop();
     await rig.pass(5 * roundTripMs);
@@ -195,7 +199,7 @@ test('a stop releases the buffer', () =>
   }));
 
 test('a handler that waits for its own ack is as slow as the round trip', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     rig.fill(1_000);
     const { jobs } = await startWorker(rig, () => 1);
     jobs.end = (job) => job.ack();
@@ -205,7 +209,7 @@ test('a handler that waits for its own ack is as slow as the round trip', () =>
   }));
 
 test('a batch worker prefetches only by the messages that it has just settled', () =>
-  withFarQueue(async (rig) => {
+  withHighLatencyQueue(async (rig) => {
     rig.fill(1_000);
     void rig.jobs.workBatch(() => rig.takeTime(1), {
       ...rig.options,
@@ -220,7 +224,7 @@ test('a batch worker prefetches only by the messages that it has just settled', 
   }));
 
 /** Reports to `ahead` ten jobs that take all slots for `runMs`. */
-async function runTen(ahead: WorkAhead, pass: Pass, runMs: number): Promise<void> {
+async function runTen(ahead: PrefetchSizer, pass: AdvanceClock, runMs: number): Promise<void> {
   const startedAt = ahead.started(1);
   await pass(runMs);
   for (let job = 0; job < 10; job++) {
@@ -230,7 +234,7 @@ async function runTen(ahead: WorkAhead, pass: Pass, runMs: number): Promise<void
 
 test('working ahead begins only with jobs below 50 ms, and if it more than doubles a fetch', () =>
   withClock(async (pass) => {
-    const ahead = new WorkAhead([], () => {});
+    const ahead = new PrefetchSizer([], () => {});
     await runTen(ahead, pass, 50);
     assert.is(ahead.lacking(1), undefined);
 
@@ -241,7 +245,7 @@ test('working ahead begins only with jobs below 50 ms, and if it more than doubl
 test('a buffer that has passed a check is checked again', () =>
   withClock(async (pass) => {
     const buffer = ['a', 'b'];
-    const ahead = new WorkAhead(buffer, () => buffer.splice(0));
+    const ahead = new PrefetchSizer(buffer, () => buffer.splice(0));
     ahead.watch();
     await pass(900);
     await runTen(ahead, pass, 1);

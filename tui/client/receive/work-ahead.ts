@@ -1,4 +1,4 @@
-import { after } from '../transport/timers.ts';
+import { callAfter } from '../transport/timers.ts';
 import { SettleRate, windowMs } from './prefetcher.ts';
 
 /** The longest time that a quick job counts, and that a watched buffer may need to drain. */
@@ -14,7 +14,7 @@ export const staleMs = 1_000;
  * cannot show that the next ones will hang, so the class also watches the buffer that it has
  * filled, and gives it back when the handlers have become slow.
  */
-export class WorkAhead {
+export class PrefetchSizer {
   readonly #buffer: readonly unknown[];
   readonly #giveBack: () => void;
   readonly #settleRate = new SettleRate(() => this.#workMsAt(performance.now()));
@@ -55,7 +55,7 @@ export class WorkAhead {
 
   /** Checks the buffer every `staleMs`, until it is given back or the quick jobs have ended. */
   watch(): void {
-    this.#cancelWatch ??= after(staleMs, () => this.#check());
+    this.#cancelWatch ??= callAfter(staleMs, () => this.#check());
   }
 
   stopWatching(): void {

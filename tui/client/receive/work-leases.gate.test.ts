@@ -5,7 +5,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
 import { GroupMessages } from '../resources/group-messages.ts';
 import { gate } from '../test/gate.ts';
-import { type Asked, problem, type Script } from '../test/scripted-node.ts';
+import { problem, type Script, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withClient } from '../test/with-client.ts';
@@ -15,7 +15,7 @@ import { withWorker } from '../test/with-worker.ts';
 import type { ReceivedMessage } from './received-message.ts';
 
 const never = new Promise<never>(() => {});
-const isSettle = ({ path }: Asked) => path.endsWith('/settle');
+const isSettle = ({ path }: ScriptedRequest) => path.endsWith('/settle');
 const codesOf = (errors: readonly unknown[]) => errors.map((error) => (error as ChasquiError).code);
 
 /**

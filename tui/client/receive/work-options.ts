@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Backoff } from '../transport/backoff.ts';
 import { failureText } from './failure-text.ts';
 import type { ReceiveOptions } from './fetcher.ts';
-import { checked, type ReceivedMessage } from './received-message.ts';
+import { type ReceivedMessage, requireIntegerInRange } from './received-message.ts';
 
 export interface WorkOptions extends ReceiveOptions {
   /** How many handler calls run at once; default 1. */
@@ -60,7 +60,7 @@ export interface WorkBatchOptions extends Omit<WorkOptions, 'results' | 'waitMs'
   readonly waitMs?: number | undefined;
 }
 
-export interface CheckedOptions extends WorkOptions {
+export interface CheckedWorkOptions extends WorkOptions {
   /** Never throws. */
   readonly onError: (error: unknown, message: ReceivedMessage) => void;
 }
@@ -73,21 +73,21 @@ const names =
  * method has.
  * @throws ChasquiError `invalid_request`
  */
-export function checkOptions(
+export function checkWorkOptions(
   options: WorkOptions,
   method: string,
   own: 'results' | 'size',
-): CheckedOptions {
+): CheckedWorkOptions {
   const known = [...names.split(' '), own];
   for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
     console.warn(
       `chasqui: ${method}() ignores the unknown option ${JSON.stringify(name)}. It takes ${known.join(', ')}.`,
     );
   }
-  checked('concurrency', options.concurrency ?? 1, 1, limits.leasedMax);
-  checked('prefetch', options.prefetch ?? 0, 0, limits.leasedMax - 1);
-  checked('timeoutMs', options.timeoutMs ?? 1, 1, limits.delayMsMax);
-  checked('stopGraceMs', options.stopGraceMs ?? 0, 0, limits.delayMsMax);
+  requireIntegerInRange('concurrency', options.concurrency ?? 1, 1, limits.leasedMax);
+  requireIntegerInRange('prefetch', options.prefetch ?? 0, 0, limits.leasedMax - 1);
+  requireIntegerInRange('timeoutMs', options.timeoutMs ?? 1, 1, limits.delayMsMax);
+  requireIntegerInRange('stopGraceMs', options.stopGraceMs ?? 0, 0, limits.delayMsMax);
   const backoff = options.backoff ?? undefined;
   const isUsable = backoff === undefined || (backoff.baseMs >= 0 && backoff.maxMs >= 0);
   if (!isUsable) {

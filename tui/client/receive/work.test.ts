@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
-import { type Asked, problem } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
 import type { ReceivedMessage } from './received-message.ts';
@@ -56,7 +56,7 @@ test('the next job starts before an ack gets a response, 16 acks at most stay op
   const queue = new ScriptedQueue('jobs');
   queue.push(...Array(30).keys());
   const synced = gate();
-  const script = async (asked: Asked) => {
+  const script = async (asked: ScriptedRequest) => {
     if (asked.path.endsWith('/settle')) {
       await synced.opened;
     }

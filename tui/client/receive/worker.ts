@@ -3,21 +3,28 @@ import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
 import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/results.ts';
-import { wrongField } from '../send/encode-json.ts';
+import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { after, eitherSignal, holdProcess, onAbort, sleep, soon } from '../transport/timers.ts';
-import { CallbackRuns, callbackGraceMs } from './callback-runs.ts';
+import {
+  atEndOfTick,
+  callAfter,
+  eitherSignal,
+  keepProcessAlive,
+  onAbort,
+  sleep,
+} from '../transport/timers.ts';
+import { callbackGraceMs, RunningCallbacks } from './callback-runs.ts';
 import { failureText } from './failure-text.ts';
-import type { Heartbeat } from './heartbeat.ts';
-import { interruption, JobContext, type JobEnd, JobRun } from './job.ts';
+import type { LeaseHeartbeat } from './heartbeat.ts';
+import { interruptionError, JobContext, type JobOutcome, JobRun } from './job.ts';
 import { startInOwnTick, startInThisTick } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
-import { checked, ReceivedMessage } from './received-message.ts';
+import { ReceivedMessage, requireIntegerInRange } from './received-message.ts';
 import type { Settler } from './settler.ts';
-import { staleMs, WorkAhead } from './work-ahead.ts';
-import type { CheckedOptions } from './work-options.ts';
+import { PrefetchSizer, staleMs } from './work-ahead.ts';
+import type { CheckedWorkOptions } from './work-options.ts';
 import type { WorkerControls, WorkerState } from './worker-handle.ts';
 
 export type { WorkOptions } from './work-options.ts';
@@ -54,7 +61,7 @@ export interface WorkerParts {
   readonly prefetch: number;
 }
 
-export interface WorkerOptions extends CheckedOptions {
+export interface WorkerOptions extends CheckedWorkOptions {
   readonly signal: AbortSignal;
   /** Fires when the client closes. */
   readonly closing: AbortSignal;
@@ -65,7 +72,9 @@ export interface WorkerOptions extends CheckedOptions {
   readonly isUnreachable: () => boolean;
   /** The most messages for one call of the handler, and how long the first waits for the others. */
   readonly batch: { readonly size: number; readonly waitMs: number };
-  /** Whether the worker also prefetches by the speed of its handlers, as `WorkAhead` explains. */
+  /**
+   * Whether the worker also prefetches by the speed of its handlers, as `PrefetchSizer` explains.
+   */
   readonly worksAhead: boolean;
 }
 
@@ -91,7 +100,7 @@ export class Worker implements WorkerControls {
   #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
   /** Undefined unless the option `worksAhead` is set. */
-  readonly #ahead: WorkAhead | undefined;
+  readonly #ahead: PrefetchSizer | undefined;
   /**
    * The number of slots that are taken: by a running handler, or by a job whose settlement has not
    * left.
@@ -113,7 +122,7 @@ export class Worker implements WorkerControls {
   readonly #taking = new AbortController();
   /** Whether a stop has begun that will abort the running jobs. */
   #willInterrupt = false;
-  readonly #callbacks: CallbackRuns;
+  readonly #callbacks: RunningCallbacks;
   /** Resolves when the worker has stopped and its jobs have ended. */
   #jobsEnded: Promise<void> | undefined;
   /** Resolves when the callbacks of these jobs have ended too, or their time is up. */
@@ -138,9 +147,9 @@ export class Worker implements WorkerControls {
     this.#handler = handler;
     this.#options = options;
     this.#concurrency = options.concurrency ?? 1;
-    this.#callbacks = new CallbackRuns(options.closing);
+    this.#callbacks = new RunningCallbacks(options.closing);
     if (options.worksAhead) {
-      this.#ahead = new WorkAhead(this.#waiting, () => void this.#releaseWaiting());
+      this.#ahead = new PrefetchSizer(this.#waiting, () => void this.#releaseWaiting());
     }
   }
 
@@ -166,7 +175,7 @@ export class Worker implements WorkerControls {
     if (value === this.#concurrency) {
       return;
     }
-    this.#concurrency = checked('concurrency', value, 1, limits.leasedMax);
+    this.#concurrency = requireIntegerInRange('concurrency', value, 1, limits.leasedMax);
     this.#replan();
   }
 
@@ -191,7 +200,7 @@ export class Worker implements WorkerControls {
     if ([...this.#jobs.values()].some(({ isCaller }) => isCaller)) {
       return;
     }
-    if (CallbackRuns.recordStop()) {
+    if (RunningCallbacks.recordStop()) {
       await this.#jobsEnded;
       await this.#callbacks.othersEnded();
     } else {
@@ -209,7 +218,7 @@ export class Worker implements WorkerControls {
     const leave = () => this.#ended!;
     leaving.add(leave);
     // A paused worker has no open call that would keep the process alive.
-    const releaseProcess = holdProcess();
+    const releaseProcess = keepProcessAlive();
 
     const jobs = this.#work();
     this.#jobsEnded = jobs.catch(() => {});
@@ -249,7 +258,7 @@ export class Worker implements WorkerControls {
   }
 
   async #waitForCallbacks(): Promise<void> {
-    this.#cancelGrace ??= after(callbackGraceMs, () => this.#callbacks.giveUp());
+    this.#cancelGrace ??= callAfter(callbackGraceMs, () => this.#callbacks.giveUp());
     await this.#callbacks.allEnded();
     this.#cancelGrace();
   }
@@ -273,7 +282,7 @@ export class Worker implements WorkerControls {
     this.#stopTaking();
 
     const { stopGraceMs, timeoutMs } = this.#options;
-    const reason = interruption('stop', 'The worker stopped before the job was done.', cause);
+    const reason = interruptionError('stop', 'The worker stopped before the job was done.', cause);
     const interrupt = () => {
       this.#isInterrupted = true;
       if (stopGraceMs !== undefined) {
@@ -292,7 +301,7 @@ export class Worker implements WorkerControls {
     if (stopGraceMs === undefined) {
       interrupt();
     } else {
-      this.#cancelGrace = after(stopGraceMs, interrupt);
+      this.#cancelGrace = callAfter(stopGraceMs, interrupt);
     }
   }
 
@@ -308,7 +317,7 @@ export class Worker implements WorkerControls {
     this.#wake();
   }
 
-  get #heartbeat(): Heartbeat {
+  get #heartbeat(): LeaseHeartbeat {
     return this.#parts!.settler.heartbeat;
   }
 
@@ -392,7 +401,7 @@ export class Worker implements WorkerControls {
         return;
       }
       if (left < size && !isDue) {
-        this.#cancelBatchWait ??= after(waitMs, () => {
+        this.#cancelBatchWait ??= callAfter(waitMs, () => {
           this.#cancelBatchWait = undefined;
           this.#startWaiting(true);
         });
@@ -441,10 +450,10 @@ export class Worker implements WorkerControls {
       this.#heartbeat.hold(message, this.#parts!.leaseMs, onLost);
     }
 
-    const failed: JobEnd[] = [];
+    const failed: JobOutcome[] = [];
     const context = new JobContext(job, (message, error) => {
       if (!messages.includes(message)) {
-        throw wrongField('/message', 'is not in this batch: write fail(message, error)');
+        throw invalidFieldError('/message', 'is not in this batch: write fail(message, error)');
       }
       failed[messages.indexOf(message)] = { error };
     });
@@ -488,7 +497,11 @@ export class Worker implements WorkerControls {
    * Turns a return into a failure if the lease is lost and the handler was signalled: it may have
    * left its work undone.
    */
-  #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: JobRun): JobEnd {
+  #unlessCutShort(
+    message: ReceivedMessage,
+    end: JobOutcome,
+    { hasSignal, aborter }: JobRun,
+  ): JobOutcome {
     if ('error' in end || message.settled || this.#heartbeat.holds(message)) {
       return end;
     }
@@ -519,7 +532,7 @@ export class Worker implements WorkerControls {
   }
 
   /** Reports a failure, and settles the message unless the handler has done so. */
-  #conclude(message: ReceivedMessage, end: JobEnd, job: JobRun): Promise<void> | undefined {
+  #conclude(message: ReceivedMessage, end: JobOutcome, job: JobRun): Promise<void> | undefined {
     const report = (error: unknown) => this.#options.onError(error, message);
     if ('error' in end) {
       report(end.error);
@@ -532,7 +545,7 @@ export class Worker implements WorkerControls {
 
   #settle(
     message: ReceivedMessage,
-    end: JobEnd,
+    end: JobOutcome,
     { overdue, isAbandoned }: JobRun,
     report: (error: unknown) => void,
   ) {
@@ -596,7 +609,7 @@ export class Worker implements WorkerControls {
       return;
     }
 
-    soon(() => {
+    atEndOfTick(() => {
       for (const one of this.#leftAcks.splice(0)) {
         one();
       }
@@ -608,7 +621,7 @@ export class Worker implements WorkerControls {
  * The error that a handler has thrown. If it has settled the message itself, an error with the text
  * that it gave.
  */
-function causeOfDeath(message: ReceivedMessage, end: JobEnd): unknown {
+function causeOfDeath(message: ReceivedMessage, end: JobOutcome): unknown {
   return 'error' in end
     ? end.error
     : new Error(ReceivedMessage.failureOf(message) ?? 'The handler gave no reason.');

@@ -20,7 +20,7 @@ const againMs = 1_000;
  * Retries an idempotent step of a long job, so that an unattended job survives an outage. `isAgain`
  * tells the step that an earlier try may have succeeded. Rejects with the last error.
  */
-export async function askPatiently<T>(
+export async function retryDuringOutage<T>(
   clock: JobClock,
   ask: (isAgain: boolean) => Promise<T>,
 ): Promise<T> {

@@ -1,10 +1,15 @@
 import { isMissingName } from '../../../proto/http/paths.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
+import {
+  type DefinitionItem,
+  type DefinitionKind,
+  fieldsOf,
+  unsetValue,
+} from '../definitions/sections.ts';
 import { fieldsToTakeOver } from '../definitions/take-over.ts';
 import { callOptions, knownOptions } from '../known-options.ts';
-import { isUnknown } from '../send/send-errors.ts';
+import { isOutcomeUnknown } from '../send/send-errors.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 export interface CreateOptions extends CallOptions {
@@ -21,7 +26,11 @@ export interface CreateOptions extends CallOptions {
  * Returns the known options of a call that creates a resource. `call` shows it, with `…` among the
  * resource's fields.
  */
-export function createOptions(options: CreateOptions, kind: Kind, call: string): CreateOptions {
+export function knownCreateOptions(
+  options: CreateOptions,
+  kind: DefinitionKind,
+  call: string,
+): CreateOptions {
   return knownOptions(options, {
     call: call.replace(', … })', ' }, …)'),
     takes: { ifNotExists: true, ...callOptions },
@@ -34,12 +43,12 @@ export const lacksName = (resource: { readonly name: string }): boolean =>
   'name' in Object(resource) && isMissingName(resource.name);
 
 interface Creation<View> {
-  readonly kind: Kind;
+  readonly kind: DefinitionKind;
   readonly create: () => Promise<View>;
   readonly find: () => Promise<View>;
   readonly update?: (patch: object) => Promise<View>;
-  readonly wanted: Item;
-  readonly optionsOf: (found: View) => Item;
+  readonly wanted: DefinitionItem;
+  readonly optionsOf: (found: View) => DefinitionItem;
 }
 
 /**
@@ -47,16 +56,16 @@ interface Creation<View> {
  * `outcome_unknown`.
  */
 function refusalOf(error: unknown, code: string): ChasquiError | undefined {
-  const refusal = isUnknown(error) ? error.cause : error;
+  const refusal = isOutcomeUnknown(error) ? error.cause : error;
   return refusal instanceof ChasquiError && refusal.code === code ? refusal : undefined;
 }
 
 /** Returns a handler for a rejection, which ignores the error `code` and throws any other. */
-export const ignoring = (code: string) => (error: unknown) =>
+export const ignoreErrorCode = (code: string) => (error: unknown) =>
   refusalOf(error, code) ? undefined : Promise.reject(error);
 
 /** Creates a resource, or returns the existing one if its options match. */
-export async function createIfNotExists<View extends Item>(
+export async function createIfNotExists<View extends DefinitionItem>(
   creation: Creation<View>,
 ): Promise<View> {
   const { kind, create, find, update, wanted, optionsOf } = creation;
@@ -89,7 +98,7 @@ export async function createIfNotExists<View extends Item>(
     const patch = Object.fromEntries(
       due.map((field) => [field, wanted[field] ?? optionsOf(found)[field]]),
     );
-    return (await update?.(patch).catch(ignoring('forbidden'))) ?? found;
+    return (await update?.(patch).catch(ignoreErrorCode('forbidden'))) ?? found;
   }
 }
 
@@ -97,7 +106,12 @@ export async function createIfNotExists<View extends Item>(
  * Describes how an option differs, if it does. A URL or a message is not shown, because it may
  * contain a secret.
  */
-function differenceOf(kind: Kind, name: string, found: Item, { [name]: given }: Item): string | [] {
+function differenceOf(
+  kind: DefinitionKind,
+  name: string,
+  found: DefinitionItem,
+  { [name]: given }: DefinitionItem,
+): string | [] {
   const field = fieldsOf[kind][name];
   if (given === undefined || !field || field.secret || field.onlyAtCreation) {
     return [];

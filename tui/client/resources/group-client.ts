@@ -20,25 +20,25 @@ import type {
   WorkerInfo,
 } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
-import { knownOptions, type Usage } from '../known-options.ts';
+import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { handlerOf, type NamedHandlers, notAFunction } from '../receive/named-jobs.ts';
+import { handlerOf, type NamedHandlers, notAFunctionError } from '../receive/named-jobs.ts';
 import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';
-import type { PayloadCheck } from '../receive/payload-schema.ts';
+import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
-import { checked, ReceivedMessage } from '../receive/received-message.ts';
+import { ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
 import type { Settlers } from '../receive/settler.ts';
 import {
-  type CheckedOptions,
-  checkOptions,
+  type CheckedWorkOptions,
+  checkWorkOptions,
   type WorkBatchOptions,
   type WorkOptions,
 } from '../receive/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
 import { startWorker, type WorkerHandle } from '../receive/worker-handle.ts';
 import type { Backoff } from '../transport/backoff.ts';
-import { doubtsAddress } from '../transport/foreign-answer.ts';
+import { suggestsWrongAddress } from '../transport/foreign-answer.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -55,7 +55,7 @@ import {
   type TakeBackOptions,
 } from './group-messages.ts';
 import { Groups, type WhyOptions } from './groups.ts';
-import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
+import { type RedriveOptions, type RedriveStep, redriveDeadLetters } from './redrive-at-rate.ts';
 
 /** State that all consumers of one client share. */
 export interface ConsumerContext {
@@ -89,7 +89,7 @@ export interface LoopOptions extends ReceiveOptions {
   readonly max?: number | undefined;
 }
 
-const loopUsage: Usage<LoopOptions> = {
+const loopUsage: MethodUsage<LoopOptions> = {
   call: 'receive(…)',
   takes: { signal: true, max: true, leaseMs: true, waitMs: true, consumer: true, retryForMs: true },
 };
@@ -125,12 +125,12 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   readonly #groups: Groups<View>;
   readonly #settlers: Settlers;
   readonly #receiving: ConsumerContext;
-  readonly #check: PayloadCheck | undefined;
+  readonly #check: PayloadValidator | undefined;
 
   constructor(
     name: string,
     { groups, settlers, receiving }: GroupDependencies<View>,
-    check?: PayloadCheck,
+    check?: PayloadValidator,
   ) {
     this.name = name;
     this.#groups = groups;
@@ -152,7 +152,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const signal = eitherSignal(options.signal, closing);
     const leave = () => ReceiveLoop.drain(loop);
     const open = async () => {
-      const max = checked('max', options.max ?? 10, 1, limits.receiveMax);
+      const max = requireIntegerInRange('max', options.max ?? 10, 1, limits.receiveMax);
       leaving.add(leave);
       const group = await this.#findUntil(signal, options);
       if (group === undefined) {
@@ -218,7 +218,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return startWorker(() => {
       const handle = handlerOf(handler);
       const one: BatchHandler = (messages, context) => handle(messages[0]!, context);
-      const own = checkOptions(options, 'work', 'results');
+      const own = checkWorkOptions(options, 'work', 'results');
       const batch = { size: 1, waitMs: 0 };
       return this.#worker(one, own, { batch, worksAhead: Boolean(own.prefetch) });
     });
@@ -232,12 +232,12 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   workBatch(handler: BatchHandler<Payload>, options: WorkBatchOptions = {}): WorkerHandle {
     return startWorker(() => {
       if (typeof handler !== 'function') {
-        throw notAFunction(handler, 'workBatch(async (messages) => …)');
+        throw notAFunctionError(handler, 'workBatch(async (messages) => …)');
       }
-      const size = checked('size', options.size ?? 10, 1, limits.receiveMax);
-      const waitMs = checked('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
+      const size = requireIntegerInRange('size', options.size ?? 10, 1, limits.receiveMax);
+      const waitMs = requireIntegerInRange('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
       const shared = {
-        ...checkOptions(options, 'workBatch', 'size'),
+        ...checkWorkOptions(options, 'workBatch', 'size'),
         waitMs: undefined,
         results: false,
       };
@@ -248,7 +248,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
 
   #worker(
     handler: BatchHandler,
-    options: CheckedOptions,
+    options: CheckedWorkOptions,
     kind: Pick<WorkerOptions, 'batch' | 'worksAhead'>,
   ): Worker {
     const { closing, leaving, isUnreachable } = this.#receiving;
@@ -390,7 +390,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * Yields the progress after each batch. Leave the loop or abort `signal` to stop.
    */
   redriveAtRate(options: RedriveOptions = {}): AsyncGenerator<RedriveStep, void, undefined> {
-    return redriveLetters(this.#groups, this.name, options);
+    return redriveDeadLetters(this.#groups, this.name, options);
   }
 
   /**
@@ -456,7 +456,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
           break;
         }
         // The call has used up the client's timeout, unless another server responded to it.
-        if (retryForMs === undefined && !doubtsAddress(error) && !retries.knowsNode(error)) {
+        if (retryForMs === undefined && !suggestsWrongAddress(error) && !retries.knowsNode(error)) {
           throw error;
         }
         await retries.backOffAfter(error);

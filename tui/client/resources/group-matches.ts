@@ -10,7 +10,7 @@ import type { GroupPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions, RestCall } from '../transport/call.ts';
@@ -93,17 +93,17 @@ export interface PostponeOptions extends CallOptions {
   readonly onProgress?: ((progress: Postponement) => void) | undefined;
 }
 
-const countUsage: Usage<CountOptions> = {
+const countUsage: MethodUsage<CountOptions> = {
   call: 'countMatches(search, …)',
   takes: { state: true, onLooked: true, ...callOptions },
   isHarmful: () => true,
 };
-const deleteUsage: Usage<DeleteMatchesOptions> = {
+const deleteUsage: MethodUsage<DeleteMatchesOptions> = {
   call: 'deleteMatches(matches, …)',
   takes: { onProgress: true, ...callOptions },
   isHarmful: () => true,
 };
-const postponeUsage: Usage<PostponeOptions> = {
+const postponeUsage: MethodUsage<PostponeOptions> = {
   call: 'postpone(search, …)',
   takes: {
     or: true,

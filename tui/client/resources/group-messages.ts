@@ -24,12 +24,17 @@ import {
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
-import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../known-options.ts';
 import { recordAcks } from '../receive/own-ends.ts';
 import { processName } from '../receive/process-name.ts';
-import { encodeJson, wrongField } from '../send/encode-json.ts';
+import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { CallOptions, OwnCallOptions, RestCall } from '../transport/call.ts';
+import type { CallOptions, InternalCallOptions, RestCall } from '../transport/call.ts';
 import type { MessageCall } from '../transport/message-call.ts';
 import {
   GroupMatches,
@@ -74,25 +79,25 @@ export const releaseTimeoutMs = 2_000;
 
 const lastPartitionsMax = 10_000;
 
-type SettleOptions = OwnCallOptions & Pick<RestCall, 'onSent'>;
+type SettleOptions = InternalCallOptions & Pick<RestCall, 'onSent'>;
 
-const receiveUsage: Usage<OwnCallOptions> = {
+const receiveUsage: MethodUsage<InternalCallOptions> = {
   call: 'receive(name, request, …)',
   takes: callOptions,
 };
-const settleUsage: Usage<SettleOptions> = {
+const settleUsage: MethodUsage<SettleOptions> = {
   call: 'settle(request, …)',
   takes: { ...callOptions, onSent: true },
 };
-const searchUsage: Usage<SearchOptions> = {
+const searchUsage: MethodUsage<SearchOptions> = {
   call: 'search(text, …)',
   takes: { state: true, onLooked: true, ...callOptions },
 };
-const takeBackUsage: Usage<TakeBackOptions> = {
+const takeBackUsage: MethodUsage<TakeBackOptions> = {
   call: 'takeBack(id, …)',
   takes: { attempt: true, ...callOptions },
 };
-const retryUsage: Usage<RetryOptions> = {
+const retryUsage: MethodUsage<RetryOptions> = {
   call: 'retry(…)',
   takes: {
     ids: true,
@@ -144,7 +149,7 @@ export class GroupMessages {
   async receive(
     group: string,
     request: ReceiveRequest = {},
-    options: OwnCallOptions = {},
+    options: InternalCallOptions = {},
   ): Promise<Delivery[]> {
     return (
       await GroupMessages.receiveJson(this, group, request, knownOptions(options, receiveUsage))
@@ -156,7 +161,7 @@ export class GroupMessages {
     from: GroupMessages,
     group: string,
     request: ReceiveRequest,
-    options: OwnCallOptions,
+    options: InternalCallOptions,
   ) {
     return from.#receive('receiveJson', group, request, options);
   }
@@ -169,7 +174,7 @@ export class GroupMessages {
     from: GroupMessages,
     group: string,
     request: ReceiveRequest,
-    options: OwnCallOptions,
+    options: InternalCallOptions,
   ) {
     const process = from.#calls.takesProcess ? processName() : undefined;
     return from.#receive('receive', group, process ? { process, ...request } : request, options);
@@ -179,7 +184,7 @@ export class GroupMessages {
     kind: MessageCall['kind'],
     group: string,
     request: ReceiveRequest,
-    options: OwnCallOptions,
+    options: InternalCallOptions,
   ) {
     const { body, repeated } = await this.#carry(kind, group, request, options, request.waitMs);
     const { messages } = body as Deliveries;
@@ -230,9 +235,9 @@ export class GroupMessages {
    * @throws ChasquiError `upgrade_needed`, or `invalid_request` for a subscription.
    * @internal
    */
-  async requireResults(group: string, options: OwnCallOptions): Promise<void> {
+  async requireResults(group: string, options: InternalCallOptions): Promise<void> {
     if (this.#paths !== queuePaths) {
-      throw wrongField('/results', 'is for queues only');
+      throw invalidFieldError('/results', 'is for queues only');
     }
     await this.settle(group, { ackWithResult: [{ lease: 'none', result: 0 }] }, options).catch(
       (cause: unknown) => {
@@ -244,12 +249,16 @@ export class GroupMessages {
   }
 
   /** Whether the message was acked in this queue or subscription. @internal */
-  async isAcked(group: string, id: string, options: OwnCallOptions = {}): Promise<boolean> {
+  async isAcked(group: string, id: string, options: InternalCallOptions = {}): Promise<boolean> {
     return (await this.stateOf(group, id, options)) === 'acked';
   }
 
   /** The state of a message in this queue or subscription. @internal */
-  async stateOf(group: string, id: string, options: OwnCallOptions): Promise<string | undefined> {
+  async stateOf(
+    group: string,
+    id: string,
+    options: InternalCallOptions,
+  ): Promise<string | undefined> {
     const call = {
       ...options,
       method: 'GET',
@@ -370,11 +379,11 @@ export class GroupMessages {
       retryUsage,
     );
     if (ids && search !== undefined) {
-      throw wrongField('/search', 'cannot be combined with ids');
+      throw invalidFieldError('/search', 'cannot be combined with ids');
     }
     const isChosen = ids !== undefined || search !== undefined;
     if (postponed && (isChosen || delayed)) {
-      throw wrongField('/postponed', 'cannot be combined with other choices');
+      throw invalidFieldError('/postponed', 'cannot be combined with other choices');
     }
     if (postponed) {
       return this.matches.retryPostponed(group, options, onRetried);

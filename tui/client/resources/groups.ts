@@ -15,7 +15,12 @@ import type {
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -36,11 +41,11 @@ export interface WhyOptions extends CallOptions {
   readonly recorded?: boolean | undefined;
 }
 
-const whyUsage: Usage<WhyOptions> = {
+const whyUsage: MethodUsage<WhyOptions> = {
   call: 'why(…)',
   takes: { compare: true, recorded: true, ...callOptions },
 };
-const purgeUsage: Usage<PurgeRequest> = {
+const purgeUsage: MethodUsage<PurgeRequest> = {
   call: 'purge(…, options)',
   takes: { scope: true },
   isHarmful: () => true,

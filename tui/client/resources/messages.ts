@@ -12,9 +12,14 @@ import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
 import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
-import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
-import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../known-options.ts';
+import { encodeJson, isErrorOrRegExp } from '../send/encode-json.ts';
+import { ResultWaiter, type WaitOptions } from '../send/end-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -22,7 +27,7 @@ import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
 import type { CallOptions, RestCall } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
-import { decodeEnd, type EndedMessage } from './results.ts';
+import { decodeEndedMessage, type EndedMessage } from './results.ts';
 
 export interface SendOptions extends CallOptions {
   /**
@@ -32,11 +37,11 @@ export interface SendOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-const sendUsage: Usage<SendOptions> = {
+const sendUsage: MethodUsage<SendOptions> = {
   call: 'messages.send(messages, …)',
   takes: { idempotencyKey: true, ...callOptions },
 };
-const statusUsage: Usage<CallOptions & MessageStatusQuery> = {
+const statusUsage: MethodUsage<CallOptions & MessageStatusQuery> = {
   call: 'status(id, …)',
   takes: { history: true, payloadText: true, ...callOptions },
 };
@@ -48,14 +53,14 @@ const statusUsage: Usage<CallOptions & MessageStatusQuery> = {
 export class Messages extends GroupMessages {
   readonly #calls: AuthorizedCalls;
   readonly #sender: Sender;
-  readonly #waiter: EndWaiter;
+  readonly #waiter: ResultWaiter;
 
   /** Creates the calls of one client. `waiting.signal` aborts when the client closes. */
   constructor(calls: AuthorizedCalls, sender: Sender, waiting: RetryBudgetOptions) {
     super(calls, queuePaths);
     this.#calls = calls;
     this.#sender = sender;
-    this.#waiter = new EndWaiter(calls, waiting);
+    this.#waiter = new ResultWaiter(calls, waiting);
   }
 
   /**
@@ -76,7 +81,7 @@ export class Messages extends GroupMessages {
       if (
         typeof payload === 'number' ||
         typeof payload === 'function' ||
-        isErrorOrPattern(payload)
+        isErrorOrRegExp(payload)
       ) {
         encodeJson(payload, `/messages/${index}/payload`);
       }
@@ -163,7 +168,7 @@ export class Messages extends GroupMessages {
    * @throws ChasquiError `result_gone`, `message_not_found`, `timed_out`.
    */
   async ended<Result = unknown>(id: string, options?: WaitOptions): Promise<EndedMessage<Result>> {
-    return decodeEnd(await this.endedRaw(id, options));
+    return decodeEndedMessage(await this.endedRaw(id, options));
   }
 
   /** Waits like `ended`, but leaves the result's exact bytes in `resultBase64`. */

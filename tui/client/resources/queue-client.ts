@@ -1,17 +1,22 @@
 import type { CancelPrefixResult, CancelResult } from '../../../proto/http/jobs.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
-import { callOptions, knownOptions, refuseUnknownOptions, type Usage } from '../known-options.ts';
+import {
+  callOptions,
+  knownOptions,
+  type MethodUsage,
+  refuseUnknownOptions,
+} from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import { recordCancelPrefix } from '../receive/own-ends.ts';
-import type { PayloadCheck } from '../receive/payload-schema.ts';
+import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {
   type EndedReceipt,
-  expiringAfter,
   replyOf,
   type SendAndWaitOptions,
-  withEnds,
+  sendAndWait,
+  withTimeToLive,
 } from '../send/send-and-wait.ts';
 import { type SendOne, sendToQueue, withBackpressure } from '../send/send-call.ts';
 import type { Sender } from '../send/sender.ts';
@@ -21,7 +26,7 @@ import type { Messages } from './messages.ts';
 import type { NamedQueue } from './named-queue.ts';
 import type { CancelPrefixOptions, Job, Queues } from './queues.ts';
 
-const sendUsage: Usage<Partial<SendAndWaitOptions>> = {
+const sendUsage: MethodUsage<Partial<SendAndWaitOptions>> = {
   call: 'send(message, …)',
   takes: { wait: true, onProgress: true, onEnd: true, ...callOptions },
   instead: (name) => (isMessageField(name) ? `send({ payload, ${name} })` : undefined),
@@ -42,9 +47,9 @@ export interface QueueDependencies extends GroupDependencies<Queue> {
  */
 export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Queue, Output> {
   readonly #parts: QueueDependencies;
-  readonly #check: PayloadCheck | undefined;
+  readonly #check: PayloadValidator | undefined;
 
-  constructor(name: string, parts: QueueDependencies, check?: PayloadCheck) {
+  constructor(name: string, parts: QueueDependencies, check?: PayloadValidator) {
     super(name, parts, check);
     this.#check = check;
     this.#parts = parts;
@@ -91,7 +96,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     const resend = (message: OutgoingMessage) =>
       sendToQueue(callAgain, this.name, message) as Promise<Receipt>;
     const keepsIds = async () => (await this.info()).options.keepAckedIds === true;
-    return withEnds({ messages, send, resend, keepsIds }, sendWith, options!);
+    return sendAndWait({ messages, send, resend, keepsIds }, sendWith, options!);
   }
 
   /**
@@ -105,7 +110,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<Result> {
     const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
     return replyOf(
-      await this.send<Result>(expiringAfter(timeoutMs, message), {
+      await this.send<Result>(withTimeToLive(timeoutMs, message), {
         ...options,
         timeoutMs,
         wait: true,

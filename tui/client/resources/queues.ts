@@ -18,12 +18,12 @@ import type { CallOptions } from '../transport/transport.ts';
 import {
   type CreateOptions,
   createIfNotExists,
-  createOptions,
+  knownCreateOptions,
   lacksName,
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 import { explainMissingRoute } from './older-node.ts';
-import { decodeEnd } from './results.ts';
+import { decodeEndedMessage } from './results.ts';
 
 /** The state of a job that was found by its dedup id. */
 export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultBase64'> {
@@ -40,7 +40,7 @@ export interface CancelPrefixOptions extends CallOptions {
 }
 
 const noPrefixes = explainMissingRoute('This node cannot cancel by a prefix.');
-const noCopies = explainMissingRoute('This node cannot copy messages.');
+const explainMissingCopy = explainMissingRoute('This node cannot copy messages.');
 
 function mustBePrefix(prefix: unknown): void {
   if (typeof prefix !== 'string' || prefix === '') {
@@ -71,7 +71,7 @@ export class Queues extends Groups<Queue> {
       path,
       repeatable: true,
     });
-    return job && decodeEnd<Result>(job as MessageEnd);
+    return job && decodeEndedMessage<Result>(job as MessageEnd);
   }
 
   /** Drops the unfinished jobs with a dedup id. See `QueueClient.cancel`. */
@@ -146,7 +146,7 @@ export class Queues extends Groups<Queue> {
         repeatable: true,
         hasFallback: true,
       })
-      .catch(noCopies);
+      .catch(explainMissingCopy);
     return results;
   }
 
@@ -155,7 +155,7 @@ export class Queues extends Groups<Queue> {
    * @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
   create(queue: CreateQueue, given: CreateOptions = {}): Promise<Queue> {
-    const { ifNotExists = false, ...options } = createOptions(
+    const { ifNotExists = false, ...options } = knownCreateOptions(
       given,
       'queue',
       'queues.create({ name, … })',

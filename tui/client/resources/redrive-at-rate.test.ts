@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ChasquiError } from '../chasqui-error.ts';
 import { matchPages } from './group-matches.ts';
-import { type Redrive, redriveAtRate } from './redrive-at-rate.ts';
+import { type RedriveJob, redriveAtRate } from './redrive-at-rate.ts';
 
 interface Call {
   readonly at: number;
@@ -41,7 +41,7 @@ const letters = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => `1-${index}`);
 const pageOf = (count: number) => [{ ids: letters(count), looked: count }];
 
-async function countOf(redriving: Redrive): Promise<number> {
+async function countOf(redriving: RedriveJob): Promise<number> {
   let count = 0;
   for await (const { redriven } of redriveAtRate(redriving)) {
     count = redriven;

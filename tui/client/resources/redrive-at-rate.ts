@@ -1,6 +1,6 @@
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
+import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
 import { sleep } from '../transport/timers.ts';
-import { askPatiently, type JobClock, waitUntil } from './ask-patiently.ts';
+import { type JobClock, retryDuringOutage, waitUntil } from './ask-patiently.ts';
 import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
 import type { Groups } from './groups.ts';
 
@@ -22,7 +22,7 @@ export interface RedriveOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const usage: Usage<RedriveOptions> = {
+const usage: MethodUsage<RedriveOptions> = {
   call: 'redriveAtRate(…)',
   takes: { ids: true, search: true, perSecond: true, signal: true },
   isHarmful: (name, { ids, search }) =>
@@ -50,7 +50,7 @@ interface Counted {
  * Redrives the dead letters of a queue or subscription in batches, and yields the progress after
  * each.
  */
-export async function* redriveLetters(
+export async function* redriveDeadLetters(
   groups: Groups<Counted>,
   name: string,
   options: RedriveOptions,
@@ -68,7 +68,7 @@ export async function* redriveLetters(
     isWanted: () => signal?.aborted !== true,
   };
   const read = groups.messages.idReader(name, { state: 'dead', search }, { signal });
-  const readPatiently = (page: PageRequest) => askPatiently(clock, () => read(page));
+  const readPatiently = (page: PageRequest) => retryDuringOutage(clock, () => read(page));
   const pages = ids ? [{ ids, looked: total }] : matchPages(readPatiently, total);
   // No signal here: a batch that has started must finish to be counted.
   const redrive = (batch: readonly string[]) => groups.messages.redrive(name, batch);
@@ -83,7 +83,7 @@ export async function* redriveLetters(
 
 type Redriven = Pick<RedriveStep, 'redriven' | 'withoutId'>;
 
-export interface Redrive {
+export interface RedriveJob {
   /** The ids to redrive. With a search, a page has fewer ids than it has scanned. */
   readonly pages: AsyncIterable<IdPage> | Iterable<IdPage>;
   /** The number of dead letters at the start. */
@@ -99,7 +99,9 @@ export interface Redrive {
  * Redrives the dead letters of each page in batches, and waits between them to keep the rate. The
  * client does the throttling, so the job ends with it, and nodes keep no state for it.
  */
-export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, void, undefined> {
+export async function* redriveAtRate(
+  job: RedriveJob,
+): AsyncGenerator<RedriveStep, void, undefined> {
   const { pages, total, perSecond, clock } = job;
   const batchSize = Math.min(batchMax, Math.max(1, Math.floor(perSecond / callsPerSecond)));
   let nextBatchAt = clock.now();
@@ -144,13 +146,13 @@ const noLongerDead: readonly unknown[] = ['not_dead', 'message_not_found', 'mess
  * letter was probably redriven by our own earlier try, so it counts.
  */
 async function redriveBatch(
-  job: Redrive,
+  job: RedriveJob,
   ids: readonly string[],
   wasResponseLost = false,
 ): Promise<Redriven> {
   let isResponseLost = wasResponseLost;
   try {
-    return await askPatiently(job.clock, (isAgain) => {
+    return await retryDuringOutage(job.clock, (isAgain) => {
       isResponseLost ||= isAgain;
       return job.redrive(ids);
     });

@@ -10,7 +10,7 @@ import type { MessageEnd } from '../../../proto/http/results.ts';
 import { limits } from '../../../proto/limits.ts';
 import { isJsonContent, isNestedDeeper } from '../../../proto/text/json-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { encodeJson, wrongField } from '../send/encode-json.ts';
+import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 
 export interface AckOptions {
   /**
@@ -53,14 +53,14 @@ export function encodeResult({ result, contentType: given }: AckOptions): Encode
   const contentType =
     given ?? (ArrayBuffer.isView(view) ? 'application/octet-stream' : 'application/json');
   if (!mediaType.test(contentType) || contentType.length > limits.contentTypeLengthMax) {
-    throw wrongField('/contentType', 'is not a media type such as text/plain');
+    throw invalidFieldError('/contentType', 'is not a media type such as text/plain');
   }
   const bytes = bytesOf(view, isJsonContent(contentType));
   if (bytes.length > limits.resultBytesMax) {
     throw new ChasquiError('result_too_large');
   }
   if (isJsonContent(contentType) && isNestedDeeper(bytes, limits.jsonDepthMax)) {
-    throw wrongField('/result', 'is nested too deeply');
+    throw invalidFieldError('/result', 'is nested too deeply');
   }
   return { resultBase64: encodeBase64(bytes), contentType };
 }
@@ -77,13 +77,16 @@ function bytesOf(result: unknown, isJson: boolean): Uint8Array {
       JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
     }
   } catch (cause) {
-    throw wrongField('/result', 'is not JSON, although its contentType says so', cause);
+    throw invalidFieldError('/result', 'is not JSON, although its contentType says so', cause);
   }
   return bytes;
 }
 
 /** Decodes the base64 result of an ended message. */
-export function decodeEnd<Result>({ resultBase64, ...end }: MessageEnd): EndedMessage<Result> {
+export function decodeEndedMessage<Result>({
+  resultBase64,
+  ...end
+}: MessageEnd): EndedMessage<Result> {
   if (resultBase64 === undefined) {
     return end as EndedMessage<Result>;
   }
@@ -99,7 +102,7 @@ export function decodeEnd<Result>({ resultBase64, ...end }: MessageEnd): EndedMe
  * Describes how a message has ended, as the rest of a sentence:
  * `is a dead letter (rejected): no stock`.
  */
-export function endText({
+export function messageEndText({
   state,
   reason,
   error,

@@ -14,7 +14,11 @@ import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts
 import { payloadField } from '../send/send-body.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
+import {
+  type CreateOptions,
+  createIfNotExists,
+  knownCreateOptions,
+} from './create-if-not-exists.ts';
 
 /**
  * The definition of a schedule. Give `cron` or `everyMs`. docs/commands.md#schedules explains the
@@ -36,7 +40,7 @@ export class Schedules extends RestCalls {
    * `invalid_options`
    */
   async create(name: string, schedule: NewSchedule, given: CreateOptions = {}): Promise<Schedule> {
-    const { ifNotExists, ...options } = createOptions(
+    const { ifNotExists, ...options } = knownCreateOptions(
       given,
       'schedule',
       'schedules.create(name, { queue, message, … })',

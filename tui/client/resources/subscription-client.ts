@@ -6,7 +6,7 @@ import type {
 } from '../../../proto/http/subscriptions.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
-import type { PayloadCheck } from '../receive/payload-schema.ts';
+import type { PayloadValidator } from '../receive/payload-schema.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Subscriptions } from './subscriptions.ts';
@@ -28,7 +28,7 @@ export class SubscriptionClient<Input = unknown, Output = Input> extends GroupCl
   readonly #subscriptions: Subscriptions;
   readonly #feed: OpenFeed;
 
-  constructor(name: string, parts: SubscriptionDependencies, check?: PayloadCheck) {
+  constructor(name: string, parts: SubscriptionDependencies, check?: PayloadValidator) {
     super(name, parts, check);
     this.#subscriptions = parts.groups;
     this.#feed = parts.feed;

@@ -17,8 +17,8 @@ import type { CallOptions } from '../transport/transport.ts';
 import {
   type CreateOptions,
   createIfNotExists,
-  createOptions,
-  ignoring,
+  ignoreErrorCode,
+  knownCreateOptions,
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 
@@ -45,7 +45,7 @@ export class Subscriptions extends Groups<Subscription> {
       refuseUnknownOptions(given, 'put(request, …)', { ifNotExists: true });
     }
 
-    const { ifNotExists, ...options } = createOptions(
+    const { ifNotExists, ...options } = knownCreateOptions(
       given,
       'subscription',
       'subscriptions.put(name, { filter, … })',
@@ -62,7 +62,7 @@ export class Subscriptions extends Groups<Subscription> {
     const find = () => this.info(name, options);
     const update = (patch: object) => this.update(name, patch, options);
     const create = async () => {
-      if (await find().catch(ignoring('subscription_not_found'))) {
+      if (await find().catch(ignoreErrorCode('subscription_not_found'))) {
         throw new ChasquiError('subscription_exists');
       }
       return this.put(name, request, options);

@@ -13,12 +13,12 @@ import { missingNameError } from '../chasqui-error.ts';
 import {
   callOptions,
   knownOptions,
+  type MethodUsage,
   refuseUnknownOptions,
-  type Usage,
   warnOnce,
 } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
-import type { PayloadCheck } from '../receive/payload-schema.ts';
+import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { type SendOne, sendAll } from '../send/send-call.ts';
@@ -42,12 +42,12 @@ export interface ReadOptions extends CallOptions {
   readonly search?: string | undefined;
 }
 
-const publishUsage: Usage<CallOptions> = {
+const publishUsage: MethodUsage<CallOptions> = {
   call: 'publish(path, message, …)',
   takes: callOptions,
   instead: (name) => (isMessageField(name) ? `publish(path, { payload, ${name} })` : undefined),
 };
-const readUsage: Usage<ReadOptions> = {
+const readUsage: MethodUsage<ReadOptions> = {
   call: 'read(…)',
   takes: { from: true, filter: true, search: true, ...callOptions },
 };
@@ -59,9 +59,9 @@ export class TopicClient<Payload = unknown> {
   readonly #topics: Topics;
   readonly #sender: Sender;
   readonly #feed: OpenFeed;
-  readonly #check: PayloadCheck | undefined;
+  readonly #check: PayloadValidator | undefined;
 
-  constructor(name: string, { topics, sender, feed }: TopicDependencies, check?: PayloadCheck) {
+  constructor(name: string, { topics, sender, feed }: TopicDependencies, check?: PayloadValidator) {
     this.name = name;
     this.#topics = topics;
     this.#sender = sender;

@@ -28,7 +28,7 @@ import type { CallOptions } from '../transport/transport.ts';
 import {
   type CreateOptions,
   createIfNotExists,
-  createOptions,
+  knownCreateOptions,
   lacksName,
 } from './create-if-not-exists.ts';
 import { fetchDefinition } from './older-node.ts';
@@ -43,7 +43,7 @@ export class Topics extends RestCalls {
    * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
   create(topic: CreateTopic, given: CreateOptions = {}): Promise<Topic> {
-    const { ifNotExists = false, ...options } = createOptions(
+    const { ifNotExists = false, ...options } = knownCreateOptions(
       given,
       'topic',
       'topics.create({ name, … })',

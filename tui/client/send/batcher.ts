@@ -1,4 +1,4 @@
-import { soon } from '../transport/timers.ts';
+import { atEndOfTick } from '../transport/timers.ts';
 
 /**
  * Collects items into batches without a timer. It sends at the end of the current event loop tick.
@@ -49,7 +49,7 @@ export class Batcher<Item> {
    */
   #wake(): void {
     if (!this.#isWaking) {
-      soon(this.#run);
+      atEndOfTick(this.#run);
     }
     this.#isWaking = true;
   }

@@ -14,7 +14,7 @@ const isError = (value: unknown): value is Error =>
   value instanceof Error || typeOf(value) === 'Error';
 
 /** Whether a value is an Error or a RegExp, for which `JSON.stringify` may write `{}`. */
-export const isErrorOrPattern = (value: unknown): boolean =>
+export const isErrorOrRegExp = (value: unknown): boolean =>
   isError(value) || typeOf(value) === 'RegExp';
 
 /**
@@ -24,7 +24,7 @@ export const isErrorOrPattern = (value: unknown): boolean =>
  */
 export function encodeJson(value: unknown, path = ''): string {
   if (typeof value === 'number' && !Number.isFinite(value)) {
-    throw wrongField(path, `is ${value}, which JSON cannot represent`);
+    throw invalidFieldError(path, `is ${value}, which JSON cannot represent`);
   }
   let json: string | undefined;
   try {
@@ -33,23 +33,23 @@ export function encodeJson(value: unknown, path = ''): string {
     if (!(error instanceof TypeError || error instanceof RangeError)) {
       throw error;
     }
-    throw wrongField(
+    throw invalidFieldError(
       pathOfFailure(value, path),
       `cannot be written as JSON: ${error.message.replace(/\.?(?:\n.*)?$/s, '')}`,
       error,
     );
   }
   if (json === undefined) {
-    throw wrongField(path, 'is not a JSON value nor bytes');
+    throw invalidFieldError(path, 'is not a JSON value nor bytes');
   }
-  if (json === '{}' && isErrorOrPattern(value)) {
+  if (json === '{}' && isErrorOrRegExp(value)) {
     throw arrivesEmpty(path, value);
   }
   return typeof value !== 'string' && json.includes('{}') ? encodeHiddenContent(value, path) : json;
 }
 
 /** Returns the error for one wrong field of a request; `path` is a JSON pointer. */
-export function wrongField(path: string, message: string, cause?: unknown): ChasquiError {
+export function invalidFieldError(path: string, message: string, cause?: unknown): ChasquiError {
   const detail = `${path.slice(1) || 'The request'} ${message}.`;
   return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
 }
@@ -99,5 +99,8 @@ function visitAll(
 }
 
 function arrivesEmpty(path: string, value: unknown): ChasquiError {
-  return wrongField(path, `would arrive as {}: it is an object of the type ${typeOf(value)}`);
+  return invalidFieldError(
+    path,
+    `would arrive as {}: it is an object of the type ${typeOf(value)}`,
+  );
 }

@@ -4,10 +4,10 @@ import { messagePaths } from '../../../proto/http/paths.ts';
 import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/results.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
-import { knownOptions, type Usage } from '../known-options.ts';
+import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
-import { after, onAbort, soon } from '../transport/timers.ts';
+import { atEndOfTick, callAfter, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 export interface WaitOptions {
@@ -23,13 +23,13 @@ export interface WaitOptions {
 }
 
 /** The options of a wait for a message that this client has just sent. */
-export interface DigestWait extends WaitOptions {
+export interface DigestWaitOptions extends WaitOptions {
   readonly digest?: string | undefined;
   /** Whether the send was a duplicate, so that the message may be another sender's. */
   readonly isDuplicate?: boolean | undefined;
 }
 
-const waitUsage: Usage<WaitOptions> = {
+const waitUsage: MethodUsage<WaitOptions> = {
   call: 'ended(id, …)',
   takes: { signal: true, timeoutMs: true, onProgress: true },
 };
@@ -40,7 +40,7 @@ const waitUsage: Usage<WaitOptions> = {
  */
 const idleMs = 200;
 
-interface Caller extends Pick<DigestWait, 'onProgress' | 'isDuplicate'> {
+interface Caller extends Pick<DigestWaitOptions, 'onProgress' | 'isDuplicate'> {
   /** The last progress that the caller got, as JSON. */
   progress?: string;
   /**
@@ -56,7 +56,7 @@ interface Caller extends Pick<DigestWait, 'onProgress' | 'isDuplicate'> {
  * Waits until messages are acked, dead, expired or dropped. Concurrent waits share long-polls,
  * which survive outages.
  */
-export class EndWaiter {
+export class ResultWaiter {
   readonly #calls: AuthorizedCalls;
   readonly #options: RetryBudgetOptions;
   readonly #polls = new Set<SharedPoll>();
@@ -74,9 +74,14 @@ export class EndWaiter {
   }
 
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
-  wait(id: string, options: DigestWait = {}): Promise<MessageEnd> {
+  wait(id: string, options: DigestWaitOptions = {}): Promise<MessageEnd> {
     // A shared poll cannot carry the `requestId` that other calls take.
-    const { digest, isDuplicate, requestId: _, ...own } = options as DigestWait & CallOptions;
+    const {
+      digest,
+      isDuplicate,
+      requestId: _,
+      ...own
+    } = options as DigestWaitOptions & CallOptions;
     const {
       signal,
       timeoutMs = Number.POSITIVE_INFINITY,
@@ -104,7 +109,7 @@ export class EndWaiter {
         reject: withCleanup(reject),
       };
       const stopTimer = Number.isFinite(timeoutMs)
-        ? after(timeoutMs, () => caller.reject(timedOut(id)))
+        ? callAfter(timeoutMs, () => caller.reject(timedOut(id)))
         : undefined;
       const stopListening = signal && onAbort(signal, () => caller.reject(signal.reason));
       poll.add(id, caller);
@@ -214,7 +219,7 @@ class SharedPoll {
       this.#callers.delete(id);
     }
     if (this.#callers.size === 0) {
-      this.#cancelStop = after(idleMs, () => this.stop(undefined));
+      this.#cancelStop = callAfter(idleMs, () => this.stop(undefined));
     }
   }
 
@@ -236,7 +241,7 @@ class SharedPoll {
       return;
     }
     this.#isPlanned = true;
-    soon(() => {
+    atEndOfTick(() => {
       this.#isPlanned = false;
       const ids = [...this.#callers.keys()];
       const isCovered =

@@ -5,14 +5,14 @@ import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import { type ConnectOptions, connect } from '../browser.ts';
 import type { Chasqui } from '../chasqui.ts';
 import type { QueueClient } from '../resources/queue-client.ts';
-import { dice } from '../test/dice.ts';
+import { seededRandom } from '../test/dice.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
 import { problem } from '../test/scripted-node.ts';
 import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { nextTick } from '../transport/timers.ts';
-import { IdOrder } from './id-order.ts';
+import { DedupIdOrder } from './id-order.ts';
 
 const cancelPath = queuePaths.cancel('q');
 const job = (dedupId: string, payload: unknown = dedupId) => ({ payload, dedupId });
@@ -88,7 +88,7 @@ async function payloadsOf(queue: QueueClient): Promise<unknown[]> {
 
 /** Makes random calls without awaiting them, and expects the results of calls in sequence. */
 async function checkRandomCalls(client: Chasqui, seed: number): Promise<void> {
-  const roll = dice(seed);
+  const roll = seededRandom(seed);
   const pick = <T>(choices: readonly T[]) => choices[roll(choices.length)]!;
   const queue = client.queue('q');
   const checked = client.queue('q', { schema: slowSchema });
@@ -343,7 +343,7 @@ test('closing waits for the open cancels and for the sends behind them', () =>
   }));
 
 test('a cancel waits for an open send that thousands of ended sends have followed', async () => {
-  const order = new IdOrder(60_000);
+  const order = new DedupIdOrder(60_000);
   const open = order.takeTurn('q', job('x'));
   for (let count = 0; count < 5_000; count++) {
     order.endTurn(order.takeTurn('q', job('x')));
@@ -359,7 +359,7 @@ test('a cancel waits for an open send that thousands of ended sends have followe
 });
 
 test('long chains of one id and of one key start in order', async () => {
-  const order = new IdOrder(60_000);
+  const order = new DedupIdOrder(60_000);
   const started: number[] = [];
   const count = 20_000;
   for (let at = 0; at < count; at += 2) {

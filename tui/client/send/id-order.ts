@@ -42,7 +42,7 @@ export interface SendWait {
 }
 
 /** The position of one send among the calls of its client. */
-export interface Turn {
+export interface SendTurn {
   readonly queue: string;
   readonly dedupId: unknown;
   round: Round | undefined;
@@ -65,12 +65,12 @@ const behindCalls = 'Earlier calls with this dedup id have not ended. Nothing wa
 export const behindCancel = 'An earlier cancel has not ended. The message was not sent.';
 
 /** Keeps a client's sends and cancels of each dedup id in order. */
-export class IdOrder {
+export class DedupIdOrder {
   readonly #timeoutMs: number;
   /** The newest round of each id that has open calls. */
   readonly #rounds = new Map<string, Round>();
   /** The turns that have not joined their rounds yet. Some may have ended. */
-  #unjoined: Turn[] = [];
+  #unjoined: SendTurn[] = [];
   /** The length at which the ended turns are removed from `#unjoined`. */
   #unjoinedMax = spareTurns;
   /** Resolves when the newest waiting send of a key, an id or a list has started or failed. */
@@ -83,13 +83,13 @@ export class IdOrder {
   }
 
   /** Gives each message of a list its turn, as `takeTurn` does. */
-  takeTurns(queue: string, messages: readonly Ordered[]): (Turn | undefined)[] {
+  takeTurns(queue: string, messages: readonly Ordered[]): (SendTurn | undefined)[] {
     const list = Symbol('list');
     return messages.map((message) => this.takeTurn(queue, message, list));
   }
 
   /** Gives a send its turn, which `endTurn` must end. Undefined if the send needs none. */
-  takeTurn(queue: string, message: Ordered | undefined, list?: symbol): Turn | undefined {
+  takeTurn(queue: string, message: Ordered | undefined, list?: symbol): SendTurn | undefined {
     const dedupId = message?.dedupId;
     if (this.#rounds.size === 0 && this.#lastWaiting.size === 0) {
       return dedupId === undefined ? undefined : this.#recordForLater(queue, dedupId);
@@ -104,7 +104,7 @@ export class IdOrder {
   }
 
   /** Ends the turn of a send that is stored or has failed. A second call does nothing. */
-  endTurn(turn: Turn | undefined): void {
+  endTurn(turn: SendTurn | undefined): void {
     if (turn === undefined || turn.isEnded) {
       return;
     }
@@ -170,13 +170,13 @@ export class IdOrder {
     return call.finally(() => this.#calls.delete(call));
   }
 
-  #recordForLater(queue: string, dedupId: unknown): Turn {
+  #recordForLater(queue: string, dedupId: unknown): SendTurn {
     if (this.#unjoined.length >= this.#unjoinedMax) {
       this.#unjoined = this.#unjoined.filter(({ isEnded }) => !isEnded);
       this.#unjoinedMax = 2 * this.#unjoined.length + spareTurns;
     }
 
-    const turn: Turn = { queue, dedupId, round: undefined, wait: undefined, isEnded: false };
+    const turn: SendTurn = { queue, dedupId, round: undefined, wait: undefined, isEnded: false };
     this.#unjoined.push(turn);
     return turn;
   }

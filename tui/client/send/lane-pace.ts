@@ -14,9 +14,9 @@
 // once a request has run out of time, such messages fail unsent, until the lane has caught up.
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { after } from '../transport/timers.ts';
-import type { OpenRequest } from './open-request.ts';
-import { countThatFits, msLeft, type Unsent } from './unsent.ts';
+import { callAfter } from '../transport/timers.ts';
+import type { InflightRequest } from './open-request.ts';
+import { countThatFits, msLeft, type PendingMessage } from './unsent.ts';
 
 /**
  * The open requests under a flood. While the node stores one, the client prepares the next. More
@@ -60,11 +60,11 @@ export class LaneThrottle {
   }
 
   /** Whether a batch has too little time left to be worth sending. */
-  isHopeless(batch: readonly Unsent[]): boolean {
+  isHopeless(batch: readonly PendingMessage[]): boolean {
     return this.#isBehind && msLeft(batch) < this.#timeoutMs / 2;
   }
 
-  ended({ openedAt, isSmooth }: OpenRequest): void {
+  ended({ openedAt, isSmooth }: InflightRequest): void {
     const tookMs = performance.now() - openedAt;
     this.#bytesMax = tookMs > lateMs ? limits.socketMessageBytesMax : doubled(this.#bytesMax);
 
@@ -86,7 +86,7 @@ export class LaneThrottle {
    * Whether a further request may open now. `open` has at least one request, and the oldest comes
    * first.
    */
-  isNextDue(open: readonly OpenRequest[], waiting: readonly Unsent[]): boolean {
+  isNextDue(open: readonly InflightRequest[], waiting: readonly PendingMessage[]): boolean {
     if (this.#bytesMax !== undefined) {
       return false;
     }
@@ -97,7 +97,7 @@ export class LaneThrottle {
   }
 
   /** The number of messages that the next request should take. */
-  nextSize(open: readonly OpenRequest[], waiting: readonly Unsent[]): number {
+  nextSize(open: readonly InflightRequest[], waiting: readonly PendingMessage[]): number {
     if (this.#bytesMax !== undefined) {
       return countThatFits(waiting, this.#bytesMax);
     }
@@ -109,7 +109,7 @@ export class LaneThrottle {
     return isWorthSharing(waiting, share) ? share : waiting.length;
   }
 
-  #isSmallOneDue(open: readonly OpenRequest[]): boolean {
+  #isSmallOneDue(open: readonly InflightRequest[]): boolean {
     const now = performance.now();
     const hasStalled = now - open[0]!.openedAt > stallFactor * this.#latencyMs;
     const wasQueued = this.#latencyMs > this.#fastestMs + queuedMs;
@@ -129,7 +129,7 @@ export class LaneThrottle {
 
   #plan(ms: number): void {
     this.#isPlanned = true;
-    after(ms, () => {
+    callAfter(ms, () => {
       this.#isPlanned = false;
       this.#onDue();
     });
@@ -142,7 +142,7 @@ function doubled(bytesMax = Number.POSITIVE_INFINITY): number | undefined {
 }
 
 /** Whether the first `count` waiting messages are worth a request beside another. */
-function isWorthSharing(waiting: readonly Unsent[], count: number): boolean {
+function isWorthSharing(waiting: readonly PendingMessage[], count: number): boolean {
   if (count >= sharedBatchMin.messages) {
     return true;
   }

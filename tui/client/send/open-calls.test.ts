@@ -8,7 +8,7 @@ import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { type ClientRig, withClient } from '../test/with-client.ts';
-import { type Pass, withClock } from '../test/with-clock.ts';
+import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 import { nextTick } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
@@ -110,7 +110,7 @@ test('close waits for a single send whose schema check or Blob is not ready', ()
 interface SlowRig extends ClientRig {
   readonly log: ScriptedLog;
   readonly jobs: ScriptedQueue;
-  readonly pass: Pass;
+  readonly pass: AdvanceClock;
   /** Lets the node respond to the sends so far. */
   respond(): void;
   /** Closes the client, and fails unless that takes exactly its timeout. */

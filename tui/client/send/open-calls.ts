@@ -11,7 +11,7 @@
 // such a send gets only the client's timeout, even while handlers still run.
 
 import { HighChurnMap } from '../../../proto/busy-map.ts';
-import { after, within } from '../transport/timers.ts';
+import { callAfter, withTimeout } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 export interface SendCallOptions extends CallOptions {
@@ -19,7 +19,7 @@ export interface SendCallOptions extends CallOptions {
 }
 
 /** A call of `send` or `publish` whose messages are not all confirmed or refused. */
-export class OpenCall {
+export class PendingSendCall {
   readonly options: SendCallOptions | undefined;
   /** Whether the closing client has given the call up. */
   isOverdue = false;
@@ -45,7 +45,7 @@ export class OpenCall {
   }
 
   giveUpAfter(ms: number): void {
-    this.#cancelTimer = after(ms, () => this.giveUp());
+    this.#cancelTimer = callAfter(ms, () => this.giveUp());
   }
 
   end(): void {
@@ -54,9 +54,9 @@ export class OpenCall {
 }
 
 /** The open calls of a client. */
-export class OpenCalls {
+export class PendingSendCalls {
   readonly #timeoutMs: number;
-  readonly #calls = new HighChurnMap<OpenCall, Promise<unknown>>();
+  readonly #calls = new HighChurnMap<PendingSendCall, Promise<unknown>>();
   #isClosing = false;
   /** The time of the last receipt, or else of `finish`. Undefined before `finish`. */
   #progressAt: number | undefined;
@@ -66,8 +66,11 @@ export class OpenCalls {
   }
 
   /** Runs `send` as an open call. */
-  run<T>(options: SendCallOptions | undefined, send: (call: OpenCall) => Promise<T>): Promise<T> {
-    const call = new OpenCall(options);
+  run<T>(
+    options: SendCallOptions | undefined,
+    send: (call: PendingSendCall) => Promise<T>,
+  ): Promise<T> {
+    const call = new PendingSendCall(options);
     const sent = send(call);
 
     this.#calls.set(call, sent);
@@ -105,7 +108,7 @@ export class OpenCalls {
     this.#progressAt = performance.now();
     const msLeft = () => this.#progressAt! + timeoutMs - performance.now();
     while (this.#calls.size > 0 && msLeft() > 0) {
-      await within(msLeft(), ended, undefined);
+      await withTimeout(msLeft(), ended, undefined);
     }
 
     for (const call of this.#calls.keys()) {
@@ -114,7 +117,7 @@ export class OpenCalls {
     await ended;
   }
 
-  #limitIfAwaited(call: OpenCall): void {
+  #limitIfAwaited(call: PendingSendCall): void {
     if (call.options?.wait) {
       call.giveUpAfter(this.#timeoutMs);
     }

@@ -1,15 +1,15 @@
 import type { Aborter } from '../transport/aborter.ts';
-import type { Unsent } from './unsent.ts';
+import type { PendingMessage } from './unsent.ts';
 
 /**
  * A batch that is being sent, until each of its messages has a final result or needs a new sequence
  * number.
  */
-export interface OpenRequest {
+export interface InflightRequest {
   /** The messages without a final result. */
-  items: Unsent[];
+  items: PendingMessage[];
   /** The messages that were not stored, and need a new sequence number. */
-  readonly returned: Unsent[];
+  readonly returned: PendingMessage[];
   readonly bytes: number;
   /** When the request took its messages, in `performance.now()` ms. */
   readonly openedAt: number;
@@ -31,7 +31,7 @@ export interface OpenRequest {
   onOldest?: () => void;
 }
 
-export function findFirsts({ items, firsts }: OpenRequest): void {
+export function findFirstSequences({ items, firsts }: InflightRequest): void {
   firsts.clear();
   for (const { partition, sequence } of items) {
     if (!firsts.has(partition)) {
@@ -44,8 +44,8 @@ export function findFirsts({ items, firsts }: OpenRequest): void {
  * The lowest undecided sequence number of a request's producer, for each partition of the request.
  */
 export function decidedBelow(
-  { producerId, firsts }: OpenRequest,
-  open: readonly OpenRequest[],
+  { producerId, firsts }: InflightRequest,
+  open: readonly InflightRequest[],
 ): (readonly [partition: number, sequence: number])[] {
   const below: [number, number][] = [];
   for (const partition of firsts.keys()) {

@@ -8,7 +8,7 @@ import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
-import { dice } from '../test/dice.ts';
+import { seededRandom } from '../test/dice.ts';
 import { withNode } from '../test/with-node.ts';
 
 interface Send {
@@ -95,7 +95,7 @@ test('a request that overtakes another is stored after it', async () => {
 
 for (const seed of [1, 2, 3]) {
   test(`lost, doubled and refused requests leave each message once and in order (seed ${seed})`, async () => {
-    const roll = dice(seed);
+    const roll = seededRandom(seed);
     const refusal = JSON.stringify({
       type: 'about:blank',
       title: '',
@@ -123,7 +123,7 @@ for (const seed of [1, 2, 3]) {
 
 for (const seed of [1, 2]) {
   test(`every outcome is true when sends are also cancelled, too large or misdirected (seed ${seed})`, async () => {
-    const roll = dice(seed);
+    const roll = seededRandom(seed);
     const aborters = numbers(1_500).map(() => new AbortController());
     const refuseEach = (code: string) => (send: Send) => {
       const { messages } = JSON.parse(send.body.toString().split('\n')[0]!) as {

@@ -13,8 +13,8 @@ import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { parseTime } from '../../../proto/text/typed-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
-import { encodeJson, wrongField } from './encode-json.ts';
-import { wholeDelay } from './whole-delay.ts';
+import { encodeJson, invalidFieldError } from './encode-json.ts';
+import { roundUpDelay } from './whole-delay.ts';
 
 /** A message to send. docs/commands.md#options explains its options. */
 export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
@@ -143,7 +143,7 @@ export function encodeMessage(
 
 function withNameHeader({ name, headers = {}, ...fields }: OutgoingMessage): OutgoingMessage {
   if (typeof name !== 'string' || name === '') {
-    throw wrongField('/name', 'must be a text that is not empty');
+    throw invalidFieldError('/name', 'must be a text that is not empty');
   }
   // The copy below would hide that the headers are no plain object.
   encodeHeaders(headers);
@@ -181,7 +181,7 @@ type Encoder = (value: unknown, name: string) => string;
 
 const encoders: Readonly<Record<string, Encoder>> = {
   ...mapOptions({ ...messageOptions, ...queueMessageOptions, ...topicMessageOptions }, encoderOf),
-  delayMs: (value, name) => integer(wholeDelay(value as number), name, 0, limits.delayMsMax),
+  delayMs: (value, name) => integer(roundUpDelay(value as number), name, 0, limits.delayMsMax),
   deliverAt: encodeInstant,
 };
 
@@ -216,49 +216,49 @@ function encodePayload({ payload, contentType }: OutgoingMessage): string | Uint
   }
 
   if (payload === undefined) {
-    throw wrongField('/payload', 'is missing: write send({ payload: … })');
+    throw invalidFieldError('/payload', 'is missing: write send({ payload: … })');
   }
   if (contentType !== undefined && !isJsonContent(contentType)) {
-    throw wrongField('/contentType', 'is not JSON, so the payload must be text or bytes');
+    throw invalidFieldError('/contentType', 'is not JSON, so the payload must be text or bytes');
   }
   return encodeJson(payload, '/payload');
 }
 
 function text(value: unknown, name: string, bytesMax: number): string {
   if (typeof value !== 'string') {
-    throw wrongField(`/${name}`, 'is not text');
+    throw invalidFieldError(`/${name}`, 'is not text');
   }
   if (!value.isWellFormed()) {
-    throw wrongField(`/${name}`, 'has half of a surrogate pair');
+    throw invalidFieldError(`/${name}`, 'has half of a surrogate pair');
   }
   if (utf8Length(value) > bytesMax) {
-    throw wrongField(`/${name}`, `is longer than ${bytesMax} bytes`);
+    throw invalidFieldError(`/${name}`, `is longer than ${bytesMax} bytes`);
   }
   return JSON.stringify(value);
 }
 
 function encodeHeaders(value: unknown): string {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw wrongField('/headers', 'is not an object');
+    throw invalidFieldError('/headers', 'is not an object');
   }
   if (Symbol.iterator in value) {
-    throw wrongField('/headers', 'is not a plain object: use Object.fromEntries(headers)');
+    throw invalidFieldError('/headers', 'is not a plain object: use Object.fromEntries(headers)');
   }
 
   const entries = Object.entries(value);
   if (entries.length > limits.headersMax) {
-    throw wrongField('/headers', `has more than ${limits.headersMax} fields`);
+    throw invalidFieldError('/headers', `has more than ${limits.headersMax} fields`);
   }
 
   let bytes = 0;
   for (const [name, one] of entries) {
     if (typeof one !== 'string') {
-      throw wrongField(`/headers/${name}`, 'is not text');
+      throw invalidFieldError(`/headers/${name}`, 'is not text');
     }
     bytes += utf8Length(name) + utf8Length(one);
   }
   if (bytes > limits.headerBytesMax) {
-    throw wrongField('/headers', `is larger than ${limits.headerBytesMax} bytes`);
+    throw invalidFieldError('/headers', `is larger than ${limits.headerBytesMax} bytes`);
   }
 
   return JSON.stringify(value);
@@ -266,7 +266,7 @@ function encodeHeaders(value: unknown): string {
 
 function integer(value: unknown, name: string, min: number, max: number): string {
   if (!Number.isInteger(value) || (value as number) < min || (value as number) > max) {
-    throw wrongField(`/${name}`, `is not an integer from ${min} to ${max}`);
+    throw invalidFieldError(`/${name}`, `is not an integer from ${min} to ${max}`);
   }
   return String(value);
 }
@@ -274,7 +274,10 @@ function integer(value: unknown, name: string, min: number, max: number): string
 function encodeInstant(value: unknown): string {
   const ms = instantMsOf(value);
   if (Number.isNaN(ms)) {
-    throw wrongField('/deliverAt', 'is no valid time: pass a Date, or write 2030-01-31T12:00:00Z');
+    throw invalidFieldError(
+      '/deliverAt',
+      'is no valid time: pass a Date, or write 2030-01-31T12:00:00Z',
+    );
   }
   return JSON.stringify(new Date(ms).toISOString());
 }
@@ -307,5 +310,5 @@ function warnOfNoZone(isDay: boolean): true {
 }
 
 function unknownField(_value: unknown, name: string): never {
-  throw wrongField(`/${name}`, 'is not a field of a message');
+  throw invalidFieldError(`/${name}`, 'is not a field of a message');
 }

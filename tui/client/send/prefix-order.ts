@@ -2,7 +2,7 @@ import type { CallOptions } from '../transport/call.ts';
 import { waitForEarlierCalls } from './wait-for-turn.ts';
 
 /** A cancel by prefix, for which the later sends to its queue wait. */
-export interface OpenCancel {
+export interface PendingCancel {
   /** Starts each waiting send, in their order. Undefined once the cancel has ended. */
   waiting: Set<() => void> | undefined;
   readonly ended: Promise<void>;
@@ -12,18 +12,18 @@ export interface OpenCancel {
  * Keeps a client's cancels by prefix in order with its sends to the same queue. They travel in
  * different requests, so either could overtake the other.
  */
-export class PrefixOrder {
+export class PrefixCancelOrder {
   readonly #timeoutMs: number;
   /** The unconfirmed sends that may have a dedup id, each with its queue. */
   readonly #sends = new Map<Promise<unknown>, string>();
   /** The newest open cancel of each queue. */
-  readonly #cancels = new Map<string, OpenCancel>();
+  readonly #cancels = new Map<string, PendingCancel>();
 
   constructor(timeoutMs: number) {
     this.#timeoutMs = timeoutMs;
   }
 
-  openCancel(queue: string): OpenCancel | undefined {
+  openCancel(queue: string): PendingCancel | undefined {
     return this.#cancels.get(queue);
   }
 
@@ -59,7 +59,7 @@ export class PrefixOrder {
         start();
       }
     });
-    const open: OpenCancel = { waiting, ended };
+    const open: PendingCancel = { waiting, ended };
     this.#cancels.set(queue, open);
     return result;
   }

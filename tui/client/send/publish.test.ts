@@ -4,7 +4,7 @@ import { messagePaths, topicPaths } from '../../../proto/http/paths.ts';
 import { partitionOfQueue, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
-import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
 import { type ClientRig, withClient } from '../test/with-client.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
@@ -16,11 +16,12 @@ const definitionPath = topicPaths.definition('orders');
  */
 async function withTopic(
   action: (rig: ClientRig & { log: ScriptedLog }) => Promise<void>,
-  send: (log: ScriptedLog, asked: Asked) => Scripted | undefined = () => undefined,
+  send: (log: ScriptedLog, asked: ScriptedRequest) => ScriptedResponse | undefined = () =>
+    undefined,
 ): Promise<void> {
   const log = new ScriptedLog();
   log.makeTopic('orders', 3);
-  const script = (asked: Asked) =>
+  const script = (asked: ScriptedRequest) =>
     log.topicDefinition(asked) ?? send(log, asked) ?? log.accept(asked);
   await withClient(script, (rig) => action({ ...rig, log }));
 }
@@ -146,7 +147,7 @@ test('a topic lookup is retried after a temporary error, and a forbidden one fai
   let fails = 2;
   const log = new ScriptedLog();
   log.makeTopic('orders', 3);
-  const script = (asked: Asked): Scripted => {
+  const script = (asked: ScriptedRequest): ScriptedResponse => {
     if (asked.path === topicPaths.definition('secret')) {
       return problem('forbidden');
     }

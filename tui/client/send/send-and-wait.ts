@@ -3,10 +3,10 @@ import { limits } from '../../../proto/limits.ts';
 import { callSafely } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
-import { type EndedMessage, endText } from '../resources/results.ts';
+import { type EndedMessage, messageEndText } from '../resources/results.ts';
 import { onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { DigestWait, WaitOptions } from './end-waiter.ts';
+import type { DigestWaitOptions, WaitOptions } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import type { SendOne } from './send-call.ts';
 import { digests } from './unsent.ts';
@@ -37,7 +37,7 @@ interface WaitCalls {
  * payloads of a long list may push the first results out of the history. `sendAll` must send each
  * message with its argument.
  */
-export async function withEnds(
+export async function sendAndWait(
   { messages, send, resend, keepsIds }: WaitCalls,
   sendAll: (send: SendOne) => Promise<Receipt | Receipt[]>,
   {
@@ -53,7 +53,7 @@ export async function withEnds(
   const ends = new Map<Receipt, Promise<EndedReceipt>>();
   const endOf = async (receipt: Receipt): Promise<EndedReceipt> => {
     const own = { digest: digests.get(receipt), isDuplicate: receipt.duplicate };
-    const wait: DigestWait = {
+    const wait: DigestWaitOptions = {
       ...own,
       signal: over.signal,
       onProgress,
@@ -130,7 +130,7 @@ function olderBy(ms: number, message: OutgoingMessage): OutgoingMessage | undefi
  * Gives a request a time to live, so that no worker starts on it after its caller has given up or
  * died.
  */
-export function expiringAfter<T>(
+export function withTimeToLive<T>(
   timeoutMs: number,
   message: OutgoingMessage<T>,
 ): OutgoingMessage<T> {
@@ -146,7 +146,7 @@ export function replyOf<Result>(end: EndedMessage<Result>): Result {
     return end.result as Result;
   }
   throw new ChasquiError('not_acked', {
-    detail: `The request ${endText(end)}`,
+    detail: `The request ${messageEndText(end)}`,
     about: `message ${end.id}`,
     results: [end],
   });

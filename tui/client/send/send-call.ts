@@ -2,20 +2,24 @@
 
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { PayloadCheck, Refusals } from '../receive/payload-schema.ts';
-import type { Turn } from './id-order.ts';
-import type { OpenCall, SendCallOptions } from './open-calls.ts';
+import type { PayloadValidator, SchemaRefusals } from '../receive/payload-schema.ts';
+import type { SendTurn } from './id-order.ts';
+import type { PendingSendCall, SendCallOptions } from './open-calls.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
-import { waitedTooLong } from './send-errors.ts';
+import { waitedTooLongError } from './send-errors.ts';
 import type { Sender } from './sender.ts';
 
 /** Adds one message to the send buffer. `turn` is its position among the cancels of its client. */
-export type SendOne = (message: OutgoingMessage, turn?: Turn, open?: OpenCall) => Promise<Receipt>;
+export type SendOne = (
+  message: OutgoingMessage,
+  turn?: SendTurn,
+  open?: PendingSendCall,
+) => Promise<Receipt>;
 
 export interface SendCall {
   readonly sender: Sender;
   readonly options: SendCallOptions | undefined;
-  readonly check: PayloadCheck | undefined;
+  readonly check: PayloadValidator | undefined;
   readonly send: SendOne;
 }
 
@@ -24,9 +28,9 @@ type OneOrList = OutgoingMessage | readonly OutgoingMessage[];
 /** The messages of a call, each with its turn, and with the refusal of its schema check. */
 interface CheckedMessages {
   readonly messages: readonly OutgoingMessage[];
-  readonly turns: readonly (Turn | undefined)[];
-  readonly refusals: Refusals;
-  readonly open: OpenCall | undefined;
+  readonly turns: readonly (SendTurn | undefined)[];
+  readonly refusals: SchemaRefusals;
+  readonly open: PendingSendCall | undefined;
 }
 
 /** Makes `send` wait while the send buffer is full, instead of failing. */
@@ -69,7 +73,7 @@ export function sendToQueue(
 export function sendAll(
   call: SendCall,
   one: OneOrList,
-  turns: readonly (Turn | undefined)[] = [],
+  turns: readonly (SendTurn | undefined)[] = [],
 ): Promise<Receipt | Receipt[]> {
   const { sender, options, check } = call;
   // The program may reuse its array as soon as the call returns.
@@ -82,7 +86,7 @@ export function sendAll(
   }
 
   return sender.runCall<Receipt | Receipt[]>(options, (open) => {
-    const sendChecked = (refusals: Refusals) =>
+    const sendChecked = (refusals: SchemaRefusals) =>
       (isList(one) ? sendList : sendSingle)(call, { messages, turns, refusals, open });
     return checked instanceof Promise
       ? afterCheck(checked, messages, open, sendChecked)
@@ -92,13 +96,13 @@ export function sendAll(
 
 /** Calls `send` with the results of a schema check. An overdue call does not wait for them. */
 function afterCheck(
-  checked: Promise<Refusals>,
+  checked: Promise<SchemaRefusals>,
   messages: readonly OutgoingMessage[],
-  open: OpenCall | undefined,
-  send: (refusals: Refusals) => Promise<Receipt | Receipt[]>,
+  open: PendingSendCall | undefined,
+  send: (refusals: SchemaRefusals) => Promise<Receipt | Receipt[]>,
 ): Promise<Receipt | Receipt[]> {
   return new Promise((resolve) => {
-    const refuseAll = () => resolve(send(messages.map(() => ({ error: waitedTooLong() }))));
+    const refuseAll = () => resolve(send(messages.map(() => ({ error: waitedTooLongError() }))));
     const stopListening = open?.onOverdue(refuseAll);
 
     void checked.then((refusals) => {

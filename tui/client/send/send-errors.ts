@@ -13,7 +13,7 @@ interface Tried {
  * The next step for a message: a retry with the same sequence number, one with a new number, or its
  * final error.
  */
-type Verdict = 'repeat' | 'renumber' | ChasquiError;
+type RetryDecision = 'repeat' | 'renumber' | ChasquiError;
 
 const numberLost: ReadonlySet<ErrorCode> = new Set([
   'unknown_producer',
@@ -36,24 +36,24 @@ const spoiling: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /** Decides what follows a message's error. `msLeft` is the time until the message times out. */
-export function judge(item: Tried, error: ChasquiError, msLeft: number): Verdict {
+export function decideRetry(item: Tried, error: ChasquiError, msLeft: number): RetryDecision {
   const inTime = (error.retryAfterMs ?? 0) < msLeft;
   if (inTime && (mayHaveHappened(error) || isTemporaryRefusal(error))) {
     return 'repeat';
   }
   if (item.isUncertain && !inherent.has(error.code)) {
-    return unknownOutcome(error);
+    return unknownOutcomeError(error);
   }
-  if (inTime && (isNumberLost(error) || isRouteStale(item, error))) {
+  if (inTime && (isSequenceLost(error) || isRouteStale(item, error))) {
     return 'renumber';
   }
 
   // The numbers are the SDK's own business. With more time, it would have mended them.
-  return error.code === 'sequence_early' || isNumberLost(error) ? waitedTooLong() : error;
+  return error.code === 'sequence_early' || isSequenceLost(error) ? waitedTooLongError() : error;
 }
 
 /** Whether a sequence number does not fit the broker's state for its producer. */
-export function isNumberLost({ code }: ChasquiError): boolean {
+export function isSequenceLost({ code }: ChasquiError): boolean {
   return numberLost.has(code);
 }
 
@@ -66,7 +66,7 @@ export function isRouteStale({ route }: Tried, { code }: ChasquiError): boolean 
 }
 
 /** Whether one bad message may have failed the whole request. */
-export function spoilsBatch(error: unknown): boolean {
+export function mayFailWholeBatch(error: unknown): boolean {
   return error instanceof ChasquiError && spoiling.has(error.code);
 }
 
@@ -79,14 +79,16 @@ export function refusesPacked(error: unknown): boolean {
 
 /** Whether the final error of a request says that the node had no time for it. */
 export function suggestsOverload(error: unknown): boolean {
-  return isUnknown(error) || (error instanceof ChasquiError && error.code === 'too_many_requests');
+  return (
+    isOutcomeUnknown(error) || (error instanceof ChasquiError && error.code === 'too_many_requests')
+  );
 }
 
-export function isUnknown(error: unknown): error is ChasquiError {
+export function isOutcomeUnknown(error: unknown): error is ChasquiError {
   return error instanceof ChasquiError && error.code === 'outcome_unknown';
 }
 
-export function unknownOutcome(cause: unknown): ChasquiError {
+export function unknownOutcomeError(cause: unknown): ChasquiError {
   const why = cause instanceof Error ? cause.message : String(cause);
   return new ChasquiError('outcome_unknown', {
     detail: `A response was lost, so it may have been accepted (${why})`,
@@ -94,12 +96,12 @@ export function unknownOutcome(cause: unknown): ChasquiError {
   });
 }
 
-export function waitedTooLong(): ChasquiError {
+export function waitedTooLongError(): ChasquiError {
   return new ChasquiError('timed_out', { detail: 'The message waited too long and was not sent.' });
 }
 
 /** The error of a send that has timed out. `cause` is the last error that its lane has met. */
-export function notConfirmed(
+export function notConfirmedError(
   { sent }: { readonly sent: boolean },
   timeoutMs: number,
   cause?: Error,

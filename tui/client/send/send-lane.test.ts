@@ -6,8 +6,8 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { dice } from '../test/dice.ts';
-import { type Pass, withClock } from '../test/with-clock.ts';
+import { seededRandom } from '../test/dice.ts';
+import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 import type { MessageCall, MessageResponse } from '../transport/message-call.ts';
 import { nextTick } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -385,7 +385,7 @@ test('while no node responds, waiting sends open no further requests', () =>
   }));
 
 /** Returns a rig whose last response has taken `latencyMs`, and that has one open request. */
-async function afterResponseIn(latencyMs: number, pass: Pass): Promise<Rig> {
+async function afterResponseIn(latencyMs: number, pass: AdvanceClock): Promise<Rig> {
   const rig = new Rig();
   void rig.send('a', 'answered');
   const completed = await rig.next();
@@ -446,7 +446,7 @@ test('a few sends wait behind a request that takes far longer than the last one'
 
 test('under random stalls, each queue has its messages stored once and in order', () =>
   withClock(async (pass) => {
-    const random = dice(7);
+    const random = seededRandom(7);
     const rig = new Rig();
     const stored = new Map<string, string>();
     const sent: string[] = [];
@@ -492,7 +492,11 @@ test('under random stalls, each queue has its messages stored once and in order'
   }));
 
 /** Returns the first request of 400 sends, after one response for each of the `delays`. */
-async function requestAfter(pass: Pass, delays: number[], payload: string): Promise<Request> {
+async function requestAfter(
+  pass: AdvanceClock,
+  delays: number[],
+  payload: string,
+): Promise<Request> {
   const rig = new Rig();
   for (const delayMs of delays) {
     void rig.send('a', 'early');
@@ -541,7 +545,7 @@ test('after a late response, one request is open at a time', () =>
 
 /** Fails a request with `code`, while one waiting message has 2 s left, and another one 20 s. */
 async function outcomesBehind(
-  pass: Pass,
+  pass: AdvanceClock,
   rig: Rig,
   code: ErrorCode,
   size = 70_000,

@@ -47,11 +47,11 @@ import { Aborter, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
 import type { MessageResponse } from '../transport/message-call.ts';
-import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
-import { sleep, soon, unlessAborted } from '../transport/timers.ts';
+import { mayHaveHappened, mayWorkOnOtherNode } from '../transport/retry-rules.ts';
+import { atEndOfTick, sleep, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { LaneThrottle } from './lane-pace.ts';
-import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
+import { decidedBelow, findFirstSequences, type InflightRequest } from './open-request.ts';
 import {
   expandRuns,
   jsonBody,
@@ -61,27 +61,27 @@ import {
   withoutOwnRetry,
 } from './send-body.ts';
 import {
-  isNumberLost,
+  decideRetry,
+  isOutcomeUnknown,
   isRouteStale,
-  isUnknown,
-  judge,
+  isSequenceLost,
+  mayFailWholeBatch,
   refusesPacked,
-  spoilsBatch,
   suggestsOverload,
-  unknownOutcome,
-  waitedTooLong,
+  unknownOutcomeError,
+  waitedTooLongError,
 } from './send-errors.ts';
 import {
   batchSize,
   digests,
   forgetPartitions,
   msLeft,
+  type PendingMessage,
   partitionOf,
   type SendRoute,
-  type Unsent,
 } from './unsent.ts';
 
-export type Carrier = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
+export type LaneTransport = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 
 /** The facts that the lanes of a client have learned about its cluster. */
 export interface ClusterFacts {
@@ -102,7 +102,7 @@ export interface SendLaneOptions {
    * Called when the send of a message has succeeded, failed or been cancelled, to free its space in
    * the buffer.
    */
-  readonly onDone: (item: Unsent, isConfirmed: boolean) => void;
+  readonly onDone: (item: PendingMessage, isConfirmed: boolean) => void;
 }
 
 /** No request is opened beside one that is larger than this. */
@@ -117,7 +117,7 @@ const withdrawn = new Error('The request was withdrawn.');
 export class SendLane {
   /** The last error that has made the oldest request wait. */
   trouble: Error | undefined;
-  readonly #calls: Carrier;
+  readonly #calls: LaneTransport;
   readonly #options: SendLaneOptions;
   readonly #facts: ClusterFacts;
   #unconfirmed = 0;
@@ -130,24 +130,24 @@ export class SendLane {
    * The open requests, oldest first. Invariant: they end in this order, and only the oldest is
    * repeated.
    */
-  readonly #open: OpenRequest[] = [];
+  readonly #open: InflightRequest[] = [];
   /**
    * The messages without a number, in the order of their sends. Invariant: no node has stored any
    * of them.
    */
-  #waiting: Unsent[] = [];
+  #waiting: PendingMessage[] = [];
   /**
    * Messages that need a new sequence number. They are sent first, once no request is open.
    * Invariant: no node has stored any of them, and no further request opens while there are some.
    */
-  #returned: Unsent[] = [];
+  #returned: PendingMessage[] = [];
   /**
    * The `gaps` of the requests that have ended. No open request can have stored anything in these
    * partitions.
    */
   readonly #gaps = new Set<number>();
   /** The returned messages whose topic was deleted or recreated, with their errors. */
-  readonly #missedTopic = new Map<Unsent, ChasquiError>();
+  readonly #missedTopic = new Map<PendingMessage, ChasquiError>();
   /** The number of requests in a row in which a refused message needed a new sequence number. */
   #renumberings = 0;
   readonly #idleWaiters: (() => void)[] = [];
@@ -157,7 +157,7 @@ export class SendLane {
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
 
-  constructor(calls: Carrier, facts: ClusterFacts, options: SendLaneOptions) {
+  constructor(calls: LaneTransport, facts: ClusterFacts, options: SendLaneOptions) {
     this.#calls = calls;
     this.#facts = facts;
     this.#options = options;
@@ -178,26 +178,26 @@ export class SendLane {
    * The messages that a request has taken, and that are not finished. Later messages must not
    * overtake them.
    */
-  get underway(): Unsent[] {
+  get underway(): PendingMessage[] {
     return [
       ...this.#open.flatMap(({ items, returned }) => [...items, ...returned]),
       ...this.#returned,
     ];
   }
 
-  get waiting(): readonly Unsent[] {
+  get waiting(): readonly PendingMessage[] {
     return this.#waiting;
   }
 
   /** Removes and returns the waiting messages that `isWanted` chooses, in their order. */
-  takeWaiting(isWanted: (item: Unsent) => boolean): Unsent[] {
+  takeWaiting(isWanted: (item: PendingMessage) => boolean): PendingMessage[] {
     const taken = this.#waiting.filter((item) => !item.done && isWanted(item));
     this.#waiting = this.#waiting.filter((item) => !item.done && !isWanted(item));
     this.#unconfirmed -= taken.length;
     return taken;
   }
 
-  add(item: Unsent): void {
+  add(item: PendingMessage): void {
     this.#unconfirmed += 1;
     this.#waiting.push(item);
     this.#wake();
@@ -214,7 +214,7 @@ export class SendLane {
    * Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it
    * never will be.
    */
-  giveUp(item: Unsent, error: unknown): void {
+  giveUp(item: PendingMessage, error: unknown): void {
     this.#reject(item, error);
 
     const request = this.#open.find(({ items }) => items.includes(item));
@@ -239,7 +239,7 @@ export class SendLane {
     }
 
     this.#isWaking = true;
-    soon(() => {
+    atEndOfTick(() => {
       this.#isWaking = false;
 
       if (this.#open.length === 0 && this.#returned.length > 0) {
@@ -276,13 +276,13 @@ export class SendLane {
     }
 
     // The node keeps the order only among the requests of one producer.
-    const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
+    const mayBeFollowed = ({ isSmooth, bytes, producerId }: InflightRequest) =>
       isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
     return this.#open.every(mayBeFollowed) && this.#throttle.isNextDue(this.#open, this.#waiting);
   }
 
   /** Removes the messages of the next request from the waiting ones. */
-  #takeBatch(): Unsent[] {
+  #takeBatch(): PendingMessage[] {
     const wantedSize = this.#facts.isPacked
       ? this.#throttle.nextSize(this.#open, this.#waiting)
       : this.#waiting.length;
@@ -294,14 +294,14 @@ export class SendLane {
     const items = this.#takeBatch();
     if (this.#throttle.isHopeless(items)) {
       for (const item of items) {
-        this.#reject(item, waitedTooLong());
+        this.#reject(item, waitedTooLongError());
       }
       return;
     }
 
     const bytes = sumOf(items, (item) => item.bytes);
     const aborter = new Aborter();
-    const request: OpenRequest = {
+    const request: InflightRequest = {
       items,
       bytes,
       aborter,
@@ -323,7 +323,7 @@ export class SendLane {
     }
   }
 
-  async #beginUnrouted(request: OpenRequest, batch: readonly Unsent[]): Promise<void> {
+  async #beginUnrouted(request: InflightRequest, batch: readonly PendingMessage[]): Promise<void> {
     // The response to an earlier request may change the routes and the producer.
     await this.#untilOldest(request);
     await this.#learnRoutes(request);
@@ -337,7 +337,7 @@ export class SendLane {
    * Numbers a request and makes its first try. A plain success ends it, and anything else goes on
    * in `#finish`.
    */
-  #begin(request: OpenRequest, batch: readonly Unsent[]): void {
+  #begin(request: InflightRequest, batch: readonly PendingMessage[]): void {
     this.#number(request);
     void this.#try(request).then((delayMs) => {
       const isDecided = request.items.length === 0 && request.returned.length === 0;
@@ -358,13 +358,17 @@ export class SendLane {
    * Waits for the earlier requests, repeats this one until each message has its response, and ends
    * it.
    */
-  async #finish(request: OpenRequest, batch: readonly Unsent[], delayMs: number): Promise<void> {
+  async #finish(
+    request: InflightRequest,
+    batch: readonly PendingMessage[],
+    delayMs: number,
+  ): Promise<void> {
     await this.#untilOldest(request);
 
     for (let failures = 1; request.items.length > 0; failures++) {
       await this.#backOff(request, failures, delayMs);
       this.#prepareTry(request);
-      findFirsts(request);
+      findFirstSequences(request);
       delayMs = await this.#try(request);
     }
 
@@ -374,7 +378,7 @@ export class SendLane {
     this.#end(request, batch);
   }
 
-  async #untilOldest(request: OpenRequest): Promise<void> {
+  async #untilOldest(request: InflightRequest): Promise<void> {
     if (this.#open[0] !== request) {
       await new Promise<void>((resolve) => {
         request.onOldest = resolve;
@@ -382,13 +386,13 @@ export class SendLane {
     }
   }
 
-  #backOff({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
+  #backOff({ aborter }: InflightRequest, failures: number, leastMs = 0): Promise<void> {
     const retryDelayMs = backoffMs(duringFailover(this.#options.backoff), failures);
     return sleep(Math.max(leastMs, retryDelayMs), aborter.signal).catch(() => {});
   }
 
   /** Backs off if new sequence numbers did not help the last time. */
-  async #slowRenumbering(request: OpenRequest): Promise<void> {
+  async #slowRenumbering(request: InflightRequest): Promise<void> {
     const needsNewNumbers = request.returned.length > 0 && request.gaps === undefined;
     this.#renumberings = needsNewNumbers ? this.#renumberings + 1 : 0;
     if (this.#renumberings < 2) {
@@ -400,7 +404,7 @@ export class SendLane {
   }
 
   /** Ends the oldest request, which began with `batch`. */
-  #end(request: OpenRequest, batch: readonly Unsent[]): void {
+  #end(request: InflightRequest, batch: readonly PendingMessage[]): void {
     this.#open.shift();
     if (batch.length > 0) {
       this.#throttle.ended(request);
@@ -440,7 +444,7 @@ export class SendLane {
    * Rejects the returned messages that missed their topic, if a later message with their key may
    * have reached it.
    */
-  #rejectOvertaken({ route, key }: Unsent): void {
+  #rejectOvertaken({ route, key }: PendingMessage): void {
     for (const item of this.#returned) {
       const hasSameKey = item.route === route && item.key === key;
       const error = hasSameKey ? this.#missedTopic.get(item) : undefined;
@@ -454,7 +458,7 @@ export class SendLane {
    * Removes the messages that must not be sent now: cancelled ones, and ones that would overtake a
    * returned message.
    */
-  #prepareTry(request: OpenRequest): void {
+  #prepareTry(request: InflightRequest): void {
     request.aborter = new Aborter();
 
     for (const item of request.items) {
@@ -469,7 +473,7 @@ export class SendLane {
     const areAllDone = request.items.every(({ done }) => done);
     const wanted = areAllDone ? [] : request.items.filter(({ done, sent }) => sent || !done);
 
-    const mustWait = ({ sent }: Unsent) => !sent && this.#returned.length > 0;
+    const mustWait = ({ sent }: PendingMessage) => !sent && this.#returned.length > 0;
     request.returned.push(...wanted.filter(mustWait));
     request.items = wanted.filter((item) => !mustWait(item));
   }
@@ -478,7 +482,7 @@ export class SendLane {
    * Sends the request once, and keeps the messages that must be repeated in it. Returns the retry
    * delay that the node wants.
    */
-  #try(request: OpenRequest): Promise<number> {
+  #try(request: InflightRequest): Promise<number> {
     if (request.items.length === 0) {
       return Promise.resolve(0);
     }
@@ -496,7 +500,7 @@ export class SendLane {
   }
 
   /** Takes the results of a try. Returns the retry delay that the node wants. */
-  #handleResponse(request: OpenRequest, given: MessageResponse): number {
+  #handleResponse(request: InflightRequest, given: MessageResponse): number {
     const { items } = request;
     const response = sendResponseOf(given);
     const results = expandRuns(response.results, items.length);
@@ -527,8 +531,8 @@ export class SendLane {
    * the node wants.
    */
   #refused(
-    request: OpenRequest,
-    item: Unsent,
+    request: InflightRequest,
+    item: PendingMessage,
     result: Refused,
     { node, requestId }: SendResponse,
   ): number {
@@ -536,19 +540,19 @@ export class SendLane {
     const noun = isTopic ? 'topic' : 'queue';
     const error = errorOfItem(result.error, `${noun} ${name}`, requestId);
 
-    if (node !== undefined && pointsElsewhere(error)) {
+    if (node !== undefined && mayWorkOnOtherNode(error)) {
       this.#calls.refusedBy(node);
     }
     item.isUncertain ||= mayHaveHappened(error);
     item.sent = item.isUncertain;
-    if (isNumberLost(error)) {
+    if (isSequenceLost(error)) {
       this.#resetProducer(request);
     }
     if (isRouteStale(item, error)) {
       forgetPartitions(item.route);
     }
 
-    const verdict = judge(item, error, item.until - performance.now());
+    const verdict = decideRetry(item, error, item.until - performance.now());
     if (verdict instanceof ChasquiError) {
       this.#reject(item, verdict);
       return 0;
@@ -570,11 +574,11 @@ export class SendLane {
    * Returns the messages that still need sending. Drops cancelled ones, and fails the sends that
    * have timed out.
    */
-  #stillWanted(batch: readonly Unsent[]): Unsent[] {
+  #stillWanted(batch: readonly PendingMessage[]): PendingMessage[] {
     const now = performance.now();
     return batch.filter((item) => {
       if (!item.done && item.until <= now) {
-        this.#reject(item, waitedTooLong());
+        this.#reject(item, waitedTooLongError());
       }
       return !item.done;
     });
@@ -584,7 +588,7 @@ export class SendLane {
    * Fetches the partition counts needed to route a request. Rejects the messages that cannot be
    * routed.
    */
-  async #learnRoutes(request: OpenRequest): Promise<void> {
+  async #learnRoutes(request: InflightRequest): Promise<void> {
     const { items: batch } = request;
     if (batch.length === 0 || this.#returned.length > 0) {
       return;
@@ -615,7 +619,7 @@ export class SendLane {
 
   async #learnSpread(
     route: SendRoute,
-    batch: readonly Unsent[],
+    batch: readonly PendingMessage[],
     signal: AbortSignal,
   ): Promise<void> {
     try {
@@ -631,7 +635,7 @@ export class SendLane {
   }
 
   /** Assigns each message its partition and sequence number. */
-  #number(request: OpenRequest): void {
+  #number(request: InflightRequest): void {
     request.producerId = this.#producerId;
     request.isSmooth = true;
 
@@ -641,10 +645,10 @@ export class SendLane {
       this.#nextNumber.set(item.partition, item.sequence + 1);
     }
 
-    findFirsts(request);
+    findFirstSequences(request);
   }
 
-  #call(request: OpenRequest): Promise<MessageResponse> {
+  #call(request: InflightRequest): Promise<MessageResponse> {
     const { items, producerId, firsts } = request;
     return this.#calls.carry({
       kind: this.#facts.isPacked ? 'send' : 'sendJson',
@@ -673,12 +677,12 @@ export class SendLane {
    * Handles a request that failed as a whole: its messages are rejected, or returned for smaller
    * requests.
    */
-  #failed(request: OpenRequest, error: unknown, needsJson: boolean): void {
+  #failed(request: InflightRequest, error: unknown, needsJson: boolean): void {
     const { items } = request;
     request.items = [];
     request.isSmooth = false;
 
-    const mayRetry = needsJson || (items.length > 1 && spoilsBatch(error));
+    const mayRetry = needsJson || (items.length > 1 && mayFailWholeBatch(error));
     if (needsJson) {
       this.#facts.isPacked = false;
     } else if (mayRetry) {
@@ -686,8 +690,8 @@ export class SendLane {
     }
 
     for (const item of items) {
-      if (item.isUncertain && !isUnknown(error)) {
-        this.#reject(item, unknownOutcome(error));
+      if (item.isUncertain && !isOutcomeUnknown(error)) {
+        this.#reject(item, unknownOutcomeError(error));
       } else if (!mayRetry) {
         this.#reject(item, error);
       } else {
@@ -715,7 +719,7 @@ export class SendLane {
   /** Rejects the waiting messages that timed out behind a failed request. They were never sent. */
   #rejectOverdue(cause: unknown): void {
     const now = performance.now();
-    const error = isUnknown(cause)
+    const error = isOutcomeUnknown(cause)
       ? new ChasquiError('unreachable', { detail: cause.message, cause })
       : cause;
 
@@ -728,7 +732,7 @@ export class SendLane {
   }
 
   /** Begins a new producer, unless that has happened since the request was numbered. */
-  #resetProducer({ producerId }: OpenRequest): void {
+  #resetProducer({ producerId }: InflightRequest): void {
     if (producerId !== this.#producerId) {
       return;
     }
@@ -736,7 +740,7 @@ export class SendLane {
     this.#nextNumber.clear();
   }
 
-  #resolve({ producerId }: OpenRequest, item: Unsent, receipt: Receipt): void {
+  #resolve({ producerId }: InflightRequest, item: PendingMessage, receipt: Receipt): void {
     if (item.done) {
       return;
     }
@@ -749,7 +753,7 @@ export class SendLane {
     this.#done(item, true);
   }
 
-  #reject(item: Unsent, error: unknown): void {
+  #reject(item: PendingMessage, error: unknown): void {
     if (item.done) {
       return;
     }
@@ -757,7 +761,7 @@ export class SendLane {
     this.#done(item, false);
   }
 
-  #done(item: Unsent, isConfirmed: boolean): void {
+  #done(item: PendingMessage, isConfirmed: boolean): void {
     item.done = true;
     this.#unconfirmed -= 1;
     this.#options.onDone(item, isConfirmed);

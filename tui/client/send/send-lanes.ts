@@ -1,7 +1,12 @@
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import { notConfirmed } from './send-errors.ts';
-import { type Carrier, type ClusterFacts, SendLane, type SendLaneOptions } from './send-lane.ts';
-import type { Unsent } from './unsent.ts';
+import { notConfirmedError } from './send-errors.ts';
+import {
+  type ClusterFacts,
+  type LaneTransport,
+  SendLane,
+  type SendLaneOptions,
+} from './send-lane.ts';
+import type { PendingMessage } from './unsent.ts';
 
 export interface SendLanesOptions extends SendLaneOptions {
   /** Whether no node responds to the client. */
@@ -21,7 +26,7 @@ const sweepMs = 250;
  * order. Only messages without a sequence number change their lane, so none is stored twice.
  */
 export class SendLanes {
-  readonly #calls: Carrier;
+  readonly #calls: LaneTransport;
   readonly #options: SendLanesOptions;
   readonly #facts: ClusterFacts = { partitionCount: undefined, isPacked: false };
   /** All lanes. They are used again, because the nodes remember the producer of each. */
@@ -30,17 +35,17 @@ export class SendLanes {
   /** The lanes of the partitions that do not use the shared one. */
   readonly #apart = new Map<number, SendLane>();
   /** The unconfirmed messages whose timeout is longer than the client's. */
-  readonly #patient = new Set<Unsent>();
+  readonly #patient = new Set<PendingMessage>();
   #unconfirmed = 0;
   #sweepTimer: NodeJS.Timeout | undefined;
 
-  constructor(calls: Carrier, options: SendLanesOptions) {
+  constructor(calls: LaneTransport, options: SendLanesOptions) {
     this.#calls = calls;
     this.#options = options;
     this.#shared = this.#freeLane();
   }
 
-  add(item: Unsent): void {
+  add(item: PendingMessage): void {
     this.#laneOf(item).add(item);
     this.#unconfirmed += 1;
 
@@ -61,24 +66,24 @@ export class SendLanes {
    * Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it
    * never will be.
    */
-  giveUp(item: Unsent, error: unknown): void {
+  giveUp(item: PendingMessage, error: unknown): void {
     this.#laneOf(item).giveUp(item, error);
   }
 
   /** Gives up a message at its timeout. */
-  timeOut(item: Unsent, timeoutMs: number): void {
-    this.giveUp(item, notConfirmed(item, timeoutMs, this.#laneOf(item).trouble));
+  timeOut(item: PendingMessage, timeoutMs: number): void {
+    this.giveUp(item, notConfirmedError(item, timeoutMs, this.#laneOf(item).trouble));
   }
 
   /**
    * Lets other messages time out while a request goes on for this one, whose timeout is longer than
    * the client's.
    */
-  watchDeadlines(item: Unsent): void {
+  watchDeadlines(item: PendingMessage): void {
     this.#patient.add(item);
   }
 
-  #laneOf(item: Unsent): SendLane {
+  #laneOf(item: PendingMessage): SendLane {
     if (this.#apart.size === 0) {
       return this.#shared;
     }
@@ -89,7 +94,7 @@ export class SendLanes {
    * The partition that decides a message's lane. All messages of a topic count for its first
    * partition.
    */
-  #homeOf({ route }: Unsent): number {
+  #homeOf({ route }: PendingMessage): number {
     route.home ??= partitionOfQueue(route.name, this.#facts.partitionCount!);
     return route.home;
   }
@@ -145,7 +150,7 @@ export class SendLanes {
     // A request may still hold a cancelled message of a partition that has left the lane.
     const underway = stalled.underway.filter((item) => this.#laneOf(item) === stalled);
     const held = new Set(underway.map((item) => this.#homeOf(item)));
-    const isFree = (item: Unsent) => !item.done && !held.has(this.#homeOf(item));
+    const isFree = (item: PendingMessage) => !item.done && !held.has(this.#homeOf(item));
     if (!stalled.waiting.some(isFree)) {
       return;
     }
@@ -168,7 +173,7 @@ export class SendLanes {
     }
   }
 
-  readonly #onDone = (item: Unsent, isConfirmed: boolean): void => {
+  readonly #onDone = (item: PendingMessage, isConfirmed: boolean): void => {
     if (isConfirmed && this.#apart.size > 0 && this.#laneOf(item).isEmpty) {
       this.#apart.delete(this.#homeOf(item));
     }

@@ -3,30 +3,34 @@ import * as assert from 'uvu/assert';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Chasqui } from '../chasqui.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
-import { dice } from '../test/dice.ts';
+import { seededRandom } from '../test/dice.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
-import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
 import { withClient } from '../test/with-client.ts';
 
 const refusedEach = (
-  asked: Asked,
+  asked: ScriptedRequest,
   code: 'partition_unavailable' | 'too_many_requests' | 'outcome_unknown',
-): Scripted => problem(code, { results: asked.body.messages.map(() => ({ error: { code } })) });
+): ScriptedResponse =>
+  problem(code, { results: asked.body.messages.map(() => ({ error: { code } })) });
 
 /**
  * A faulty node: it loses responses before and after the work, refuses messages and forgets
  * producers.
  */
-function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: Asked) => Scripted {
-  const accept = (asked: Asked) =>
+function worstDay(
+  log: ScriptedLog,
+  roll: (below: number) => number,
+): (asked: ScriptedRequest) => ScriptedResponse {
+  const accept = (asked: ScriptedRequest) =>
     log.accept(asked, () => (roll(15) === 0 ? 'too_many_requests' : undefined));
-  const withoutWork: ((asked: Asked) => Scripted)[] = [
+  const withoutWork: ((asked: ScriptedRequest) => ScriptedResponse)[] = [
     () => ({ drop: true }),
     () => problem('shutting_down'),
     (asked) => refusedEach(asked, 'partition_unavailable'),
     (asked) => refusedEach(asked, 'outcome_unknown'),
   ];
-  const afterWork: ((asked: Asked, response: Scripted) => Scripted)[] = [
+  const afterWork: ((asked: ScriptedRequest, response: ScriptedResponse) => ScriptedResponse)[] = [
     () => ({ drop: true }),
     (asked) => refusedEach(asked, 'outcome_unknown'),
     (_, response) => forgettingSome(response, roll),
@@ -45,14 +49,17 @@ function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: As
 }
 
 /** Replaces some results with `outcome_unknown`. */
-function forgettingSome(response: Scripted, roll: (below: number) => number): Scripted {
+function forgettingSome(
+  response: ScriptedResponse,
+  roll: (below: number) => number,
+): ScriptedResponse {
   const { results } = response.body as { results: unknown[] };
   const unknown = { error: { code: 'outcome_unknown' } };
   return { status: 207, body: { results: results.map((one) => (roll(3) === 0 ? unknown : one)) } };
 }
 
 interface Storm {
-  readonly script: (asked: Asked) => Scripted;
+  readonly script: (asked: ScriptedRequest) => ScriptedResponse;
   readonly send: (client: Chasqui, payload: number) => Promise<Receipt>;
 }
 
@@ -113,7 +120,7 @@ async function storms(make: (log: ScriptedLog, roll: (below: number) => number) 
   let unknown = 0;
   for (let seed = 1; seed <= 15; seed++) {
     const log = new ScriptedLog();
-    const one = await storm(seed, log, make(log, dice(seed)));
+    const one = await storm(seed, log, make(log, seededRandom(seed)));
     confirmed += one.confirmed;
     unknown += one.unknown;
     socketCalls += one.socketCalls;

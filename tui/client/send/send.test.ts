@@ -6,12 +6,12 @@ import type { ChasquiError } from '../chasqui-error.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
-import { type Asked, problem } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest } from '../test/scripted-node.ts';
 import { withClient } from '../test/with-client.ts';
 import { withClock } from '../test/with-clock.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
-const payloads = (asked: Asked) =>
+const payloads = (asked: ScriptedRequest) =>
   asked.body.messages.map((one: { payload: unknown }) => one.payload);
 
 test('a lone send goes out at once, with identity, and gives its receipt', async () => {

@@ -5,21 +5,21 @@ import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { nameProblem } from '../../../proto/text/pattern-rules.ts';
 import { ChasquiError, closedError, missingNameError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
-import { after, onAbort } from '../transport/timers.ts';
+import { callAfter, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { behindCancel, IdOrder, type Turn } from './id-order.ts';
-import { type OpenCall, OpenCalls, type SendCallOptions } from './open-calls.ts';
+import { behindCancel, DedupIdOrder, type SendTurn } from './id-order.ts';
+import { type PendingSendCall, PendingSendCalls, type SendCallOptions } from './open-calls.ts';
 import {
   type EncodedMessage,
   encodeMessage,
   encodePath,
   type OutgoingMessage,
 } from './outgoing-message.ts';
-import { type OpenCancel, PrefixOrder } from './prefix-order.ts';
-import { waitedTooLong } from './send-errors.ts';
-import type { Carrier } from './send-lane.ts';
+import { type PendingCancel, PrefixCancelOrder } from './prefix-order.ts';
+import { waitedTooLongError } from './send-errors.ts';
+import type { LaneTransport } from './send-lane.ts';
 import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
-import type { SendRoute, Unsent } from './unsent.ts';
+import type { PendingMessage, SendRoute } from './unsent.ts';
 import { msUntil } from './wait-for-turn.ts';
 
 export interface SenderOptions extends Omit<SendLanesOptions, 'onDone'> {
@@ -27,16 +27,16 @@ export interface SenderOptions extends Omit<SendLanesOptions, 'onDone'> {
   readonly unsentBytesMax: number;
 }
 
-export interface Address {
+export interface SendAddress {
   readonly topic: string;
   readonly path: string;
 }
 
 /** The call that a message belongs to, and its position among the cancels of its client. */
 interface SendContext {
-  readonly open?: OpenCall | undefined;
-  readonly turn?: Turn | undefined;
-  readonly prefixCancel?: OpenCancel | undefined;
+  readonly open?: PendingSendCall | undefined;
+  readonly turn?: SendTurn | undefined;
+  readonly prefixCancel?: PendingCancel | undefined;
 }
 
 /** A message that waits in the send buffer, outside the lanes. */
@@ -44,8 +44,8 @@ interface HeldMessage {
   readonly route: SendRoute;
   readonly message: EncodedMessage;
   readonly options: CallOptions | undefined;
-  readonly turn: Turn | undefined;
-  readonly open: OpenCall | undefined;
+  readonly turn: SendTurn | undefined;
+  readonly open: PendingSendCall | undefined;
 }
 
 /**
@@ -60,11 +60,11 @@ const namePattern = new RegExp(limits.namePattern);
 /** The send buffer of a client. It batches all sends into few requests. */
 export class Sender {
   readonly #options: SenderOptions;
-  readonly #calls: Carrier;
+  readonly #calls: LaneTransport;
   #lanes: SendLanes | undefined;
-  #idOrder: IdOrder | undefined;
-  #prefixOrder: PrefixOrder | undefined;
-  #openCalls: OpenCalls | undefined;
+  #dedupIdOrder: DedupIdOrder | undefined;
+  #prefixCancelOrder: PrefixCancelOrder | undefined;
+  #pendingSendCalls: PendingSendCalls | undefined;
   #areLanesUsable = () => false;
   readonly #queues = new Map<string, SendRoute>();
   readonly #topics = new Map<string, SendRoute>();
@@ -72,30 +72,30 @@ export class Sender {
   #isClosed = false;
   readonly #capacityWaiters: (() => void)[] = [];
 
-  constructor(calls: Carrier, options: SenderOptions) {
+  constructor(calls: LaneTransport, options: SenderOptions) {
     this.#options = options;
     this.#calls = calls;
   }
 
   /** The order of the client's sends and its cancels by id. It lasts as long as the lanes. */
-  get idOrder(): IdOrder {
+  get idOrder(): DedupIdOrder {
     this.#ownLanes();
-    return this.#idOrder!;
+    return this.#dedupIdOrder!;
   }
 
   /** The order of the client's sends and its cancels by prefix. It lasts as long as the lanes. */
-  get prefixOrder(): PrefixOrder {
+  get prefixOrder(): PrefixCancelOrder {
     this.#ownLanes();
-    return this.#prefixOrder!;
+    return this.#prefixCancelOrder!;
   }
 
   /** Runs a call that `close` waits for. A closed sender refuses the messages of a new call. */
   runCall<T>(
     options: SendCallOptions | undefined,
-    send: (open: OpenCall | undefined) => Promise<T>,
+    send: (open: PendingSendCall | undefined) => Promise<T>,
   ): Promise<T> {
     this.#ownLanes();
-    return this.#isClosed ? send(undefined) : this.#openCalls!.run(options, send);
+    return this.#isClosed ? send(undefined) : this.#pendingSendCalls!.run(options, send);
   }
 
   /**
@@ -103,13 +103,13 @@ export class Sender {
    * takes only half of the buffer, because that cancel may wait for an earlier send that needs
    * space.
    */
-  mustWaitForCapacity(turn: Turn | undefined, open: OpenCall | undefined): boolean {
+  mustWaitForCapacity(turn: SendTurn | undefined, open: PendingSendCall | undefined): boolean {
     const share = turn?.wait?.waiting === undefined ? 1 : 0.5;
     return this.#unsentBytes >= share * this.#options.unsentBytesMax && !open?.isOverdue;
   }
 
   /** Resolves when a message has left the send buffer, or the call is overdue. */
-  async capacityFreed(open: OpenCall | undefined): Promise<void> {
+  async capacityFreed(open: PendingSendCall | undefined): Promise<void> {
     let stopListening: (() => void) | undefined;
     await new Promise<void>((resolve) => {
       this.#capacityWaiters.push(resolve);
@@ -148,10 +148,10 @@ export class Sender {
 
   /** Adds a message for a topic to the send buffer. Resolves with the broker's receipt. */
   publish(
-    { topic, path }: Address,
+    { topic, path }: SendAddress,
     message: OutgoingMessage,
     options?: CallOptions,
-    open?: OpenCall,
+    open?: PendingSendCall,
   ): Promise<Receipt> {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
@@ -166,7 +166,7 @@ export class Sender {
   /** Limits the sends with `wait` to the client's timeout. New sends are still taken. */
   beginClosing(): void {
     this.#ownLanes();
-    this.#openCalls!.beginClosing();
+    this.#pendingSendCalls!.beginClosing();
   }
 
   /**
@@ -176,7 +176,7 @@ export class Sender {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#ownLanes();
-    await this.#openCalls!.finish();
+    await this.#pendingSendCalls!.finish();
     await this.prefixOrder.idle();
     await this.idOrder.idle();
     return this.#ownLanes().idle();
@@ -189,16 +189,16 @@ export class Sender {
     }
 
     this.#areLanesUsable = captureRequestScope();
-    this.#idOrder = new IdOrder(this.#options.timeoutMs);
-    this.#prefixOrder = new PrefixOrder(this.#options.timeoutMs);
-    this.#openCalls = new OpenCalls(this.#options.timeoutMs);
+    this.#dedupIdOrder = new DedupIdOrder(this.#options.timeoutMs);
+    this.#prefixCancelOrder = new PrefixCancelOrder(this.#options.timeoutMs);
+    this.#pendingSendCalls = new PendingSendCalls(this.#options.timeoutMs);
     this.#lanes = new SendLanes(this.#calls, { ...this.#options, onDone: this.#onDone });
     return this.#lanes;
   }
 
-  readonly #onDone = (item: Unsent, isConfirmed: boolean): void => {
+  readonly #onDone = (item: PendingMessage, isConfirmed: boolean): void => {
     if (isConfirmed) {
-      this.#openCalls!.recordReceipt();
+      this.#pendingSendCalls!.recordReceipt();
     }
     this.#release(item);
   };
@@ -238,12 +238,12 @@ export class Sender {
     return route;
   }
 
-  #mustAccept(open: OpenCall | undefined): void {
+  #mustAccept(open: PendingSendCall | undefined): void {
     if (this.#isClosed && open === undefined) {
       throw closedError();
     }
     if (open?.isOverdue) {
-      throw waitedTooLong();
+      throw waitedTooLongError();
     }
     if (!this.#hasCapacity) {
       throw new ChasquiError('limit_reached', {
@@ -300,7 +300,7 @@ export class Sender {
       const start = () => end(next());
       const timeOut = () => end(Promise.reject(new ChasquiError('timed_out', { detail })));
 
-      const cancelTimeout = after(timeoutMs, timeOut);
+      const cancelTimeout = callAfter(timeoutMs, timeOut);
       const cancelOverdue = open?.onOverdue(timeOut);
       const stopListening = signal && onAbort(signal, () => end(Promise.reject(signal.reason)));
       waiting.add(start);
@@ -312,12 +312,12 @@ export class Sender {
     key: string,
     message: EncodedMessage,
     options: CallOptions | undefined,
-    open: OpenCall | undefined,
+    open: PendingSendCall | undefined,
   ): Promise<Receipt> {
     const { fields, payload, size } = message;
     const bytes = fields.length + size;
     const promise = new Promise<Receipt>(keepDecision);
-    const item: Unsent = {
+    const item: PendingMessage = {
       route,
       key,
       fields,
@@ -353,10 +353,10 @@ export class Sender {
    * is overdue. A shared request continues for the other messages.
    */
   async #watch(
-    item: Unsent,
+    item: PendingMessage,
     promise: Promise<Receipt>,
     { signal, timeoutMs }: CallOptions = {},
-    open?: OpenCall,
+    open?: PendingSendCall,
   ): Promise<Receipt> {
     const lanes = this.#lanes!;
     const abort = () => lanes.giveUp(item, signal!.reason);
@@ -365,7 +365,7 @@ export class Sender {
     if (timeoutMs! > this.#options.timeoutMs) {
       lanes.watchDeadlines(item);
     }
-    const cancelTimeout = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
+    const cancelTimeout = timeoutMs === undefined ? undefined : callAfter(timeoutMs, timeOut);
     const cancelOverdue = open?.onOverdue(() => lanes.timeOut(item, this.#options.timeoutMs));
 
     const stopListening = signal && onAbort(signal, abort);
@@ -382,7 +382,7 @@ export class Sender {
     }
   }
 
-  #release(item: Pick<Unsent, 'bytes'>): void {
+  #release(item: Pick<PendingMessage, 'bytes'>): void {
     this.#unsentBytes -= item.bytes + overheadBytes;
     if (this.#capacityWaiters.length > 0 && this.#hasCapacity) {
       for (const resolve of this.#capacityWaiters.splice(0)) {

@@ -24,7 +24,7 @@ export interface SendRoute {
 }
 
 /** An outgoing message that the broker has not confirmed yet. */
-export interface Unsent extends EncodedMessage {
+export interface PendingMessage extends EncodedMessage {
   readonly route: SendRoute;
   /** The key that selects the partition of a topic. */
   readonly key: string;
@@ -62,7 +62,7 @@ export function forgetPartitions(topic: SendRoute): void {
   topic.partition = undefined;
 }
 
-export function partitionOf({ route, key }: Unsent, partitions: number): number {
+export function partitionOf({ route, key }: PendingMessage, partitions: number): number {
   if (route.partition !== undefined) {
     return route.partition;
   }
@@ -74,7 +74,7 @@ export function partitionOf({ route, key }: Unsent, partitions: number): number 
 }
 
 /** The number of waiting messages that fit into one request of at most `max` messages. */
-export function batchSize(waiting: readonly Unsent[], max: number): number {
+export function batchSize(waiting: readonly PendingMessage[], max: number): number {
   let bytes = 0;
   let size = 0;
   while (size < waiting.length && size < max) {
@@ -91,7 +91,7 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
 const headBytes = { frame: 4_096, message: 64 };
 
 /** The number of waiting messages that fit into a request of `bytesMax`, but at least one. */
-export function countThatFits(waiting: readonly Unsent[], bytesMax: number): number {
+export function countThatFits(waiting: readonly PendingMessage[], bytesMax: number): number {
   let left = bytesMax - headBytes.frame;
   for (const [index, { fields, size }] of waiting.entries()) {
     left -= utf8Length(fields) + size + headBytes.message;
@@ -103,7 +103,7 @@ export function countThatFits(waiting: readonly Unsent[], bytesMax: number): num
 }
 
 /** The time until the last message of a batch times out, in ms. */
-export function msLeft(batch: readonly Unsent[]): number {
+export function msLeft(batch: readonly PendingMessage[]): number {
   return Math.max(
     1,
     batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now(),

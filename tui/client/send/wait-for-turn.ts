@@ -1,6 +1,6 @@
 import { ChasquiError } from '../chasqui-error.ts';
 import type { CallOptions } from '../transport/call.ts';
-import { within } from '../transport/timers.ts';
+import { withTimeout } from '../transport/timers.ts';
 
 /** The calls that must end before another call starts. */
 export interface EarlierCalls {
@@ -23,7 +23,7 @@ export async function waitForEarlierCalls(
   const deadline = performance.now() + timeoutMs;
 
   const endedInTime = ended.then(() => true);
-  const isInTime = await within(timeoutMs, endedInTime, signal);
+  const isInTime = await withTimeout(timeoutMs, endedInTime, signal);
   signal?.throwIfAborted();
   if (!isInTime) {
     throw new ChasquiError('timed_out', { detail });

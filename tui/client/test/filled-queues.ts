@@ -4,7 +4,7 @@ import type { QueueClient } from '../resources/queue-client.ts';
 const leaseMs = 3_600_000;
 
 /** Creates queues on which a lost lease makes a dead letter, each with `length` messages. */
-export async function filledQueues(
+export async function createFilledQueues(
   admin: Chasqui,
   count: number,
   length: number,

@@ -4,7 +4,7 @@ import {
   partitionOfTopicMessage,
   partitionsOfTopic,
 } from '../../../proto/log/partition-hash.ts';
-import { type Asked, problem, type Scripted } from './scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from './scripted-node.ts';
 
 interface Sent {
   readonly queue?: string;
@@ -17,7 +17,7 @@ interface Sent {
   readonly sequence: number;
 }
 
-export interface Accepted extends Sent {
+export interface AcceptedMessage extends Sent {
   readonly producerId: string;
   /** How often the message's topic had been created by then. */
   readonly generation: number;
@@ -44,7 +44,7 @@ interface Judged {
 
 /** A minimal model of how a broker deduplicates sends by sequence number. */
 export class ScriptedLog {
-  readonly accepted: Accepted[] = [];
+  readonly accepted: AcceptedMessage[] = [];
   readonly #topics = new Map<string, Topic>();
   #made = 0;
   /** Sequence state by producer and partition. */
@@ -61,7 +61,7 @@ export class ScriptedLog {
   }
 
   /** Responds to a request for a topic's definition. Returns `undefined` for other requests. */
-  topicDefinition({ method, path }: Asked): Scripted | undefined {
+  topicDefinition({ method, path }: ScriptedRequest): ScriptedResponse | undefined {
     const name = path.split('/').at(-2) ?? '';
     if (method !== 'GET' || path !== topicPaths.definition(name)) {
       return undefined;
@@ -87,9 +87,9 @@ export class ScriptedLog {
 
   /** Handles a send. `refusal` returns the error code for a message that should be refused. */
   accept(
-    { body }: Asked,
+    { body }: ScriptedRequest,
     refusal: (payload: unknown) => string | undefined = () => undefined,
-  ): Scripted {
+  ): ScriptedResponse {
     this.#requests++;
     const previous = new Map<number, number>();
     const unknown = new Set<number>();
@@ -133,7 +133,7 @@ export class ScriptedLog {
   }
 
   #judge(
-    message: Accepted,
+    message: AcceptedMessage,
     partition: number,
     refusal: (payload: unknown) => string | undefined,
   ): Judged {

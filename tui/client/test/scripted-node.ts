@@ -7,7 +7,7 @@ import { identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths, pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { ScriptedSockets } from './scripted-sockets.ts';
 
-export interface Asked {
+export interface ScriptedRequest {
   readonly method: string;
   /** The path, including the query. */
   readonly path: string;
@@ -16,7 +16,7 @@ export interface Asked {
   readonly body: any;
 }
 
-export interface Scripted {
+export interface ScriptedResponse {
   readonly status?: number;
   readonly body?: unknown;
   /** A raw body that is not JSON. */
@@ -30,7 +30,7 @@ export interface Scripted {
   readonly bodyAfter?: Promise<void>;
 }
 
-export type Script = (asked: Asked) => Scripted | Promise<Scripted>;
+export type Script = (asked: ScriptedRequest) => ScriptedResponse | Promise<ScriptedResponse>;
 
 /** The response to `GET /v1/cluster`, without the partition count. */
 export interface ReportedCluster {
@@ -51,9 +51,9 @@ export interface ReportedCluster {
  */
 export class ScriptedNode {
   /** All requests in order, except discovery requests. */
-  readonly asked: Asked[] = [];
+  readonly asked: ScriptedRequest[] = [];
   /** The discovery requests. */
-  readonly askedWho: Asked[] = [];
+  readonly askedWho: ScriptedRequest[] = [];
   /** The number of requests for a socket. */
   upgrades = 0;
   /** Whether such a request gets no response, as from a proxy that cannot carry a socket. */
@@ -62,10 +62,10 @@ export class ScriptedNode {
   /** The identity in each response. Without one, the node acts as one of an older release. */
   identity: string | undefined;
   /** The headers of each request for `/healthz`. */
-  readonly probes: Asked['headers'][] = [];
+  readonly probes: ScriptedRequest['headers'][] = [];
   /** The node's sockets, once `offerSocket` was called. */
   #sockets: ScriptedSockets | undefined;
-  readonly #reportCluster: () => ReportedCluster | Scripted;
+  readonly #reportCluster: () => ReportedCluster | ScriptedResponse;
   /** Ends a poll that the script has not responded to yet, by the path that asks for it. */
   readonly #polls = new Map<string, () => void>();
   readonly #hanging: { destroy(): void }[] = [];
@@ -74,7 +74,7 @@ export class ScriptedNode {
 
   constructor(
     script: Script,
-    reportCluster: () => ReportedCluster | Scripted = () => ({ nodes: [] }),
+    reportCluster: () => ReportedCluster | ScriptedResponse = () => ({ nodes: [] }),
   ) {
     this.script = script;
     this.#reportCluster = reportCluster;
@@ -103,7 +103,7 @@ export class ScriptedNode {
   }
 
   /** The requests to this path. */
-  askedOf(path: string): readonly Asked[] {
+  askedOf(path: string): readonly ScriptedRequest[] {
     return [...this.asked, ...this.askedWho].filter((one) => one.path === path);
   }
 
@@ -163,7 +163,12 @@ export class ScriptedNode {
       this.probes.push(headers);
       return reply(request, response, { status: 204 });
     }
-    const one: Asked = { method, path, headers, body: text === '' ? undefined : JSON.parse(text) };
+    const one: ScriptedRequest = {
+      method,
+      path,
+      headers,
+      body: text === '' ? undefined : JSON.parse(text),
+    };
     if (path.startsWith(pollPaths.one(''))) {
       this.#polls.get(path)?.();
       return reply(request, response, { body: { ended: this.#polls.has(path) } });
@@ -176,7 +181,7 @@ export class ScriptedNode {
     await reply(request, response, isWho ? this.#who() : await this.#unlessEnded(one));
   }
 
-  #unlessEnded(asked: Asked): Promise<Scripted> {
+  #unlessEnded(asked: ScriptedRequest): Promise<ScriptedResponse> {
     const id = asked.headers[pollHeader];
     return new Promise((resolve, reject) => {
       if (id !== undefined) {
@@ -186,7 +191,7 @@ export class ScriptedNode {
     });
   }
 
-  #who(): Scripted {
+  #who(): ScriptedResponse {
     const reported = this.#reportCluster();
     return 'nodes' in reported ? { body: { partitionCount: 32, ...reported } } : reported;
   }
@@ -208,7 +213,7 @@ export async function withScriptedNode(
 async function reply(
   request: IncomingMessage,
   response: ServerResponse,
-  scripted: Scripted,
+  scripted: ScriptedResponse,
 ): Promise<void> {
   const {
     status = 200,
@@ -238,7 +243,7 @@ async function reply(
 }
 
 /** An error response in a node's format. */
-export function problem(code: ErrorCode, more: Record<string, unknown> = {}): Scripted {
+export function problem(code: ErrorCode, more: Record<string, unknown> = {}): ScriptedResponse {
   const { status, sentence } = errorCatalogue[code];
   const body = {
     type: 'about:blank',

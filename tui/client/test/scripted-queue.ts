@@ -1,5 +1,5 @@
 import { queuePaths } from '../../../proto/http/paths.ts';
-import { type Asked, problem, type Scripted } from './scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from './scripted-node.ts';
 
 export interface SettledLease {
   readonly kind: string;
@@ -68,7 +68,7 @@ export class ScriptedQueue {
       .sort();
   }
 
-  readonly script = async (asked: Asked): Promise<Scripted> => {
+  readonly script = async (asked: ScriptedRequest): Promise<ScriptedResponse> => {
     if (asked.path === queuePaths.one(this.name)) {
       return { body: { name: this.name, options: { leaseMs: this.leaseMs } } };
     }
@@ -81,7 +81,7 @@ export class ScriptedQueue {
     return problem('route_not_found');
   };
 
-  async receive({ body }: Asked): Promise<Scripted> {
+  async receive({ body }: ScriptedRequest): Promise<ScriptedResponse> {
     this.received.push(body);
     if (this.#ready.length === 0 && body.waitMs > 0) {
       await new Promise<void>((resolve) => this.#wake.push(resolve));
@@ -105,7 +105,7 @@ export class ScriptedQueue {
     return { body: { messages } };
   }
 
-  settle({ body }: Asked): Scripted {
+  settle({ body }: ScriptedRequest): ScriptedResponse {
     const released: unknown[] = [];
     const results = (Object.keys(outcomes) as (keyof typeof outcomes)[]).flatMap((kind) =>
       (body[kind] ?? []).map((one: string | Omit<SettledLease, 'kind'>) => {

@@ -1,13 +1,18 @@
 import { messagePaths } from '../../../proto/http/paths.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { type ConnectOptions, connect } from '../connect.ts';
-import { type Asked, type Script, type ScriptedNode, withScriptedNode } from './scripted-node.ts';
+import {
+  type Script,
+  type ScriptedNode,
+  type ScriptedRequest,
+  withScriptedNode,
+} from './scripted-node.ts';
 
 export interface ClientRig {
   readonly client: Chasqui;
   readonly node: ScriptedNode;
   /** Requests with sends, in order. */
-  sends(): readonly Asked[];
+  sends(): readonly ScriptedRequest[];
 }
 
 /** A client of one scripted node, that waits little between tries. */

@@ -3,7 +3,7 @@ import { longPatienceMs } from '../../../broker/test/rig/wait-until.ts';
 import { nextTick, unlessAborted } from '../transport/timers.ts';
 
 /** Advances the virtual clock. Callbacks and promises run after each step. */
-export type Pass = (ms: number) => Promise<void>;
+export type AdvanceClock = (ms: number) => Promise<void>;
 
 const stepMs = 5;
 
@@ -12,14 +12,14 @@ const stepMs = 5;
  * advance only in `pass`. Sockets stay real, so no timeout ends while a test waits for them. Create
  * and close clients and nodes inside `body`.
  */
-export async function withClock(body: (pass: Pass) => Promise<void>): Promise<void> {
+export async function withClock(body: (pass: AdvanceClock) => Promise<void>): Promise<void> {
   // `waitUntil` cannot give up while the clock stands still.
   const stuck = AbortSignal.timeout(longPatienceMs);
   const start = Date.now();
   const steadyStart = Math.ceil(performance.now());
   mock.timers.enable({ apis: ['setTimeout', 'setInterval', 'Date'], now: start });
   performance.now = () => steadyStart + (Date.now() - start);
-  const pass: Pass = async (ms) => {
+  const pass: AdvanceClock = async (ms) => {
     for (let leftMs = ms; leftMs > 0; leftMs -= stepMs) {
       mock.timers.tick(Math.min(stepMs, leftMs));
       await nextTick();

@@ -1,6 +1,6 @@
 import type { Chasqui } from '../chasqui.ts';
 import { type ConnectOptions, connect } from '../connect.ts';
-import { type Asked, type Scripted, ScriptedNode } from './scripted-node.ts';
+import { ScriptedNode, type ScriptedRequest, type ScriptedResponse } from './scripted-node.ts';
 
 /** A node of a cluster of scripted ones. */
 export class MemberNode extends ScriptedNode {
@@ -27,7 +27,10 @@ export interface ClusterRig {
 }
 
 /** Responds for the node of this index. */
-export type MemberScript = (asked: Asked, index: number) => Scripted | Promise<Scripted>;
+export type MemberScript = (
+  asked: ScriptedRequest,
+  index: number,
+) => ScriptedResponse | Promise<ScriptedResponse>;
 
 export const clusterIdentity = 'cluster=ours&timeline=&level=10';
 

@@ -1,9 +1,9 @@
 import { mock } from 'node:test';
 import { GroupMessages } from '../resources/group-messages.ts';
 import { nextTick, sleep } from '../transport/timers.ts';
-import type { Asked } from './scripted-node.ts';
+import type { ScriptedRequest } from './scripted-node.ts';
 import type { ScriptedQueue } from './scripted-queue.ts';
-import type { Pass } from './with-clock.ts';
+import type { AdvanceClock } from './with-clock.ts';
 import { type WorkerRig, withWorker } from './with-worker.ts';
 
 export const roundTripMs = 60;
@@ -14,7 +14,7 @@ const checkIntervalMs = 10;
 /** The ticks of the event loop between the end of a job and the start of the next. */
 const ticksPerJob = 3;
 
-export interface FarRig extends WorkerRig {
+export interface HighLatencyRig extends WorkerRig {
   /** Adds this many messages. Their payloads count up from 0. */
   fill(count: number): void;
   /** Stands for a handler's work. Resolves once `pass` has advanced the virtual clock by `ms`. */
@@ -30,7 +30,9 @@ type Settle = GroupMessages['settleBatch'];
  * Works like `withWorker`, but receives and settlements take `roundTripMs` of virtual time. They
  * use no socket, so every run has the same counts.
  */
-export function withFarQueue(action: (rig: FarRig) => Promise<void>): Promise<void> {
+export function withHighLatencyQueue(
+  action: (rig: HighLatencyRig) => Promise<void>,
+): Promise<void> {
   return withWorker(async (rig) => {
     const { queue, stop } = rig;
     const first = Promise.withResolvers<void>();
@@ -64,7 +66,7 @@ export function withFarQueue(action: (rig: FarRig) => Promise<void>): Promise<vo
 }
 
 /** Advances the clock by single milliseconds, so that a worker's own ticks take no time. */
-function inSmallSteps(pass: Pass): Pass {
+function inSmallSteps(pass: AdvanceClock): AdvanceClock {
   return async (ms) => {
     for (let step = 0; step < ms; step++) {
       await pass(1);
@@ -83,7 +85,7 @@ function receiveFrom(queue: ScriptedQueue): Receive {
       await sleep(checkIntervalMs, signal);
     }
 
-    const { body } = await queue.receive({ body: { ...request, waitMs: 0 } } as Asked);
+    const { body } = await queue.receive({ body: { ...request, waitMs: 0 } } as ScriptedRequest);
     await sleep(roundTripMs / 2);
     return { ...(body as Awaited<ReturnType<Receive>>), repeated: false };
   };
@@ -93,7 +95,7 @@ function settleAt(queue: ScriptedQueue): Settle {
   return async (_group, request, { onSent }) => {
     onSent?.();
     await sleep(roundTripMs / 2);
-    const { body } = queue.settle({ body: request } as Asked);
+    const { body } = queue.settle({ body: request } as ScriptedRequest);
     await sleep(roundTripMs / 2);
     return { ...(body as Awaited<ReturnType<Settle>>), repeated: false };
   };

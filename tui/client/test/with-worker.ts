@@ -2,7 +2,7 @@ import type { WorkOptions } from '../receive/work-options.ts';
 import type { QueueClient } from '../resources/queue-client.ts';
 import { ScriptedQueue } from './scripted-queue.ts';
 import { withClient } from './with-client.ts';
-import { type Pass, withClock } from './with-clock.ts';
+import { type AdvanceClock, withClock } from './with-clock.ts';
 
 export interface WorkerRig {
   readonly queue: ScriptedQueue;
@@ -10,7 +10,7 @@ export interface WorkerRig {
   /** Options for `work` that connect it to `stop` and `errors`. */
   readonly options: Pick<WorkOptions, 'signal' | 'onError'>;
   readonly errors: unknown[];
-  readonly pass: Pass;
+  readonly pass: AdvanceClock;
   stop(): void;
 }
 

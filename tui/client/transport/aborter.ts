@@ -1,5 +1,5 @@
 /** The members of an `AbortSignal` that the SDK's calls read. */
-export interface Signal {
+export interface AbortSignalLike {
   readonly aborted: boolean;
   readonly reason: unknown;
   throwIfAborted(): void;
@@ -11,8 +11,8 @@ export interface Signal {
  * Cancels the SDK's own calls. Each request needs one, and an `AbortController` takes five times as
  * long.
  */
-export class Aborter implements Signal {
-  readonly signal: Signal = this;
+export class Aborter implements AbortSignalLike {
+  readonly signal: AbortSignalLike = this;
   aborted = false;
   reason: unknown;
   #listeners: (() => void)[] = [];
@@ -44,7 +44,7 @@ export class Aborter implements Signal {
 }
 
 /** Returns a real `AbortSignal` that follows `signal`, for the SDK's public methods. */
-export function toAbortSignal(signal: Signal): AbortSignal {
+export function toAbortSignal(signal: AbortSignalLike): AbortSignal {
   if (signal.aborted) {
     return AbortSignal.abort(signal.reason);
   }

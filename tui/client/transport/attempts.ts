@@ -2,19 +2,19 @@ import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { RestCall } from './call.ts';
 import { exchangeOnSocket } from './exchange-on-socket.ts';
-import { exchangePoll } from './exchange-poll.ts';
+import { exchangeLongPoll } from './exchange-poll.ts';
 import {
   ExchangeError,
-  exchange,
+  exchangeHttp,
   type HttpRequest,
   type HttpResponse,
   userAgent,
 } from './http-exchange.ts';
 import type { MessageCall, MessageResponse, SocketTry } from './message-call.ts';
-import type { Node } from './node.ts';
+import type { RemoteNode } from './node.ts';
 import type { NodeList } from './node-list.ts';
-import { type Result, readResponse } from './read-response.ts';
-import { type Failure, lostRule } from './retry-rules.ts';
+import { type AttemptResult, readResponse } from './read-response.ts';
+import { type AttemptFailure, lostResponseRule } from './retry-rules.ts';
 
 /** Observes successes and failures of nodes. */
 export interface NodeWatcher {
@@ -30,7 +30,7 @@ export interface CarriedCall extends RestCall {
 
 /** The first try of a call that the socket did not complete. */
 export interface FirstTry {
-  readonly node: Node;
+  readonly node: RemoteNode;
   readonly token: string;
   readonly begun: number;
   /**
@@ -40,7 +40,7 @@ export interface FirstTry {
 }
 
 /** Continues a call that got no result on the socket. */
-export type CarryOn = (call: MessageCall, first?: FirstTry) => Promise<MessageResponse>;
+export type ContinueCall = (call: MessageCall, first?: FirstTry) => Promise<MessageResponse>;
 
 /** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
 const attemptTimeoutMs = 10_000;
@@ -60,7 +60,7 @@ const conclusiveMs = 1_000;
  * Makes single attempts of calls, on a socket or over REST. Each outcome updates the health of its
  * node. `Transport` chooses the node, and decides about a retry.
  */
-export class Attempts {
+export class AttemptRunner {
   watcher: NodeWatcher | undefined;
   takesProcess = false;
   wasServed = false;
@@ -82,16 +82,16 @@ export class Attempts {
 
   /** Makes a call's first attempt on an open socket. This is the hot path: it costs one promise. */
   firstOnSocket(
-    node: Node,
+    node: RemoteNode,
     call: MessageCall,
     token: string,
     leftMs: number,
-    carryOn: CarryOn,
+    continueCall: ContinueCall,
   ): Promise<MessageResponse> {
     return new Promise((resolve) => {
       const begun = performance.now();
       const goOn = (outcome?: FirstTry['outcome']) =>
-        resolve(carryOn(call, { node, token, begun, outcome }));
+        resolve(continueCall(call, { node, token, begun, outcome }));
 
       const attempt: SocketTry = {
         call,
@@ -114,12 +114,12 @@ export class Attempts {
 
   /** Makes one attempt, or finishes the `given` one that `firstOnSocket` has begun. */
   async make(
-    node: Node,
+    node: RemoteNode,
     call: CarriedCall,
     token: string | undefined,
     deadline: number,
     given: FirstTry | undefined,
-  ): Promise<Result | Failure> {
+  ): Promise<AttemptResult | AttemptFailure> {
     const begun = given?.begun ?? performance.now();
     const timeoutMs = tryTimeoutMs(call, deadline - begun);
     if (given?.outcome instanceof ExchangeError) {
@@ -151,7 +151,7 @@ export class Attempts {
   }
 
   #onSocket(
-    node: Node,
+    node: RemoteNode,
     { onSocket: call }: CarriedCall,
     token: string | undefined,
     deadline: number,
@@ -166,7 +166,7 @@ export class Attempts {
     return exchangeOnSocket(node.pool, { call, token, begun, timeoutMs, onSilence });
   }
 
-  async #overRest(node: Node, call: RestCall, token: string | undefined, deadline: number) {
+  async #overRest(node: RemoteNode, call: RestCall, token: string | undefined, deadline: number) {
     const limitMs = !this.wasServed && node.health.isDown ? newcomerTimeoutMs : attemptTimeoutMs;
     const request = {
       method: call.method,
@@ -181,8 +181,8 @@ export class Attempts {
       onSilence: this.#onSilence(node, call),
     };
     const response = await (call.leases && call.signal
-      ? exchangePoll(node, request)
-      : exchange(node.pool, request));
+      ? exchangeLongPoll(node, request)
+      : exchangeHttp(node.pool, request));
 
     node.recordResponse(response);
     node.pool.recordResponse?.(response);
@@ -195,7 +195,7 @@ export class Attempts {
    * is impossible: there is no other node, or the call cannot be retried.
    */
   #onSilence(
-    { health }: Node,
+    { health }: RemoteNode,
     { repeatable, waitMs = 0 }: RestCall | MessageCall,
   ): HttpRequest['onSilence'] {
     if (this.#nodes.count === 1 || repeatable === false) {
@@ -206,7 +206,12 @@ export class Attempts {
   }
 
   /** Reads a response, and records what it shows about the node. */
-  #read(node: Node, call: RestCall, response: HttpResponse, tookMs: number): Result | Failure {
+  #read(
+    node: RemoteNode,
+    call: RestCall,
+    response: HttpResponse,
+    tookMs: number,
+  ): AttemptResult | AttemptFailure {
     const { kind, outcome } = readResponse(call, response, tookMs, this.#hasMetNode);
     this.#hasMetNode ||= kind === 'result' || kind === 'refusal';
 
@@ -230,7 +235,7 @@ export class Attempts {
     return outcome;
   }
 
-  #lost(node: Node, cause: unknown, begun: number, timeoutMs: number): Failure {
+  #lost(node: RemoteNode, cause: unknown, begun: number, timeoutMs: number): AttemptFailure {
     const lost =
       cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
     const options = { detail: `${node.route}: ${lost.message}`, cause };
@@ -252,15 +257,15 @@ export class Attempts {
     if (isConclusive && lost.reason !== 'failed') {
       node.pool.renew?.(begun);
     }
-    return { error, rule: lostRule(lost.wasSent) };
+    return { error, rule: lostResponseRule(lost.wasSent) };
   }
 
-  #recordResponse(node: Node): void {
+  #recordResponse(node: RemoteNode): void {
     node.health.responded();
     this.watcher?.responded();
   }
 
-  #failed(node: Node, { retryAfterMs, message }: ChasquiError, why = message): void {
+  #failed(node: RemoteNode, { retryAfterMs, message }: ChasquiError, why = message): void {
     node.health.failed(why, retryAfterMs);
     this.watcher?.lost();
   }
@@ -268,7 +273,7 @@ export class Attempts {
 
 /** Sends one GET to a node. The outcome does not change the node's health. */
 export async function getOnce(
-  node: Node,
+  node: RemoteNode,
   call: RestCall,
   token: string | undefined,
   deadline: number,
@@ -277,7 +282,7 @@ export async function getOnce(
     await node.admit(call, deadline - performance.now());
   }
 
-  return exchange(node.pool, {
+  return exchangeHttp(node.pool, {
     method: 'GET',
     path: node.address.prefix + call.path,
     headers: headersOf(call, token),

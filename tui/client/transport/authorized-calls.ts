@@ -1,6 +1,6 @@
 import type { Deliveries } from '../../../proto/http/messages.ts';
 import { missingNameSegment } from '../../../proto/http/paths.ts';
-import { printThrow } from '../callbacks.ts';
+import { printCallbackError } from '../callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import type { CarriedCall, FirstTry } from './attempts.ts';
@@ -91,7 +91,7 @@ export class AuthorizedCalls {
 
       // A worker shares the renewal of the token with the program's calls, and `onRetry` may have
       // ended it.
-      printThrow('the renewal of the token', error);
+      printCallbackError('the renewal of the token', error);
       throw new ChasquiError('unreachable', {
         detail: 'The access token could not be renewed.',
         cause: error,

@@ -8,10 +8,10 @@ import {
   WebSocketReader,
 } from '../../../proto/calls/call-socket.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
-import { patienceMs } from './exchange-poll.ts';
+import { abortGraceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';
 import { isReceive, type MessageCall, type SocketTry } from './message-call.ts';
-import { after, onAbort } from './timers.ts';
+import { callAfter, onAbort } from './timers.ts';
 
 /** A call without a response. */
 interface OpenCall {
@@ -312,7 +312,7 @@ export class CallSocket {
 
     const { begun, timeoutMs, onSilence } = open.attempt;
     const leftMs = begun + timeoutMs - performance.now();
-    const cancelTimeout = after(leftMs, () => this.#giveUpCall(id, open, 'timed out'));
+    const cancelTimeout = callAfter(leftMs, () => this.#giveUpCall(id, open, 'timed out'));
     const stopWatching = onSilence?.(() => this.#giveUpCall(id, open, 'does not answer'));
     open.stopTimers = () => {
       cancelTimeout();
@@ -333,7 +333,7 @@ export class CallSocket {
 
     this.#cancel(id);
     // This timer also runs in a test with a fake clock.
-    AbortSignal.timeout(patienceMs.usual).addEventListener('abort', giveUp);
+    AbortSignal.timeout(abortGraceMs.usual).addEventListener('abort', giveUp);
   }
 
   #giveUpCall(id: number, open: OpenCall, reason: ExchangeError['reason']): void {

@@ -1,5 +1,5 @@
 import { callOptions } from '../known-options.ts';
-import type { Signal } from './aborter.ts';
+import type { AbortSignalLike } from './aborter.ts';
 import type { PartitionRef } from './leaders.ts';
 
 export interface CallOptions {
@@ -15,11 +15,11 @@ export interface CallOptions {
 }
 
 /** `CallOptions` whose signal may also be one of the SDK's own. */
-export interface OwnCallOptions extends Omit<CallOptions, 'signal'> {
-  readonly signal?: Signal | undefined;
+export interface InternalCallOptions extends Omit<CallOptions, 'signal'> {
+  readonly signal?: AbortSignalLike | undefined;
 }
 
-export interface RestCall extends OwnCallOptions {
+export interface RestCall extends InternalCallOptions {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
   readonly path: string;
   /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */

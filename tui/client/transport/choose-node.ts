@@ -1,7 +1,7 @@
 // The rules by which a call chooses among a client's addresses.
-import type { Signal } from './aborter.ts';
-import type { Node } from './node.ts';
-import { within } from './timers.ts';
+import type { AbortSignalLike } from './aborter.ts';
+import type { RemoteNode } from './node.ts';
+import { withTimeout } from './timers.ts';
 
 /**
  * How long a client with saved addresses waits for its configured ones alone. Only they can say
@@ -13,7 +13,10 @@ const headStartMs = 1_000;
  * The healthy addresses, one for each node. A failed node may be frozen, and trying it would cost
  * seconds. So failed addresses count only if none is healthy.
  */
-export function usableNodes(nodes: readonly Node[], hasPassword = false): readonly Node[] {
+export function usableNodes(
+  nodes: readonly RemoteNode[],
+  hasPassword = false,
+): readonly RemoteNode[] {
   const allowed = hasPassword ? nodes.filter((node) => !node.takesNoPassword) : nodes;
   const healthy = allowed.filter((node) => !node.isDown && !node.isSpare);
   return healthy.length > 0 ? healthy : allowed.filter((node) => node.isWorthTrying);
@@ -23,7 +26,10 @@ export function usableNodes(nodes: readonly Node[], hasPassword = false): readon
  * Picks the first of the best nodes, an untried one if possible. If all have failed, picks the one
  * whose cooldown ends first.
  */
-export function bestNode(usable: readonly Node[], tried: ReadonlySet<Node>): Node {
+export function bestNode(
+  usable: readonly RemoteNode[],
+  tried: ReadonlySet<RemoteNode>,
+): RemoteNode {
   const untried = usable.filter((node) => !tried.has(node));
   const choice = untried.length > 0 ? untried : usable;
   const reachable = choice.filter((node) => node.isReachable);
@@ -32,14 +38,14 @@ export function bestNode(usable: readonly Node[], tried: ReadonlySet<Node>): Nod
     reachable.find((node) => node.isPreferred) ??
     reachable[0];
 
-  const isSooner = (node: Node, other: Node) =>
+  const isSooner = (node: RemoteNode, other: RemoteNode) =>
     node.health.cooldownUntil < other.health.cooldownUntil;
   return best ?? choice.reduce((first, node) => (isSooner(node, first) ? node : first));
 }
 
 /** Whether a call should wait for probes, because no address that it could try has responded. */
-export function needsProbes(nodes: readonly Node[], tried: ReadonlySet<Node>): boolean {
-  const isReady = (node: Node) => node.isReachable && !node.isSpare && !tried.has(node);
+export function needsProbes(nodes: readonly RemoteNode[], tried: ReadonlySet<RemoteNode>): boolean {
+  const isReady = (node: RemoteNode) => node.isReachable && !node.isSpare && !tried.has(node);
   return !nodes.some(isReady) && nodes.some(isUndecided);
 }
 
@@ -48,22 +54,23 @@ export function needsProbes(nodes: readonly Node[], tried: ReadonlySet<Node>): b
  * that tried them one by one would wait seconds for each address that drops packets.
  */
 export async function awaitProbes(
-  nodes: readonly Node[],
+  nodes: readonly RemoteNode[],
   timeoutMs: number,
-  signal: Signal | undefined,
+  signal: AbortSignalLike | undefined,
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   const configured = nodes.filter((node) => !node.isLearned);
   const aloneMs = Math.min(headStartMs, timeoutMs / 2);
-  const isFound = await within(aloneMs, anyPasses(configured), signal);
+  const isFound = await withTimeout(aloneMs, anyPasses(configured), signal);
   if (!isFound) {
-    await within(deadline - performance.now(), anyPasses(nodes), signal);
+    await withTimeout(deadline - performance.now(), anyPasses(nodes), signal);
   }
 }
 
-const isUndecided = (node: Node): boolean => node.awaitsProbe && !node.isDown && !node.isSpare;
+const isUndecided = (node: RemoteNode): boolean =>
+  node.awaitsProbe && !node.isDown && !node.isSpare;
 
-function anyPasses(nodes: readonly Node[]): Promise<boolean> {
+function anyPasses(nodes: readonly RemoteNode[]): Promise<boolean> {
   const checks = nodes
     .filter(isUndecided)
     .map(async (node) => (await node.check()) || Promise.reject());

@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Chasqui } from '../chasqui.ts';
-import { dice } from '../test/dice.ts';
+import { seededRandom } from '../test/dice.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
-import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
 import { type ClusterRig, type MemberNode, withCluster } from '../test/with-cluster.ts';
 
 type Roll = (below: number) => number;
@@ -43,12 +43,15 @@ class StormyCluster {
     }
   }
 
-  respond(asked: Asked, nodes: readonly MemberNode[]): Scripted | Promise<Scripted> {
+  respond(
+    asked: ScriptedRequest,
+    nodes: readonly MemberNode[],
+  ): ScriptedResponse | Promise<ScriptedResponse> {
     if (asked.path === clusterPaths.readyz) {
       return { body: { status: 'ok' } };
     }
     this.#misfortunes(nodes);
-    const fates: (() => Scripted)[] = [
+    const fates: (() => ScriptedResponse)[] = [
       () => ({ drop: true }),
       () => problem('shutting_down', { retryAfterMs: 60_000 }),
       () => problem('catalog_unavailable'),
@@ -103,7 +106,7 @@ class StormyCluster {
     });
   }
 
-  #doneLater(asked: Asked): Scripted {
+  #doneLater(asked: ScriptedRequest): ScriptedResponse {
     this.#late.push(() => this.#accept(asked));
     return { drop: true };
   }
@@ -112,7 +115,7 @@ class StormyCluster {
    * Accepts messages, except in leaderless partitions. With `unknownAs`, accepted messages get that
    * error.
    */
-  #accept(asked: Asked, unknownAs?: 'outcome_unknown'): Scripted {
+  #accept(asked: ScriptedRequest, unknownAs?: 'outcome_unknown'): ScriptedResponse {
     const partitionAt = (message: Message) => partitionOfQueue(message.queue, 32);
     const all: Message[] = asked.body.messages;
     const open = all.filter((message) => !this.#leaderless.has(partitionAt(message)));
@@ -149,7 +152,7 @@ async function sendAll(client: Chasqui, roll: Roll) {
 
 /** Returns the number of calls that came on a socket. */
 async function storm(seed: number): Promise<number> {
-  const cluster = new StormyCluster(dice(seed));
+  const cluster = new StormyCluster(seededRandom(seed));
   let nodes: ClusterRig['nodes'] = [];
   await withCluster(
     3,
@@ -160,7 +163,7 @@ async function storm(seed: number): Promise<number> {
         node.offerSocket();
       }
       const client = await rig.connect({ nodes: nodes.slice(0, 2).map(({ url }) => url) });
-      const outcomes = await sendAll(client, dice(seed + 1));
+      const outcomes = await sendAll(client, seededRandom(seed + 1));
       await cluster.settled();
       judge(seed, cluster.log, outcomes);
     },

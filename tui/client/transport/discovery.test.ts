@@ -12,7 +12,7 @@ import { withClock } from '../test/with-clock.ts';
 import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
 import { NodeDiscovery } from './node-discovery.ts';
-import { after } from './timers.ts';
+import { callAfter } from './timers.ts';
 
 const serve = () => ({ body: {} });
 const urlsOf = ({ nodes }: ClusterRig): string[] => nodes.map(({ url }) => url);
@@ -219,7 +219,7 @@ test('a discovery that has failed slowly is not repeated soon, whatever else fai
     let fetches = 0;
     const call = async () => {
       fetches += 1;
-      await new Promise<void>((resolve) => after(2_000, resolve));
+      await new Promise<void>((resolve) => callAfter(2_000, resolve));
       throw new Error('timed out');
     };
     const transport = { watch() {}, learned: {} } as never;

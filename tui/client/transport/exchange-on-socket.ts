@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { ExchangeError, type HttpResponse } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';
-import { after, onAbort } from './timers.ts';
+import { callAfter, onAbort } from './timers.ts';
 
 /** The result of a call, as a socket has parsed it. */
 export interface SocketResult {
@@ -57,7 +57,7 @@ function withinTry(opening: Promise<boolean>, attempt: PlannedTry): Promise<bool
 
   const waiting = new Promise<boolean>((resolve, reject) => {
     const giveUp = (reason: ExchangeError['reason']) => reject(new ExchangeError(reason, false));
-    stops.push(after(begun + timeoutMs - performance.now(), () => giveUp('timed out')));
+    stops.push(callAfter(begun + timeoutMs - performance.now(), () => giveUp('timed out')));
     stops.push(onSilence?.(() => giveUp('does not answer')));
     stops.push(call.signal && onAbort(call.signal, () => giveUp('aborted')));
     void opening.then(resolve);

@@ -1,15 +1,15 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
-import { Aborter, type Signal } from './aborter.ts';
-import { exchange, type HttpRequest, type HttpResponse } from './http-exchange.ts';
-import type { Node } from './node.ts';
+import { Aborter, type AbortSignalLike } from './aborter.ts';
+import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchange.ts';
+import type { RemoteNode } from './node.ts';
 import { onAbort, sleep } from './timers.ts';
 
 /**
  * How long an aborted poll waits for its response. The wait is shorter if the node cannot end
  * polls.
  */
-export const patienceMs = { usual: 3_000, olderNode: 500 };
+export const abortGraceMs = { usual: 3_000, olderNode: 500 };
 const askAgainMs = 100;
 
 const processName = Math.random().toString(36).slice(2);
@@ -20,7 +20,10 @@ let polls = 0;
  * for the response, which may already carry leased messages.
  * @throws (rejects with) ExchangeError
  */
-export async function exchangePoll(node: Node, request: HttpRequest): Promise<HttpResponse> {
+export async function exchangeLongPoll(
+  node: RemoteNode,
+  request: HttpRequest,
+): Promise<HttpResponse> {
   const id = `${processName}-${++polls}`;
   const over = new Aborter();
   const giveUp = () => over.abort(undefined);
@@ -31,13 +34,13 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
     if (!isSent) {
       return giveUp();
     }
-    giveUpAfter(patienceMs.usual);
-    askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(patienceMs.olderNode));
+    giveUpAfter(abortGraceMs.usual);
+    askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(abortGraceMs.olderNode));
   };
   const headers = { ...request.headers, [pollHeader]: id };
   const stopListening = request.signal && onAbort(request.signal, end);
   try {
-    return await exchange(node.pool, {
+    return await exchangeHttp(node.pool, {
       ...request,
       headers,
       signal: over.signal,
@@ -54,20 +57,20 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
  * give it to another node. Rejects if the node cannot end polls.
  */
 async function askToEnd(
-  { pool, address }: Node,
+  { pool, address }: RemoteNode,
   id: string,
   poll: HttpRequest,
-  signal: Signal,
+  signal: AbortSignalLike,
 ): Promise<void> {
   const { 'content-type': _, ...headers } = poll.headers;
   const path = address.prefix + pollPaths.one(id);
   for (;;) {
-    const response = await exchange(pool, {
+    const response = await exchangeHttp(pool, {
       method: 'DELETE',
       path,
       headers,
       body: null,
-      timeoutMs: patienceMs.usual,
+      timeoutMs: abortGraceMs.usual,
       signal,
     });
     if (response.status !== 200) {

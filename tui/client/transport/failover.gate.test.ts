@@ -8,13 +8,13 @@ import { connect } from '../connect.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
-import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { type ClusterRig, type MemberScript, withCluster } from '../test/with-cluster.ts';
 import { retryRules } from './retry-rules.ts';
 import type { Retry } from './transport.ts';
 
-const fine: Scripted = { body: {} };
+const fine: ScriptedResponse = { body: {} };
 const read = (client: Chasqui) => client.users.me();
 /** A call that is not idempotent. */
 const write = (client: Chasqui) => client.queues.create({ name: 'q' });
@@ -22,7 +22,7 @@ const write = (client: Chasqui) => client.queues.create({ name: 'q' });
 /**
  * Gives `response` to the first request and success to later ones. Returns how the client reacted.
  */
-async function afterFirst(response: Scripted, ask: (client: Chasqui) => Promise<unknown>) {
+async function afterFirst(response: ScriptedResponse, ask: (client: Chasqui) => Promise<unknown>) {
   const retries: Retry[] = [];
   const asked: number[] = [];
   let outcome = '';
@@ -101,7 +101,7 @@ test('the Retry-After of a stopping node applies to that node only', async () =>
 });
 
 test('a response that is cut in its middle is a lost one: reads go elsewhere, of writes the outcome is unknown', async () => {
-  const cut: Scripted = { body: { a: 'long enough to be cut' }, cut: true };
+  const cut: ScriptedResponse = { body: { a: 'long enough to be cut' }, cut: true };
   const reading = await afterFirst(cut, read);
   assert.equal(reading, { outcome: 'done', again: 'at once', elsewhere: true });
   assert.is((await afterFirst(cut, write)).outcome, 'outcome_unknown');
@@ -117,7 +117,7 @@ test('an unknown temporary error code becomes outcome_unknown', async () => {
 });
 
 test('a call fails over when a foreign server responds', async () => {
-  const others: Scripted[] = [
+  const others: ScriptedResponse[] = [
     { status: 200, body: 'a page', headers: { 'content-type': 'text/html' } },
     { status: 404, body: 'not here' },
     { status: 302 },
@@ -276,7 +276,7 @@ async function withLeavingNode(action: (rig: LeavingRig) => Promise<void>): Prom
   const log = new ScriptedLog();
   const leaving = new Set<number>();
   const waiting = new Map<number, () => void>();
-  const accept = (asked: Asked): Scripted => {
+  const accept = (asked: ScriptedRequest): ScriptedResponse => {
     const before = log.accepted.length;
     const response = log.accept(asked);
     for (const { payload } of log.accepted.slice(before)) {

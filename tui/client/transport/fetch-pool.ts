@@ -1,5 +1,5 @@
 import { pollHeader } from '../../../proto/http/paths.ts';
-import type { Pool, PoolRequest, ResponseHandler } from './pool.ts';
+import type { ConnectionPool, PoolRequest, ResponseHandler } from './pool.ts';
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -7,7 +7,7 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
  * Sends a node's requests with `fetch`, behind the interface of undici's pool. `fetch` does not
  * report whether a failed request was sent, so every request counts as sent.
  */
-export class FetchPool implements Pool {
+export class FetchPool implements ConnectionPool {
   readonly #origin: string;
   readonly #fetch: Fetch;
   readonly #running = new Map<AbortController, Promise<void>>();

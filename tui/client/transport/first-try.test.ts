@@ -4,10 +4,10 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ConnectOptions } from '../connect.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
-import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
 import { type ClientRig, withClient } from '../test/with-client.ts';
 
-type Fate = (accept: () => Scripted) => Scripted;
+type Fate = (accept: () => ScriptedResponse) => ScriptedResponse;
 
 /**
  * Runs `body` with a client on the socket. `sendWith` sends one message, whose tries meet these
@@ -17,15 +17,15 @@ function withSocket(
   body: (
     rig: ClientRig,
     sendWith: (...fates: Fate[]) => Promise<unknown>,
-    tries: Asked[],
+    tries: ScriptedRequest[],
     log: ScriptedLog,
   ) => Promise<void>,
   options?: ConnectOptions,
 ): Promise<void> {
   const log = new ScriptedLog();
-  const tries: Asked[] = [];
+  const tries: ScriptedRequest[] = [];
   let fates: Fate[] = [];
-  const script = (asked: Asked) => {
+  const script = (asked: ScriptedRequest) => {
     tries.push(asked);
     return fates.shift()?.(() => log.accept(asked)) ?? log.accept(asked);
   };

@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { HttpResponse } from './http-exchange.ts';
-import type { Failure } from './retry-rules.ts';
+import type { AttemptFailure } from './retry-rules.ts';
 
 /**
  * Most characters that an error message quotes from the response of a server that is not a Chasqui
@@ -21,18 +21,18 @@ const doubts = new WeakSet<ChasquiError>();
 /**
  * Whether an error says that another server responded, and no node has responded to the client yet.
  */
-export const doubtsAddress = (error: unknown): boolean => doubts.has(error as ChasquiError);
+export const suggestsWrongAddress = (error: unknown): boolean => doubts.has(error as ChasquiError);
 
 /**
  * Converts a response from a proxy or another server into the nearest error code. The message says
  * which server responded. Once a node has responded to the client (`hasMetNode`), its address is
  * correct, and such a response is an outage.
  */
-export function foreignFailure(
+export function proxyFailure(
   response: HttpResponse,
   about: string,
   hasMetNode: boolean,
-): Failure {
+): AttemptFailure {
   const { status } = response;
   const retryAfterMs = secondsOf(response.header('retry-after'));
   const options = { status, about, retryAfterMs, detail: sentenceOf(response, hasMetNode) };
@@ -61,7 +61,7 @@ export function unknownPathFailure(
   response: HttpResponse,
   about: string,
   isRead: boolean,
-): Failure | undefined {
+): AttemptFailure | undefined {
   const { status } = response;
   const isRefusal = refusalsOfPath.includes(status) || (isRead && status < 400);
   if (!isRefusal) {

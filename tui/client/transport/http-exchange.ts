@@ -1,8 +1,8 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
-import type { Signal } from './aborter.ts';
-import type { Pool, PoolRequest } from './pool.ts';
-import { after, onAbort } from './timers.ts';
+import type { AbortSignalLike } from './aborter.ts';
+import type { ConnectionPool, PoolRequest } from './pool.ts';
+import { callAfter, onAbort } from './timers.ts';
 
 export interface HttpRequest extends PoolRequest {
   /** How long the response may take, in ms. The timer keeps the process alive. */
@@ -13,7 +13,7 @@ export interface HttpRequest extends PoolRequest {
    * it was sent.
    */
   readonly deadline?: number;
-  readonly signal: Signal | undefined;
+  readonly signal: AbortSignalLike | undefined;
   /** Called when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
   /**
@@ -54,8 +54,8 @@ export const userAgent = `chasqui-client (${globalThis.process?.pid})`;
  * contain leased messages.
  * @throws (rejects with) ExchangeError
  */
-export function exchange(
-  dispatcher: Pick<Pool, 'dispatch'>,
+export function exchangeHttp(
+  dispatcher: Pick<ConnectionPool, 'dispatch'>,
   request: HttpRequest,
 ): Promise<HttpResponse> {
   const { method, path, headers, body, isPoll, isProbe } = request;
@@ -118,7 +118,7 @@ class Exchange implements Dispatcher.DispatchHandler {
 
   #timeOutIn(ms: number): void {
     this.#cancelTimeout?.();
-    this.#cancelTimeout = after(ms, () => this.#giveUp('timed out'));
+    this.#cancelTimeout = callAfter(ms, () => this.#giveUp('timed out'));
   }
 
   readonly #onAbort = (): void => {

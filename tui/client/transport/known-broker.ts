@@ -16,7 +16,7 @@ import {
  * The result of checking a learned address. With `unproven`, nothing speaks against the address,
  * but a release before 0.7.0 took part in the check.
  */
-export type Verdict = 'proven' | 'unproven' | keyof typeof distrustReasons;
+export type AddressTrust = 'proven' | 'unproven' | keyof typeof distrustReasons;
 
 /** The broker that a client's configured addresses last led to. */
 export class KnownBroker {
@@ -56,7 +56,7 @@ export class KnownBroker {
   }
 
   /** Judges the identity that a learned address has shown, if it has shown one. */
-  judge(text: string | undefined): Verdict {
+  judge(text: string | undefined): AddressTrust {
     const known = this.#identity;
     // A single node has no peers.
     if (known?.timeline === standaloneTimeline) {
@@ -78,10 +78,10 @@ export class KnownBroker {
   }
 }
 
-export const isTrusted = (verdict: Verdict): verdict is 'proven' | 'unproven' =>
+export const isTrusted = (verdict: AddressTrust): verdict is 'proven' | 'unproven' =>
   verdict === 'proven' || verdict === 'unproven';
 
-function compare(one: BrokerIdentity, other: BrokerIdentity): Verdict {
+function compare(one: BrokerIdentity, other: BrokerIdentity): AddressTrust {
   if (one.cluster !== other.cluster) {
     return 'otherBroker';
   }

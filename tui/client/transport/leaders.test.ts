@@ -2,14 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import type { Asked } from '../test/scripted-node.ts';
+import type { ScriptedRequest } from '../test/scripted-node.ts';
 import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster.ts';
 
 const partition = partitionOfQueue('jobs', 32);
 const other = partitionOfQueue('mail', 32);
 const receipt = { id: '1-1', partition: 1, offset: 1, copies: 3 };
 /** Accepts every send and responds to every receive with no messages. */
-const serve = ({ path, body }: Asked) =>
+const serve = ({ path, body }: ScriptedRequest) =>
   path === messagePaths.all
     ? { status: 201, body: { results: body.messages.map(() => receipt) } }
     : { body: { messages: [], results: [] } };

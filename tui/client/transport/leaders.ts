@@ -8,7 +8,7 @@ export type PartitionRef = { readonly queue: string } | { readonly partition: nu
  * The last known leader of each partition. Calling the leader saves a hop. A wrong guess is
  * harmless, because any node forwards.
  */
-export class Leaders {
+export class KnownLeaders {
   #partitionCount = 0;
   #names: ReadonlyMap<number, string> = new Map();
 

@@ -6,7 +6,7 @@ import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { limits } from '../../../proto/limits.ts';
 import { connect } from '../connect.ts';
 import { gate } from '../test/gate.ts';
-import { type Asked, problem } from '../test/scripted-node.ts';
+import { problem, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
 import { withGateway } from '../test/with-gateway.ts';
@@ -73,7 +73,7 @@ test('calls beyond the limit of connections wait, and one that is aborted meanwh
 
 test('many workers go on over REST if their upgrade hangs', () => {
   const queue = new ScriptedQueue('jobs');
-  const script = (asked: Asked) =>
+  const script = (asked: ScriptedRequest) =>
     asked.method === 'POST' ? gate().opened.then(() => ({})) : queue.script(asked);
   return withClient(script, async ({ client, node }) => {
     node.hangsAtUpgrades = true;
@@ -93,7 +93,8 @@ for (const [what, response] of Object.entries(overloads)) {
     queue.push('one');
     const timeoutMs = 500;
     const until = performance.now() + 2.5 * timeoutMs;
-    const script = (asked: Asked) => (performance.now() < until ? response() : queue.script(asked));
+    const script = (asked: ScriptedRequest) =>
+      performance.now() < until ? response() : queue.script(asked);
     return withClient(
       script,
       async ({ client }) => {

@@ -1,16 +1,16 @@
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
-import type { CallResponse, OwnCallOptions, RestCall } from './call.ts';
+import type { CallResponse, InternalCallOptions, RestCall } from './call.ts';
 import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
-import type { Pool } from './pool.ts';
+import type { ConnectionPool } from './pool.ts';
 
 /** The queue or subscription of a receive or settle. */
-type Group = { readonly queue: string } | { readonly subscription: string };
+type GroupRef = { readonly queue: string } | { readonly subscription: string };
 
 /** A send, receive or settle. Each try takes a socket of its node if it can, and otherwise REST. */
 export interface MessageCall
-  extends OwnCallOptions,
+  extends InternalCallOptions,
     Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent' | 'onRetry' | 'isOfWorker'> {
   /**
    * `send` has a packed batch as its body. The response to `receive` has raw payloads if it comes
@@ -18,7 +18,7 @@ export interface MessageCall
    */
   readonly kind: 'send' | 'sendJson' | 'receive' | 'receiveJson' | 'settle';
   readonly body: string | Uint8Array;
-  readonly group?: Group;
+  readonly group?: GroupRef;
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -39,7 +39,7 @@ export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
 }
 
 /** The connections to one node. In Node.js, they may include sockets. */
-export interface NodePool extends Pool {
+export interface NodePool extends ConnectionPool {
   /** Records whether a REST response announces a socket. */
   recordResponse?(response: HttpResponse): void;
   /** Writes a call to the node's socket. Returns false if no socket can carry it. */

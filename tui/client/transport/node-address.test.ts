@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mayLearn, parseNodeAddress } from './node-address.ts';
+import { isSafeLearnedAddress, parseNodeAddress } from './node-address.ts';
 
 const address = (text: string) => parseNodeAddress(text)!;
 
 /** Whether `learned` is used when the first node of `given` reports it. */
 const isUsed = (learned: string, ...given: string[]): boolean => {
   const addresses = given.map(address);
-  return mayLearn(address(learned), addresses[0]!, addresses);
+  return isSafeLearnedAddress(address(learned), addresses[0]!, addresses);
 };
 
 test('addresses are normalised', () => {

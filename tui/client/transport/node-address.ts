@@ -28,7 +28,7 @@ export function parseNodeAddress(text: string): NodeAddress | undefined {
  * be as safe from eavesdropping as the configured addresses (`given`), and must not be a wildcard
  * or a remote node's loopback.
  */
-export function mayLearn(
+export function isSafeLearnedAddress(
   learned: NodeAddress,
   reporter: NodeAddress,
   given: readonly NodeAddress[],

@@ -4,8 +4,8 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { clusterPaths, queuePaths, userPaths } from '../../../proto/http/paths.ts';
 import type { Chasqui } from '../client.ts';
 import { gate } from '../test/gate.ts';
-import type { Asked } from '../test/scripted-node.ts';
-import { type Pass, withClock } from '../test/with-clock.ts';
+import type { ScriptedRequest } from '../test/scripted-node.ts';
+import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 import { withCluster } from '../test/with-cluster.ts';
 import { NodeHealth } from './node-health.ts';
 
@@ -16,11 +16,11 @@ import { NodeHealth } from './node-health.ts';
 async function askedAt(
   path: string,
   ask: (client: Chasqui) => Promise<unknown>,
-  meanwhile: (pass: Pass, pending: Promise<unknown>) => Promise<unknown>,
+  meanwhile: (pass: AdvanceClock, pending: Promise<unknown>) => Promise<unknown>,
 ): Promise<number[]> {
   const end = gate();
   const nodes: number[] = [];
-  const script = async (asked: Asked, index: number) => {
+  const script = async (asked: ScriptedRequest, index: number) => {
     if (asked.path === path) {
       nodes.push(index);
     }
@@ -50,7 +50,7 @@ const read = (client: Chasqui) => client.users.me();
 const receive = (client: Chasqui) => client.queue('q').receiveBatch({ waitMs: 20_000 });
 
 test('a call and a long-poll at a frozen node go on at another one within seconds', async () => {
-  const within = (ms: number) => (pass: Pass, pending: Promise<unknown>) =>
+  const within = (ms: number) => (pass: AdvanceClock, pending: Promise<unknown>) =>
     pass(ms).then(() => pending);
   assert.equal((await askedAt(userPaths.me, read, within(2_000))).sort(), [0, 1]);
   assert.equal((await askedAt(queuePaths.receive('q'), receive, within(3_000))).sort(), [0, 1]);

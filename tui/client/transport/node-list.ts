@@ -4,9 +4,9 @@ import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { bestNode, usableNodes } from './choose-node.ts';
 import { KnownBroker } from './known-broker.ts';
-import { Node, type NodeTools, noPasswordReason } from './node.ts';
-import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
-import { type Outage, OutageReport } from './outage-report.ts';
+import { type NodeDependencies, noPasswordReason, RemoteNode } from './node.ts';
+import { isSafeLearnedAddress, type NodeAddress, parseNodeAddress } from './node-address.ts';
+import { type Outage, OutageReporter } from './outage-report.ts';
 import type { OpenPool } from './pool.ts';
 
 /** A cluster member as reported by a node. */
@@ -54,15 +54,15 @@ const addressesMax = 3 * limits.nodesMax;
  * last.
  */
 export class NodeList {
-  readonly #tools: NodeTools;
+  readonly #tools: NodeDependencies;
   readonly #onOutdated: () => void;
-  readonly #given: readonly Node[];
-  #nodes: readonly Node[];
+  readonly #given: readonly RemoteNode[];
+  #nodes: readonly RemoteNode[];
   /**
    * Nodes that the client no longer uses for new calls, but that may still have calls in flight.
    */
-  readonly #leaving = new Set<Node>();
-  #outage: OutageReport | undefined;
+  readonly #leaving = new Set<RemoteNode>();
+  #outage: OutageReporter | undefined;
   #roundRobinIndex = 0;
 
   /**
@@ -75,7 +75,7 @@ export class NodeList {
     { nodes, learned = [], identity, openPool, onOutage }: KnownNodes,
     onOutdated = () => {},
   ) {
-    this.#outage = new OutageReport(onOutage);
+    this.#outage = new OutageReporter(onOutage);
     this.#onOutdated = onOutdated;
     const broker = new KnownBroker(identity, () => {
       this.#replaceLearned([]);
@@ -94,7 +94,7 @@ export class NodeList {
     }
 
     this.#given = [...addresses.values()].map(
-      (address) => new Node(address, 'configured', this.#tools),
+      (address) => new RemoteNode(address, 'configured', this.#tools),
     );
     this.#nodes = this.#given;
 
@@ -108,7 +108,7 @@ export class NodeList {
     this.#roundRobinIndex = Math.floor(Math.random() * this.#nodes.length);
   }
 
-  get all(): readonly Node[] {
+  get all(): readonly RemoteNode[] {
     return this.#nodes;
   }
 
@@ -140,7 +140,7 @@ export class NodeList {
   }
 
   /** The addresses to try for each node: one that works, else those that once did, else all. */
-  get byMember(): readonly (readonly Node[])[] {
+  get byMember(): readonly (readonly RemoteNode[])[] {
     const primaries = this.#nodes.filter(({ primary }) => primary === undefined);
     return primaries.map((first) => {
       const addresses = this.#nodes.filter((node) => node === first || node.primary === first);
@@ -157,12 +157,13 @@ export class NodeList {
    * Picks the node for a call's next try: the one named `leader` if it is healthy and untried,
    * otherwise round robin. Probes the new and the failed addresses in the background.
    */
-  next(tried: ReadonlySet<Node>, leader?: string, hasPassword?: boolean): Node {
+  next(tried: ReadonlySet<RemoteNode>, leader?: string, hasPassword?: boolean): RemoteNode {
     if (this.#nodes.length === 1) {
       return this.#nodes[0]!;
     }
 
-    const isWanted = (node: Node) => node.name === leader && node.isFirstChoice && !tried.has(node);
+    const isWanted = (node: RemoteNode) =>
+      node.name === leader && node.isFirstChoice && !tried.has(node);
     const wanted = leader === undefined ? undefined : this.#nodes.find(isWanted);
     const chosen = wanted ?? this.#nextRoundRobin(tried, hasPassword);
 
@@ -176,7 +177,7 @@ export class NodeList {
     return chosen;
   }
 
-  #nextRoundRobin(tried: ReadonlySet<Node>, hasPassword: boolean | undefined): Node {
+  #nextRoundRobin(tried: ReadonlySet<RemoteNode>, hasPassword: boolean | undefined): RemoteNode {
     const rotated = [
       ...this.#nodes.slice(this.#roundRobinIndex),
       ...this.#nodes.slice(0, this.#roundRobinIndex),
@@ -187,12 +188,12 @@ export class NodeList {
   }
 
   /** Whether a call has an untried node to fail over to. */
-  hasOther(tried: ReadonlySet<Node>, hasPassword?: boolean): boolean {
+  hasOther(tried: ReadonlySet<RemoteNode>, hasPassword?: boolean): boolean {
     return usableNodes(this.#nodes, hasPassword).some((node) => !tried.has(node));
   }
 
   /** The node at this address, if the client still uses it. */
-  at(url: string): Node | undefined {
+  at(url: string): RemoteNode | undefined {
     return this.#nodes.find((node) => node.url === url);
   }
 
@@ -252,14 +253,15 @@ export class NodeList {
       .filter((address) => address !== undefined);
     const others = addresses.filter(({ url }) => !given.some((address) => address.url === url));
     const safe = others.filter(
-      (address) => this.at(address.url) !== undefined || mayLearn(address, reporter, given),
+      (address) =>
+        this.at(address.url) !== undefined || isSafeLearnedAddress(address, reporter, given),
     );
     this.#replaceLearned(safe.slice(0, addressesMax - given.length));
   }
 
   /** Lists each node with its last failure, for an error message. */
   troubles(hasPassword = false): string {
-    const troubleOf = ({ health, takesNoPassword }: Node) =>
+    const troubleOf = ({ health, takesNoPassword }: RemoteNode) =>
       health.trouble ?? (hasPassword && takesNoPassword ? noPasswordReason : 'not tried');
     const troubles = this.#nodes.map((node) => `${node.route}: ${troubleOf(node)}`).join('; ');
     return troubles.includes(distrustReasons.otherTimeline)
@@ -273,7 +275,7 @@ export class NodeList {
     await Promise.all([...this.#nodes, ...this.#leaving].map(({ pool }) => pool.destroy()));
   }
 
-  readonly #onChange = (node: Node): void => {
+  readonly #onChange = (node: RemoteNode): void => {
     if (!node.isDown) {
       this.#outage?.recordResponse();
       return;
@@ -289,7 +291,7 @@ export class NodeList {
   };
 
   /** Keeps calls from a failed node's other address until it responds: the node may be frozen. */
-  #doubtSpareOf(failed: Node): void {
+  #doubtSpareOf(failed: RemoteNode): void {
     const spare = this.#nodes.find(({ primary }) => primary === failed);
     if (spare !== undefined && !failed.awaitsProbe) {
       spare.awaitsProbe = true;
@@ -299,7 +301,7 @@ export class NodeList {
   #replaceLearned(learned: readonly NodeAddress[]): void {
     const before = new Map(this.#nodes.slice(this.#given.length).map((node) => [node.url, node]));
     const nodes = learned.map((address) => {
-      const node = before.get(address.url) ?? new Node(address, 'learned', this.#tools);
+      const node = before.get(address.url) ?? new RemoteNode(address, 'learned', this.#tools);
       before.delete(address.url);
       return node;
     });
@@ -311,7 +313,7 @@ export class NodeList {
   }
 
   /** Closes a node's connections after its running calls have finished. */
-  #retire(node: Node): void {
+  #retire(node: RemoteNode): void {
     this.#leaving.add(node);
     const forget = () => this.#leaving.delete(node);
     node.pool.close().then(forget, forget);

@@ -1,13 +1,13 @@
 import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { RestCall } from './call.ts';
-import { ExchangeError, exchange, type HttpResponse, userAgent } from './http-exchange.ts';
+import { ExchangeError, exchangeHttp, type HttpResponse, userAgent } from './http-exchange.ts';
 import { isTrusted, type KnownBroker } from './known-broker.ts';
 import type { NodePool } from './message-call.ts';
 import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
 import { NodeHealth } from './node-health.ts';
 import type { OpenPool } from './pool.ts';
-import { within } from './timers.ts';
+import { withTimeout } from './timers.ts';
 
 const probeTimeoutMs = 2_000;
 
@@ -15,15 +15,15 @@ export const noPasswordReason =
   'a release before 0.7.0 cannot show its broker, so it gets a password only over TLS';
 
 /** The parts that all nodes of a client share. */
-export interface NodeTools {
+export interface NodeDependencies {
   readonly openPool: OpenPool;
   readonly broker: KnownBroker;
   /** Called at each failure, and at the first response after one. */
-  readonly onChange: (node: Node) => void;
+  readonly onChange: (node: RemoteNode) => void;
 }
 
 /** One address of a node, with its connections, its health and the identity that it shows. */
-export class Node {
+export class RemoteNode {
   readonly address: NodeAddress;
   /** Whether the address comes from the cluster, and not from the user. */
   readonly isLearned: boolean;
@@ -32,7 +32,7 @@ export class Node {
   /** The node's name in its cluster, once a report has listed it with this address. */
   name: string | undefined;
   /** The primary address of this node, if this one is its fallback. Calls try it first. */
-  primary: Node | undefined;
+  primary: RemoteNode | undefined;
   /** Whether the cluster reports the node as up and not draining. */
   isPreferred = true;
   /** Whether calls avoid the address until it responds to a probe. */
@@ -43,7 +43,7 @@ export class Node {
   #isChecked = false;
   #checking: Promise<boolean> | undefined;
 
-  constructor(address: NodeAddress, source: 'configured' | 'learned', tools: NodeTools) {
+  constructor(address: NodeAddress, source: 'configured' | 'learned', tools: NodeDependencies) {
     this.address = address;
     this.isLearned = source === 'learned';
     this.awaitsProbe = this.isLearned;
@@ -148,7 +148,7 @@ export class Node {
    * @throws (rejects with) ExchangeError of a request that was not sent.
    */
   async admit({ signal, hasPassword }: RestCall, timeoutMs: number): Promise<void> {
-    const hasPassed = this.takesToken || (await within(timeoutMs, this.check(), signal));
+    const hasPassed = this.takesToken || (await withTimeout(timeoutMs, this.check(), signal));
     if (hasPassed === undefined) {
       throw new ExchangeError(signal?.aborted ? 'aborted' : 'timed out', false);
     }
@@ -172,7 +172,7 @@ export class Node {
 
   /** Makes a request without credentials. Rejects if a learned address shows another broker. */
   async #probe(path: string): Promise<HttpResponse> {
-    const response = await exchange(this.pool, {
+    const response = await exchangeHttp(this.pool, {
       method: 'GET',
       path: this.address.prefix + path,
       headers: { 'user-agent': userAgent },

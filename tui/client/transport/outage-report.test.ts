@@ -2,11 +2,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { warningsOf } from '../test/warnings-of.ts';
 import { withClock } from '../test/with-clock.ts';
-import { OutageReport } from './outage-report.ts';
+import { OutageReporter } from './outage-report.ts';
 
 test('an outage and its end are one line each, and a short failure is none', () =>
   withClock(async (pass) => {
-    const report = new OutageReport();
+    const report = new OutageReporter();
     const lines = await warningsOf(async () => {
       for (const seconds of [1, 5, 1]) {
         for (let second = 0; second < seconds; second++) {

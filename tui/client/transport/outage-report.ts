@@ -15,7 +15,7 @@ export interface Outage {
 const shortestMs = 2_000;
 
 /** Notifies the program once that an outage has begun, and once that it has ended. */
-export class OutageReport {
+export class OutageReporter {
   readonly #onOutage: (outage: Outage) => unknown;
   #since: number | undefined;
   #error: ChasquiError | undefined;

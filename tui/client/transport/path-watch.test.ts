@@ -1,16 +1,19 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { PathWatch, type WatchedPath } from './path-watch.ts';
+import { ConnectionWatchdog, type WatchedConnections } from './path-watch.ts';
 
 const never = () => new Promise<number>(() => {});
 const responds = async () => 200;
 const fails = (code: string) => () => Promise.reject(Object.assign(new Error(code), { code }));
 
 /** A watch with short steps, and the counts of its calls. */
-function watchOf(probeOld: WatchedPath['probeOld'], probeNew: WatchedPath['probeNew']) {
+function watchOf(
+  probeOld: WatchedConnections['probeOld'],
+  probeNew: WatchedConnections['probeNew'],
+) {
   const seen = { probes: 0, givenUp: 0, silent: 0 };
-  const path: WatchedPath = {
+  const path: WatchedConnections = {
     probeOld(signal) {
       seen.probes += 1;
       return probeOld(signal);
@@ -20,7 +23,7 @@ function watchOf(probeOld: WatchedPath['probeOld'], probeNew: WatchedPath['probe
     onSilent: () => seen.silent++,
     onProbeResponse() {},
   };
-  return { seen, watch: new PathWatch(path, 1) };
+  return { seen, watch: new ConnectionWatchdog(path, 1) };
 }
 
 test('a long-poll is given up when an old connection is silent or reset, and new ones work', async () => {

@@ -2,8 +2,8 @@
 // too.
 import { setTimeout } from 'node:timers/promises';
 
-/** The parts of a node's connections that a `PathWatch` uses. */
-export interface WatchedPath {
+/** The parts of a node's connections that a `ConnectionWatchdog` uses. */
+export interface WatchedConnections {
   /** Probes the node on a connection that stays open between probes. Resolves with the status. */
   probeOld(signal: AbortSignal): Promise<number>;
   /** Probes the node on a new connection. */
@@ -34,14 +34,14 @@ const steps = {
  * seconds. Silence alone proves nothing, because the node may be slow. A connection is dead only if
  * it stays silent while new ones work.
  */
-export class PathWatch {
-  readonly #path: WatchedPath;
+export class ConnectionWatchdog {
+  readonly #path: WatchedConnections;
   readonly #stepMs: number;
   /** The open long-polls on REST, oldest first. */
   readonly #polls = new Set<object>();
   #isWatchingPolls = false;
 
-  constructor(path: WatchedPath, stepMs = 1_000) {
+  constructor(path: WatchedConnections, stepMs = 1_000) {
     this.#path = path;
     this.#stepMs = stepMs;
   }

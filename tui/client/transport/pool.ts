@@ -1,5 +1,5 @@
 /** The connections to one node. The interface is the part of undici's pool that the client uses. */
-export interface Pool {
+export interface ConnectionPool {
   /**
    * The host and port of the proxy through which the connections go, if the environment names one.
    */
@@ -17,7 +17,7 @@ export interface Pool {
 }
 
 /** The way to a node, as its pool needs to know it. */
-export interface NodePath {
+export interface NodeRoute {
   readonly origin: string;
   /** The path before `/v1`. */
   readonly prefix: string;
@@ -31,7 +31,7 @@ export interface NodePath {
   onDisconnect?(): void;
 }
 
-export type OpenPool = (path: NodePath) => Pool;
+export type OpenPool = (path: NodeRoute) => ConnectionPool;
 
 export interface PoolRequest {
   readonly method: string;

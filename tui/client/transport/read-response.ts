@@ -1,19 +1,19 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { errorOfProblem, isProblem } from '../chasqui-error.ts';
 import type { CallResponse, RestCall } from './call.ts';
-import { foreignFailure, unknownPathFailure } from './foreign-answer.ts';
+import { proxyFailure, unknownPathFailure } from './foreign-answer.ts';
 import type { HttpResponse } from './http-exchange.ts';
-import { type Failure, retryRules } from './retry-rules.ts';
+import { type AttemptFailure, retryRules } from './retry-rules.ts';
 
 /** The result of a successful attempt. */
-export type Result = Omit<CallResponse, 'repeated' | 'node'>;
+export type AttemptResult = Omit<CallResponse, 'repeated' | 'node'>;
 
 /** The meaning of a response. The first two kinds come from a node, the others from another server. */
 type Reading =
-  | { readonly kind: 'result'; readonly outcome: Result }
-  | { readonly kind: 'refusal'; readonly outcome: Failure }
-  | { readonly kind: 'cut poll'; readonly outcome: Result }
-  | { readonly kind: 'foreign'; readonly outcome: Failure };
+  | { readonly kind: 'result'; readonly outcome: AttemptResult }
+  | { readonly kind: 'refusal'; readonly outcome: AttemptFailure }
+  | { readonly kind: 'cut poll'; readonly outcome: AttemptResult }
+  | { readonly kind: 'foreign'; readonly outcome: AttemptFailure };
 
 /** Turns the response to a call into a result, or into an error with its retry rule. */
 export function readResponse(
@@ -40,7 +40,7 @@ export function readResponse(
     const unknownPath = call.hasFallback
       ? unknownPathFailure(response, about, isOptionalRead)
       : undefined;
-    return { kind: 'foreign', outcome: unknownPath ?? foreignFailure(response, about, hasMetNode) };
+    return { kind: 'foreign', outcome: unknownPath ?? proxyFailure(response, about, hasMetNode) };
   }
 
   const error = errorOfProblem(status, body, about);

@@ -3,5 +3,5 @@
  * has had its effect, for example by ignoring `queue_exists`. This file has no imports, so that a
  * command can load it without the SDK.
  */
-export const repeatIfLost = <T>(call: () => Promise<T>): Promise<T> =>
+export const retryIfResponseLost = <T>(call: () => Promise<T>): Promise<T> =>
   call().catch((error) => (error?.code === 'outcome_unknown' ? call() : Promise.reject(error)));

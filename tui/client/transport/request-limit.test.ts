@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../test/with-clock.ts';
-import { exchange } from './http-exchange.ts';
-import type { Pool } from './pool.ts';
-import { RequestLimit } from './request-limit.ts';
+import { exchangeHttp } from './http-exchange.ts';
+import type { ConnectionPool } from './pool.ts';
+import { RequestLimiter } from './request-limit.ts';
 
 test("a request's timeout starts when it gets a connection, but its deadline holds while it waits", () =>
   withClock(async (pass) => {
-    const limit = new RequestLimit(1);
-    const dispatch: Pool['dispatch'] = (_request, handler) => {
+    const limit = new RequestLimiter(1);
+    const dispatch: ConnectionPool['dispatch'] = (_request, handler) => {
       limit.add(handler, () => {});
       return true;
     };
@@ -16,7 +16,7 @@ test("a request's timeout starts when it gets a connection, but its deadline hol
     const times = { timeoutMs: 100, deadline: performance.now() + 270 };
     let ended = 0;
     for (let count = 0; count < 5; count++) {
-      exchange({ dispatch }, { ...request, ...times }).catch(() => ended++);
+      exchangeHttp({ dispatch }, { ...request, ...times }).catch(() => ended++);
     }
 
     for (const [ms, expected] of [

@@ -1,8 +1,8 @@
 import type { ResponseHandler } from './pool.ts';
-import { soon } from './timers.ts';
+import { atEndOfTick } from './timers.ts';
 
 /** A limit of open requests, and so of their connections. Further requests wait in their order. */
-export class RequestLimit {
+export class RequestLimiter {
   open = 0;
   readonly #max: number;
   readonly #waiting = new Set<() => void>();
@@ -34,7 +34,7 @@ export class RequestLimit {
       this.open -= 1;
     } else {
       // undici frees the connection at the end of this tick. Before, it would open another.
-      queueMicrotask(() => soon(this.#passOn));
+      queueMicrotask(() => atEndOfTick(this.#passOn));
     }
   }
 

@@ -1,9 +1,9 @@
 import type { Dispatcher } from 'undici/index.js';
 import { limits } from '../../../proto/limits.ts';
-import { exchange, userAgent } from './http-exchange.ts';
-import { PathWatch } from './path-watch.ts';
-import type { NodePath, Pool, PoolRequest, ResponseHandler } from './pool.ts';
-import { RequestLimit } from './request-limit.ts';
+import { exchangeHttp, userAgent } from './http-exchange.ts';
+import { ConnectionWatchdog } from './path-watch.ts';
+import type { ConnectionPool, NodeRoute, PoolRequest, ResponseHandler } from './pool.ts';
+import { RequestLimiter } from './request-limit.ts';
 
 /**
  * Opens a set of connections to one node. With `pipelining: 0`, each request gets a new connection.
@@ -17,15 +17,15 @@ export type OpenConnections = (options?: { readonly pipelining: 0 }) => Dispatch
 export const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate ?? {});
 
 /** The REST connections to one node. When one of them turns out to be dead, all are replaced. */
-export class RestPool implements Pool {
+export class RestPool implements ConnectionPool {
   proxy: string | undefined;
   /** Called by `destroy`. */
   onDestroy: (() => void) | undefined;
-  readonly watch: PathWatch;
-  readonly #path: NodePath;
+  readonly watch: ConnectionWatchdog;
+  readonly #path: NodeRoute;
   readonly #open: OpenConnections;
   readonly #singleUse: Dispatcher;
-  readonly #limit = new RequestLimit(limits.clientRequestsMax);
+  readonly #limit = new RequestLimiter(limits.clientRequestsMax);
   #reusing: Dispatcher;
   #renewedAt = 0;
   #probing: Dispatcher;
@@ -36,13 +36,13 @@ export class RestPool implements Pool {
   #isEnded = false;
 
   /** `onDead` is called when the connections were given up. */
-  constructor(path: NodePath, open: OpenConnections, onDead: () => void) {
+  constructor(path: NodeRoute, open: OpenConnections, onDead: () => void) {
     this.#path = path;
     this.#open = open;
     this.#singleUse = open({ pipelining: 0 });
     this.#reusing = open();
     this.#probing = open();
-    this.watch = new PathWatch({
+    this.watch = new ConnectionWatchdog({
       ...path,
       probeOld: (signal) => this.#probe(this.#probing, signal),
       probeNew: (signal) => this.#probe(this.#singleUse, signal),
@@ -142,7 +142,7 @@ export class RestPool implements Pool {
   }
 
   async #probe(connections: Dispatcher, signal: AbortSignal): Promise<number> {
-    const pool: Pick<Pool, 'dispatch'> = {
+    const pool: Pick<ConnectionPool, 'dispatch'> = {
       dispatch: (request, handler) => this.#dispatchOn(connections, request, handler),
     };
     const request = {
@@ -151,6 +151,6 @@ export class RestPool implements Pool {
       headers: { 'user-agent': userAgent },
       body: null,
     };
-    return (await exchange(pool, { ...request, signal })).status;
+    return (await exchangeHttp(pool, { ...request, signal })).status;
   }
 }

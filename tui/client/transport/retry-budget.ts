@@ -1,7 +1,7 @@
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
-import { doubtsAddress } from './foreign-answer.ts';
+import { suggestsWrongAddress } from './foreign-answer.ts';
 import { sleep } from './timers.ts';
 
 export interface RetryBudgetOptions {
@@ -53,7 +53,7 @@ export class RetryBudget {
    * beyond `until`.
    */
   async backOffAfter(error: unknown, until = Number.POSITIVE_INFINITY): Promise<void> {
-    if (!(error instanceof ChasquiError) || !(error.retryable || doubtsAddress(error))) {
+    if (!(error instanceof ChasquiError) || !(error.retryable || suggestsWrongAddress(error))) {
       throw error;
     }
     const { backoff, signal, timeoutMs, onOutage } = this.#options;

@@ -25,7 +25,7 @@ export interface RetryRule {
 }
 
 /** The error of one try and its retry rule. */
-export interface Failure {
+export interface AttemptFailure {
   readonly error: ChasquiError;
   /** When and where the failed call may be retried. Undefined if no retry can help. */
   readonly rule: RetryRule | undefined;
@@ -56,7 +56,7 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
  * Decides how to retry after a node did not respond: at another node, avoiding this one for a
  * while. If the request left this machine (`wasSent`), it may have taken effect.
  */
-export const lostRule = (wasSent: boolean): RetryRule => ({
+export const lostResponseRule = (wasSent: boolean): RetryRule => ({
   done: wasSent ? 'maybe' : 'no',
   again: 'elsewhere',
   avoidsNode: true,
@@ -76,7 +76,7 @@ export function isTemporaryRefusal({ code, retryAfterMs }: ChasquiError): boolea
 }
 
 /** Whether another node may succeed where a node gave this error. */
-export const pointsElsewhere = ({ code }: ChasquiError): boolean =>
+export const mayWorkOnOtherNode = ({ code }: ChasquiError): boolean =>
   retryRules[code]?.again === 'elsewhere';
 
 /** Whether a call that failed with this error may still have taken effect. */

@@ -1,10 +1,10 @@
-import { Aborter, type Signal } from './aborter.ts';
+import { Aborter, type AbortSignalLike } from './aborter.ts';
 
 /** The longest time that `setTimeout` takes, 24.8 days. It fires at once for a longer one. */
 const longestMs = 2 ** 31 - 1;
 
 /** Calls `action` once after `ms`, however long that is. Returns a function that cancels it. */
-export function after(ms: number, action: () => void): () => void {
+export function callAfter(ms: number, action: () => void): () => void {
   const until = performance.now() + ms;
   let timer: NodeJS.Timeout;
   const wait = (leftMs: number): void => {
@@ -20,7 +20,7 @@ export function after(ms: number, action: () => void): () => void {
 /**
  * Waits for `ms`, however long that is. Rejects with the reason of `signal` when it fires first.
  */
-export function sleep(ms: number, signal?: Signal): Promise<void> {
+export function sleep(ms: number, signal?: AbortSignalLike): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
       return reject(signal.reason);
@@ -31,7 +31,7 @@ export function sleep(ms: number, signal?: Signal): Promise<void> {
         cancel();
         reject(signal.reason);
       });
-    const cancel = after(ms, () => {
+    const cancel = callAfter(ms, () => {
       stopListening?.();
       resolve();
     });
@@ -44,13 +44,13 @@ const immediate = realTimers.setImmediate;
 const { setInterval: repeat, clearInterval: stopRepeating } = realTimers;
 
 /** Keeps the process alive until the returned function is called. */
-export function holdProcess(): () => void {
+export function keepProcessAlive(): () => void {
   const timer = repeat(() => {}, longestMs);
   return () => stopRepeating(timer as NodeJS.Timeout);
 }
 
 /** Calls `action` at the end of this tick of the event loop. */
-export function soon(action: () => void): void {
+export function atEndOfTick(action: () => void): void {
   if (immediate === undefined) {
     setTimeout(action, 0);
   } else {
@@ -58,10 +58,10 @@ export function soon(action: () => void): void {
   }
 }
 
-export const nextTick = (): Promise<void> => new Promise(soon);
+export const nextTick = (): Promise<void> => new Promise(atEndOfTick);
 
 /** Settles as `promise` does, or rejects with the reason of the signal when that fires before. */
-export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T> {
+export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignalLike): Promise<T> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) {
       reject(signal.reason);
@@ -72,10 +72,10 @@ export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T
 }
 
 /** Settles as `promise` does, or resolves with `undefined` after `ms` or when the signal fires. */
-export async function within<T>(
+export async function withTimeout<T>(
   ms: number,
   promise: Promise<T>,
-  signal: Signal | undefined,
+  signal: AbortSignalLike | undefined,
 ): Promise<T | undefined> {
   if (signal?.aborted) {
     return undefined;
@@ -93,9 +93,9 @@ export async function within<T>(
   }
 }
 
-const actionsOf = new WeakMap<Signal, Set<() => void>>();
+const actionsOf = new WeakMap<AbortSignalLike, Set<() => void>>();
 
-function runActions(this: Signal): void {
+function runActions(this: AbortSignalLike): void {
   for (const action of actionsOf.get(this)!) {
     action();
   }
@@ -106,7 +106,7 @@ function runActions(this: Signal): void {
  * listener, because a signal searches its listeners each time that one is added, and Node warns of
  * more than ten.
  */
-export function onAbort(signal: Signal, action: () => void): () => void {
+export function onAbort(signal: AbortSignalLike, action: () => void): () => void {
   if (signal instanceof Aborter) {
     signal.addEventListener('abort', action);
     return () => signal.removeEventListener('abort', action);

@@ -22,7 +22,7 @@ export interface TokenSource {
   renew(refused: string): Promise<string | undefined>;
 }
 
-export function fixedToken(token: string | undefined): TokenSource {
+export function fixedTokenSource(token: string | undefined): TokenSource {
   const source = {
     hasToken: token !== undefined,
     fresh: undefined as string | undefined,
@@ -84,10 +84,10 @@ const aheadMs = 30_000;
 const againAfterMs = 5_000;
 
 /** Exchanges a refresh token for new tokens. The last access token helps to explain a refusal. */
-export type Refresh = (refreshToken: string, lastAccessToken?: string) => Promise<Tokens>;
+export type RefreshTokens = (refreshToken: string, lastAccessToken?: string) => Promise<Tokens>;
 
 /** Keeps an access token fresh. Concurrent calls share one renewal. */
-export class RefreshedToken implements TokenSource {
+export class RefreshingTokenSource implements TokenSource {
   readonly hasToken = true;
   readonly canRenew = true;
   /** Fetches and saves new tokens. `refused` is the access token that must be replaced. */
@@ -156,13 +156,13 @@ export class RefreshedToken implements TokenSource {
  * A token source for a refresh token that the application stores. `onTokens` is awaited after each
  * rotation.
  */
-export function refreshedToken(
+export function refreshingTokenSource(
   refreshToken: string,
-  refresh: Refresh,
+  refresh: RefreshTokens,
   onTokens?: (tokens: Tokens) => void | Promise<void>,
 ): TokenSource {
   let latest = refreshToken.trim();
-  return new RefreshedToken({}, async (refused) => {
+  return new RefreshingTokenSource({}, async (refused) => {
     const tokens = await refresh(latest, refused);
     latest = tokens.refreshToken ?? latest;
     await callSafely('onTokens', () => onTokens?.(tokens));
@@ -177,8 +177,8 @@ export type FetchToken = () => string | Promise<string>;
  * A token source that asks the application. If `fetchToken` fails, the call fails with
  * `unreachable`, so feeds and consumers try again. A ChasquiError that it throws is passed on.
  */
-export function fetchedToken(fetchToken: FetchToken, option = 'token'): TokenSource {
-  return new RefreshedToken({}, async () => {
+export function fetchingTokenSource(fetchToken: FetchToken, option = 'token'): TokenSource {
+  return new RefreshingTokenSource({}, async () => {
     try {
       const token = await fetchToken();
       if (typeof token !== 'string') {

@@ -7,7 +7,12 @@ import type { Tokens } from '../../../proto/http/users.ts';
 import { connect } from '../connect.ts';
 import { ContextStore } from '../contexts/context-store.ts';
 import { rejection } from '../test/rejection.ts';
-import { type Asked, problem, type Scripted, withScriptedNode } from '../test/scripted-node.ts';
+import {
+  problem,
+  type ScriptedRequest,
+  type ScriptedResponse,
+  withScriptedNode,
+} from '../test/scripted-node.ts';
 import { withCluster } from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
 
@@ -18,7 +23,7 @@ class ScriptedSessions {
   good = '';
   readonly #valid = new Set(['r1']);
 
-  readonly script = ({ path, body, headers }: Asked): Scripted => {
+  readonly script = ({ path, body, headers }: ScriptedRequest): ScriptedResponse => {
     if (path === '/v1/sessions/refresh') {
       return this.#refresh(body.refreshToken);
     }
@@ -27,7 +32,7 @@ class ScriptedSessions {
       : problem('token_expired');
   };
 
-  #refresh(refreshToken: string): Scripted {
+  #refresh(refreshToken: string): ScriptedResponse {
     if (!this.#valid.has(refreshToken)) {
       return problem('invalid_refresh_token');
     }
@@ -71,7 +76,7 @@ test('an access token that a node refuses as expired is renewed, and the call ma
 
 test('after a log-out and a new log-in elsewhere a client of the context goes on', async () => {
   const sessions = new ScriptedSessions();
-  const script = (one: Asked): Scripted => {
+  const script = (one: ScriptedRequest): ScriptedResponse => {
     const response = sessions.script(one);
     return 'body' in response || one.path === userPaths.refresh
       ? response
@@ -148,7 +153,7 @@ class StrictSessions {
   hasEnded = false;
   #access = 0;
 
-  refresh({ body }: Asked): Scripted {
+  refresh({ body }: ScriptedRequest): ScriptedResponse {
     const presented = Number(body.refreshToken.slice(1));
     if (this.hasEnded || presented < this.generation - 1) {
       this.hasEnded = true;
@@ -167,7 +172,7 @@ class StrictSessions {
 test('a refresh that two nodes are asked for logs nobody out: not after a lost response, not by two programs at once', () => {
   const sessions = new StrictSessions();
   let asked = 0;
-  const script = (one: Asked): Scripted => {
+  const script = (one: ScriptedRequest): ScriptedResponse => {
     if (one.path !== userPaths.refresh) {
       return one.headers.authorization === 'Bearer stale' ? problem('token_expired') : { body: {} };
     }
@@ -195,7 +200,7 @@ test('a refresh that two nodes are asked for logs nobody out: not after a lost r
 test('a node that has not learned of a session yet logs nobody out: another one is asked', () => {
   const sessions = new StrictSessions();
   let late = 0;
-  const script = (one: Asked, index: number): Scripted => {
+  const script = (one: ScriptedRequest, index: number): ScriptedResponse => {
     if (one.path === userPaths.refresh) {
       return index === 0 ? problem('invalid_refresh_token') : sessions.refresh(one);
     }
@@ -231,7 +236,7 @@ const inDoubt = problem('catalog_unavailable', { detail: loginDetails.expiryInDo
 
 test('a token that may have expired is renewed at once', async () => {
   const sessions = new ScriptedSessions();
-  const script = (one: Asked) =>
+  const script = (one: ScriptedRequest) =>
     one.headers.authorization === 'Bearer a1' ? inDoubt : sessions.script(one);
   await withScriptedNode(script, async (node) => {
     await using client = await connect({ nodes: node.url, refreshToken: 'r1' });

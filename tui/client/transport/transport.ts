@@ -30,13 +30,13 @@
 // The remaining times are independent of these. They renew a token before it expires, refresh the
 // list of nodes, and end polls and sockets that are no longer needed.
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import { printRejection, printThrow } from '../callbacks.ts';
+import { printCallbackError, printRejection } from '../callbacks.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { warnOnce } from '../known-options.ts';
 import {
-  Attempts,
+  AttemptRunner,
   type CarriedCall,
-  type CarryOn,
+  type ContinueCall,
   type FirstTry,
   getOnce,
   type NodeWatcher,
@@ -45,12 +45,12 @@ import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type CallResponse, callFields, type RestCall } from './call.ts';
 import { awaitProbes, needsProbes } from './choose-node.ts';
 import { ExchangeError } from './http-exchange.ts';
-import { Leaders } from './leaders.ts';
+import { KnownLeaders } from './leaders.ts';
 import type { MessageCall, MessageResponse } from './message-call.ts';
-import type { Node } from './node.ts';
+import type { RemoteNode } from './node.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from './node-list.ts';
 import { isSuccess, parseBody } from './read-response.ts';
-import { type Failure, isExpiryInDoubt } from './retry-rules.ts';
+import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
 export type { CallOptions, CallResponse, RestCall } from './call.ts';
@@ -80,7 +80,7 @@ interface RetryState {
    * The nodes that this call's next retry avoids: those tried since the last backoff, and the
    * last one before it.
    */
-  readonly tried: Set<Node>;
+  readonly tried: Set<RemoteNode>;
   backoffs: number;
   /** Whether a call that allows only one retry after a lost response has used it. */
   isRepeated: boolean;
@@ -88,7 +88,7 @@ interface RetryState {
   readonly canRenew: boolean;
 }
 
-const noNodes: ReadonlySet<Node> = new Set();
+const noNodes: ReadonlySet<RemoteNode> = new Set();
 
 /**
  * Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an
@@ -96,14 +96,14 @@ const noNodes: ReadonlySet<Node> = new Set();
  */
 export class Transport {
   readonly #nodes: NodeList;
-  readonly #leaders = new Leaders();
+  readonly #leaders = new KnownLeaders();
   readonly #options: TransportOptions;
-  readonly #attempts: Attempts;
+  readonly #attempts: AttemptRunner;
   #closed = false;
 
   constructor(known: KnownNodes, options: TransportOptions) {
     this.#nodes = new NodeList(known, () => this.#attempts.watcher?.lost());
-    this.#attempts = new Attempts(this.#nodes);
+    this.#attempts = new AttemptRunner(this.#nodes);
     this.#options = options;
   }
 
@@ -160,16 +160,20 @@ export class Transport {
   }
 
   /**
-   * Makes the first try of a call on the socket. If that brings no result, `carryOn` goes on with
-   * the call.
+   * Makes the first try of a call on the socket. If that brings no result, `continueCall` goes on
+   * with the call.
    */
-  tryOnSocket(call: MessageCall, token: string, carryOn: CarryOn): Promise<MessageResponse> {
+  tryOnSocket(
+    call: MessageCall,
+    token: string,
+    continueCall: ContinueCall,
+  ): Promise<MessageResponse> {
     if (this.#closed || call.signal?.aborted || needsProbes(this.#nodes.all, noNodes)) {
-      return carryOn(call);
+      return continueCall(call);
     }
 
     const node = this.#nodes.next(noNodes, this.#leaders.nameOf(call.place));
-    return this.#attempts.firstOnSocket(node, call, token, this.#timeoutMs(call), carryOn);
+    return this.#attempts.firstOnSocket(node, call, token, this.#timeoutMs(call), continueCall);
   }
 
   /**
@@ -233,7 +237,7 @@ export class Transport {
    */
   async askEach(call: RestCall, token: string | undefined): Promise<Map<string, unknown>> {
     const deadline = performance.now() + this.#timeoutMs(call);
-    const ask = async (node: Node) => {
+    const ask = async (node: RemoteNode) => {
       const response = await getOnce(node, call, token, deadline);
       const body = parseBody(response);
       return isSuccess(response.status, body, call) ? [[node.url, body] as const] : [];
@@ -262,7 +266,7 @@ export class Transport {
       printRejection('onRetry', this.#options.onRetry?.(retry));
     } catch (thrown) {
       if (call.isOfWorker) {
-        printThrow('onRetry', thrown);
+        printCallbackError('onRetry', thrown);
       } else if (repeated && call.method !== 'GET') {
         throw lostResponseError(retry.error, thrown);
       } else {
@@ -272,7 +276,7 @@ export class Transport {
   }
 
   /** Picks the node of a try. Throws if the try has not begun, and the call has ended. */
-  #nodeFor(call: RestCall, { tried }: RetryState, given: FirstTry | undefined): Node {
+  #nodeFor(call: RestCall, { tried }: RetryState, given: FirstTry | undefined): RemoteNode {
     if (given?.outcome === undefined) {
       this.#throwIfEnded(call);
     }
@@ -296,8 +300,8 @@ export class Transport {
    * `undefined` means no retry.
    */
   #delayMs(
-    node: Node,
-    { error, rule }: Failure,
+    node: RemoteNode,
+    { error, rule }: AttemptFailure,
     call: RestCall,
     retry: RetryState,
   ): number | undefined {
@@ -328,7 +332,7 @@ export class Transport {
   }
 
   /** Counts a backoff, after which every node but `node` may be tried. Returns its length in ms. */
-  #beginBackoff(node: Node, mayGoElsewhere: boolean, retry: RetryState): number {
+  #beginBackoff(node: RemoteNode, mayGoElsewhere: boolean, retry: RetryState): number {
     retry.tried.clear();
     retry.tried.add(node);
     retry.backoffs += 1;

@@ -7,10 +7,10 @@ import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { certificatesOf } from '../../../proto/text/pem-text.ts';
 import { type Connector, Connectors, connectTimeoutMs } from './connectors.ts';
 import { proxyFor } from './env-proxy.ts';
-import type { NodePath, OpenPool } from './pool.ts';
+import type { NodeRoute, OpenPool } from './pool.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
-import { upgrade } from './upgrade.ts';
+import { upgradeToWebSocket } from './upgrade.ts';
 
 /**
  * Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that
@@ -52,7 +52,7 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
       }
     };
     const openSocket = (token: string) =>
-      upgrade(new URL(path.origin + path.prefix + callSocket.path), connectors, token);
+      upgradeToWebSocket(new URL(path.origin + path.prefix + callSocket.path), connectors, token);
     const pool: RestPool | SocketPool =
       transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
     return pool;
@@ -61,7 +61,7 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
 
 /** Builds a connector that keeps its open sockets in `sockets`, and reports when one closes. */
 function connectorOf(
-  path: NodePath,
+  path: NodeRoute,
   connect: Connector,
   sockets: Set<Socket>,
 ): buildConnector.connector {

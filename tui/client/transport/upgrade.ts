@@ -19,7 +19,11 @@ const readBuffer = Buffer.allocUnsafe(65_536);
  * the same checks.
  * @throws (rejects with) Error if the connection fails, or the server does not grant the upgrade.
  */
-export function upgrade(url: URL, connectors: Connectors, token: string): Promise<CallSocket> {
+export function upgradeToWebSocket(
+  url: URL,
+  connectors: Connectors,
+  token: string,
+): Promise<CallSocket> {
   return new Promise((resolve, reject) => {
     if (!/^[\x21-\x7e]+$/.test(token)) {
       throw new Error('A header cannot hold this token.');

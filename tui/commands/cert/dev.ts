@@ -5,7 +5,7 @@ import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
 import { details, text as textView } from '../print/view.ts';
 import { hostOf } from '../serve/certificate-hosts.ts';
-import { type NextCommands, nextCommands } from './next-commands.ts';
+import { type FollowUpCommands, followUpCommands } from './next-commands.ts';
 
 interface NodeFiles {
   readonly name: string;
@@ -25,7 +25,7 @@ interface Made {
    * The certificate and key files that were written because they were missing or no longer valid.
    */
   readonly made: readonly string[];
-  readonly commands: NextCommands;
+  readonly commands: FollowUpCommands;
 }
 
 const defaultDirectory = 'certs';
@@ -91,7 +91,7 @@ export const dev = defineCommand({
         ...made,
         nodes: files,
         devices: [...made.devices].map(([name, pair]) => ({ name, ...pair })),
-        commands: nextCommands({
+        commands: followUpCommands({
           ...made,
           directory: out,
           nodes: files,

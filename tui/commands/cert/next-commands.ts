@@ -13,7 +13,7 @@ interface Certificates {
 }
 
 /** The commands that put new certificates to use. Each is complete. */
-export interface NextCommands {
+export interface FollowUpCommands {
   /** Adds a host, without which clients accept no certificate. */
   readonly addHost?: string;
   /** Starts a broker with TLS on this machine. */
@@ -25,7 +25,7 @@ export interface NextCommands {
 /** The trial's data directory and REST port differ from those of a node that may be running. */
 const trial = { data: 'try-tls', restPort: 7443, mqttPort: 8883 };
 
-export function nextCommands(certificates: Certificates): NextCommands {
+export function followUpCommands(certificates: Certificates): FollowUpCommands {
   const { ca, deviceCa, nodes, hosts } = certificates;
   const [node] = nodes;
   const [host] = hosts;

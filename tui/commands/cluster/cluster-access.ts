@@ -2,12 +2,12 @@ import { usageError } from '../command-error.ts';
 import type { OptionSet, ValuesOf } from '../option.ts';
 import { clusterOptions, clusterSettings } from '../serve/cluster-options.ts';
 import { fromVariables, nodeVariables, storeOptions } from '../serve/node-options.ts';
-import { type Env, fromHome } from '../serve/node-variables.ts';
+import { type Env, expandHome } from '../serve/node-variables.ts';
 
 const { coordinator, clusterSecretFile } = clusterOptions;
 
 /** The options of a command that works on ZooKeeper itself. The cluster's secret authorises it. */
-export const accessOptions = {
+export const zooKeeperAccessOptions = {
   coordinator: {
     ...coordinator,
     describe: 'ZooKeeper and path of the cluster: zookeeper://HOST,HOST/PATH',
@@ -17,14 +17,14 @@ export const accessOptions = {
 } satisfies OptionSet;
 
 /** Reads the cluster's settings as `serve` does: from options, variables and the settings file. */
-export function clusterAccess(typed: ValuesOf<typeof accessOptions>, shellEnv: Env) {
+export function readClusterAccess(typed: ValuesOf<typeof zooKeeperAccessOptions>, shellEnv: Env) {
   const env = nodeVariables(typed, shellEnv);
   // The options that this command lacks are undefined, as if they had been left out.
   const options = typed as Partial<ValuesOf<typeof clusterOptions>> as ValuesOf<
     typeof clusterOptions
   >;
   const given = { ...options, ...fromVariables(clusterOptions, options, env) };
-  const secretFile = given.clusterSecretFile && fromHome(given.clusterSecretFile, env);
+  const secretFile = given.clusterSecretFile && expandHome(given.clusterSecretFile, env);
   const peer = { peerCa: undefined, peerCert: undefined, peerKey: undefined };
   const settings = clusterSettings(
     { ...given, ...peer, clusterSecretFile: secretFile, node: 'operator' },

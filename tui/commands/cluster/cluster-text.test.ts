@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../client/client.ts';
-import { clusterText, isWorthALine } from './cluster-text.ts';
+import { clusterStatusText, shouldListPartition } from './cluster-text.ts';
 
 const node = {
   address: 'http://127.0.0.1:7470',
@@ -50,7 +50,7 @@ const cluster: Cluster = {
 };
 
 test('the status lists unhealthy and moving partitions, and counts the rest', () => {
-  const lines = clusterText(cluster, isWorthALine).split('\n');
+  const lines = clusterStatusText(cluster, shouldListPartition).split('\n');
   assert.equal(lines, [
     'cluster      c',
     'coordinator  zookeeper',
@@ -70,12 +70,12 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
 });
 
 test('the status lists a partition that has fewer replicas than the cluster asks for', () => {
-  const shown = clusterText({ ...cluster, copies: 3 }, isWorthALine);
+  const shown = clusterStatusText({ ...cluster, copies: 3 }, shouldListPartition);
   assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2; 2 of 3 replicas$/m);
 });
 
 test('the status can list every partition, and shows an unreachable coordinator', () => {
-  const shown = clusterText({ ...cluster, coordinatorReachable: false }, () => true);
+  const shown = clusterStatusText({ ...cluster, coordinatorReachable: false }, () => true);
   assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2$/m);
   assert.match(shown, /^coordinator {2}zookeeper, not reachable: /m);
 });
@@ -84,7 +84,7 @@ test('during an upgrade the status names the nodes that the next feature level w
   const [n1, n2, down] = cluster.nodes;
   const nodes = [{ ...n1!, featureLevel: 2 }, { ...n2!, featureLevel: 1 }, down!];
   const textAt = (featureLevel: number) =>
-    clusterText({ ...cluster, nodes, featureLevel }, isWorthALine);
+    clusterStatusText({ ...cluster, nodes, featureLevel }, shouldListPartition);
   assert.match(textAt(1), /^features +level 1; level 2 waits for n2, n3$/m);
   assert.match(textAt(2), /^features +level 2$/m);
 });
@@ -105,7 +105,10 @@ function textOfMoves(...arriving: Partial<Replica>[]): string {
     target: ['n1', 'n3'],
   }));
   const nodes = cluster.nodes.map(({ name }) => ({ name, ...living }));
-  return clusterText({ ...cluster, nodes, copies: 2, refusingSends: 0, partitions }, isWorthALine);
+  return clusterStatusText(
+    { ...cluster, nodes, copies: 2, refusingSends: 0, partitions },
+    shouldListPartition,
+  );
 }
 
 const catchUp = { remainingBytes: 2 ** 20, totalBytes: 2 ** 23, stalledMs: 0 };
@@ -134,7 +137,9 @@ test('the status says that no moved replica is kept only if every node reports t
     const nodes = cluster.nodes.map((node, index) =>
       index < counts.length ? { ...node, movedReplicas: counts[index]! } : node,
     );
-    return /^moved away +(.*)/m.exec(clusterText({ ...cluster, nodes }, isWorthALine))![1];
+    return /^moved away +(.*)/m.exec(
+      clusterStatusText({ ...cluster, nodes }, shouldListPartition),
+    )![1];
   };
   assert.is(lineOf(0, 0, 0), 'no node keeps a moved replica');
   assert.is(lineOf(0, 0), 'unknown on n3');

@@ -19,7 +19,7 @@ import { drainText } from './drain-progress.ts';
 type Partition = Cluster['partitions'][number];
 
 /** Formats the cluster's status, with one line for each partition that `listed` accepts. */
-export function clusterText(
+export function clusterStatusText(
   cluster: ClusterReport,
   listed: (partition: Partition, cluster: Cluster) => boolean,
 ): string {
@@ -59,7 +59,7 @@ export function clusterText(
   ]);
 }
 
-export function isWorthALine(
+export function shouldListPartition(
   { leader, replicas, target }: Partition,
   { copies = 0 }: Cluster,
 ): boolean {

@@ -87,7 +87,7 @@ export function nodesAwaitedByDrain(cluster: Cluster, name: string): string[] {
 }
 
 /** Says how many partitions a drained node still has, and which nodes must come back for them. */
-export function leftText(cluster: Cluster, name: string): string {
+export function drainRemainderText(cluster: Cluster, name: string): string {
   const left = `${counted(partitionsOn(cluster, name).length, 'partition')} left`;
   const down = nodesAwaitedByDrain(cluster, name);
   if (down.length === 0) {
@@ -105,5 +105,5 @@ export function drainText(cluster: Cluster, name: string): string {
   if (obstacle !== undefined) {
     return `cannot finish. ${obstacle}`;
   }
-  return leftText(cluster, name);
+  return drainRemainderText(cluster, name);
 }

@@ -6,9 +6,9 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';
-import { clusterText } from './cluster-text.ts';
+import { clusterStatusText } from './cluster-text.ts';
 import { drainObstacle } from './drain-progress.ts';
-import { awaitedIn } from './wait-for-cluster.ts';
+import { waitReasonsByNode } from './wait-for-cluster.ts';
 
 /**
  * A cluster with one partition for each list of replicas, such as `n1 n2 (n3)`. A replica in
@@ -105,7 +105,7 @@ test('a drain cannot finish if too few nodes stay, or if the node is down and ha
 });
 
 test('the status says how far each drain has come', () => {
-  const textOf = (cluster: ClusterReport) => clusterText(cluster, () => false);
+  const textOf = (cluster: ClusterReport) => clusterStatusText(cluster, () => false);
   assert.match(textOf(three), /drain of n2 +cannot finish\. A partition needs 3 nodes/);
   assert.match(
     textOf(clusterOf(['n1 n2 n3', 'n1 n3 n4'], fourNodes)),
@@ -121,19 +121,22 @@ test('a drain that needs a node that is down names that node, in the status and 
   const cluster = clusterOf(['n1 n2 n3'], { ...fourNodes, n4: down });
   const holdUp = '1 partition left; too few nodes can take the replicas while n4 is down';
   assert.match(
-    clusterText(cluster, () => false),
+    clusterStatusText(cluster, () => false),
     new RegExp(`drain of n2 +${holdUp}`),
   );
-  assert.equal([...awaitedIn(cluster).values()], [`Waiting for the drain of n2: ${holdUp}.`]);
+  assert.equal(
+    [...waitReasonsByNode(cluster).values()],
+    [`Waiting for the drain of n2: ${holdUp}.`],
+  );
   const withSpare = clusterOf(['n1 n2 n3'], { ...fourNodes, n4: down, n5: {} });
   assert.equal(
-    [...awaitedIn(withSpare).values()],
+    [...waitReasonsByNode(withSpare).values()],
     ['Waiting for the drain of n2: 1 partition left.'],
   );
 });
 
 test('a wait names each node that is behind with its reason, and no other', () => {
-  const awaited = (cluster: ClusterReport) => [...awaitedIn(cluster).values()];
+  const awaited = (cluster: ClusterReport) => [...waitReasonsByNode(cluster).values()];
   const problems = [{ kind: 'store_hung', waitedMs: 6_000 }];
   const reasons = [
     [down, 'it is down.'],

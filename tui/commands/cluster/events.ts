@@ -4,7 +4,7 @@ import { defined } from '../../operations/defined.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { namingCommands, type TableView, table, text } from '../print/view.ts';
+import { type TableView, table, text, withCommandHints } from '../print/view.ts';
 import { retryUntilResponse } from './until-answered.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];
@@ -37,7 +37,7 @@ export const events = defineCommand({
   client: true,
   stopsWithReader: true,
   stopsCleanly: ({ follow }) => follow,
-  view: ({ follow }) => namingCommands(follow ? text(line) : eventTable),
+  view: ({ follow }) => withCommandHints(follow ? text(line) : eventTable),
   async *run({ options: { follow }, context }) {
     const client = await context.client();
     // Several nodes may report the same event, in different pages.

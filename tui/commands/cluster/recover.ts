@@ -7,8 +7,8 @@ import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { duration, flag, repeated, text as textOption } from '../option.ts';
 import { details, text } from '../print/view.ts';
-import { unlessRefused } from '../serve/run-node.ts';
-import { accessOptions, clusterAccess } from './cluster-access.ts';
+import { withStartErrors } from '../serve/run-node.ts';
+import { readClusterAccess, zooKeeperAccessOptions } from './cluster-access.ts';
 
 const waitMs = 20_000;
 /** The most names that the text lists in one line. The JSON has all. */
@@ -29,7 +29,7 @@ export const recover = defineCommand({
   ].join('\n'),
   arguments: {},
   options: {
-    ...accessOptions,
+    ...zooKeeperAccessOptions,
     dryRun: flag('Only show the plan'),
     acceptLoss: textOption('code', 'Carry out a plan that is not safe; the plan shows the code'),
     partition: repeated(
@@ -48,13 +48,16 @@ export const recover = defineCommand({
   question: () => 'Carry out this plan?',
   view: () => text(rowText),
   async *run({ options, context }): AsyncGenerator<RecoveryRow> {
-    const { coordinator, secret, copies, minInSync } = clusterAccess(options, context.shell.env);
+    const { coordinator, secret, copies, minInSync } = readClusterAccess(
+      options,
+      context.shell.env,
+    );
     const given = {
       nodes: itemsOf(options.nodes),
       partitions: itemsOf(options.partition).map(partitionOf),
     };
     const { openOperatorSession } = await import('../../../broker/offline/operator-session.ts');
-    using session = await unlessRefused(
+    using session = await withStartErrors(
       (async () => openOperatorSession(coordinator, secret, context.signal))(),
     );
     const asked = {
@@ -64,7 +67,7 @@ export const recover = defineCommand({
       waitMs: options.wait ?? waitMs,
       say: context.note,
     };
-    const plan = await unlessRefused(session.plan(asked));
+    const plan = await withStartErrors(session.plan(asked));
     if (plan === undefined) {
       return yield { recovered: false };
     }
@@ -77,7 +80,7 @@ export const recover = defineCommand({
       throw new CommandError('not_confirmed', unacceptedText(row, options.acceptLoss));
     }
     await context.confirm();
-    await unlessRefused(session.carryOut(plan));
+    await withStartErrors(session.carryOut(plan));
     yield { recovered: true };
   },
 });

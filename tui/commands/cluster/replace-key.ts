@@ -2,7 +2,7 @@ import type { KeyReplacement } from '../../client/client.ts';
 import { countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { confirmFlag } from '../confirm.ts';
-import { namingCommands, text } from '../print/view.ts';
+import { text, withCommandHints } from '../print/view.ts';
 
 export const replaceKey = defineCommand({
   name: 'cluster replace-key',
@@ -18,7 +18,7 @@ export const replaceKey = defineCommand({
   needs: () => ({ action: 'manageNodes' }),
   question: () =>
     'Replace the signing key? Everybody is logged out, and all tokens are revoked except short ones.',
-  view: () => namingCommands(text(replacementText)),
+  view: () => withCommandHints(text(replacementText)),
   async run({ context }) {
     await context.confirm();
     return (await context.client()).replaceSigningKey(context.call);

@@ -3,8 +3,8 @@ import { usageError } from '../command-error.ts';
 import { one } from '../option.ts';
 import { text } from '../print/view.ts';
 import { readSecret } from '../serve/cluster-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
-import { accessOptions, clusterAccess } from './cluster-access.ts';
+import { withStartErrors } from '../serve/run-node.ts';
+import { readClusterAccess, zooKeeperAccessOptions } from './cluster-access.ts';
 
 export const replaceSecret = defineCommand({
   name: 'cluster replace-secret',
@@ -14,14 +14,14 @@ export const replaceSecret = defineCommand({
     'Messages, sessions and tokens stay. It can be interrupted and run again.',
   ].join('\n'),
   arguments: { file: one('A file with the new secret') },
-  options: accessOptions,
+  options: zooKeeperAccessOptions,
   examples: [
     'chasqui cluster replace-secret new.secret --coordinator zookeeper://zk1,zk2,zk3/chasqui --cluster-secret-file cluster.secret',
   ],
   client: false,
   view: () => text(() => 'The secret is replaced. Give every node the new one, and start it.'),
   async run({ args: { file }, options, context }) {
-    const { coordinator, secret: before } = clusterAccess(options, context.shell.env);
+    const { coordinator, secret: before } = readClusterAccess(options, context.shell.env);
     const secret = readSecret(file, 'The new secret');
     if (secret === '') {
       throw usageError(`${file} is empty. Write the new secret into it.`);
@@ -31,7 +31,7 @@ export const replaceSecret = defineCommand({
     }
     const { replaceClusterSecret } = await import('../../../broker/offline/operator-session.ts');
     return {
-      znodes: await unlessRefused(
+      znodes: await withStartErrors(
         (async () => replaceClusterSecret(coordinator, before, secret))(),
       ),
     };

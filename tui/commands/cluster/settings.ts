@@ -10,9 +10,9 @@ import { defined } from '../../operations/defined.ts';
 import { durationText, sizeText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { confirmFlag, mustBeAllowed } from '../confirm.ts';
+import { confirmFlag, requirePermission } from '../confirm.ts';
 import { choice, duration, integer, size } from '../option.ts';
-import { details, namingCommands, text } from '../print/view.ts';
+import { details, text, withCommandHints } from '../print/view.ts';
 import { canAsk } from '../shell/shell.ts';
 
 const yesOrNo = (describe: string) => choice('yes|no', ['no', 'yes'], describe);
@@ -71,7 +71,7 @@ export const settings = defineCommand({
   client: true,
   current: async (_values, { client, call }) =>
     typedValuesOf(await (await client()).clusterSettings(call)),
-  view: () => namingCommands(text(settingsText)),
+  view: () => withCommandHints(text(settingsText)),
   async question({ options, context }) {
     const warning = await raiseWarning(options.copies, context);
     return warning && `${warning} Go on?`;
@@ -132,7 +132,7 @@ async function raiseWarning(
       `${need} Run the new release on every node, without --max-feature-level.`,
     );
   }
-  await mustBeAllowed({ action: 'manageNodes' }, context);
+  await requirePermission({ action: 'manageNodes' }, context);
   const lack = tooFewNodesText(
     wanted,
     nodes.filter(({ live, draining }) => live && !draining).length,

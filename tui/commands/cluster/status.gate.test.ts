@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { runCommandLine, type Started, startCommandLine } from '../test/with-commands.ts';
+import { runCommandLine, type StartedCommand, startCommandLine } from '../test/with-commands.ts';
 
 /** The status that a fake node serves, and the number of calls to it. */
 interface FakeStatus {
@@ -51,7 +51,7 @@ async function withFakeStatus(body: (node: FakeStatus) => Promise<void>): Promis
   }
 }
 
-const shownBy = ({ shell }: Started) => shell.out().split('\n').filter(Boolean).length;
+const shownBy = ({ shell }: StartedCommand) => shell.out().split('\n').filter(Boolean).length;
 
 test('with --wait nothing is shown before every partition has its replicas, and it ends then', () =>
   withFakeStatus(async (node) => {

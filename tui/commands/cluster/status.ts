@@ -2,9 +2,9 @@ import { type ClusterReport, clusterReport } from '../../operations/cluster-repo
 import { movesOf, progressText } from '../../operations/move-progress.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { namingCommands, text } from '../print/view.ts';
-import { clusterText, isWorthALine } from './cluster-text.ts';
-import { nodesThatDrain, waitForCluster, watchCluster } from './wait-for-cluster.ts';
+import { text, withCommandHints } from '../print/view.ts';
+import { clusterStatusText, shouldListPartition } from './cluster-text.ts';
+import { drainingNodes, waitForCluster, watchCluster } from './wait-for-cluster.ts';
 
 export const status = defineCommand({
   name: 'cluster status',
@@ -29,9 +29,9 @@ export const status = defineCommand({
   stopsWithReader: true,
   stopsCleanly: ({ watch }) => watch,
   view: ({ partitions }) =>
-    namingCommands(
+    withCommandHints(
       text((cluster: ClusterReport) =>
-        clusterText(cluster, partitions ? () => true : isWorthALine),
+        clusterStatusText(cluster, partitions ? () => true : shouldListPartition),
       ),
     ),
   async *run({ options, context }) {
@@ -60,7 +60,7 @@ export const status = defineCommand({
 const isSettled = (cluster: ClusterReport): boolean =>
   cluster.underReplicated === 0 &&
   movesOf(cluster).length === 0 &&
-  nodesThatDrain(cluster).length === 0;
+  drainingNodes(cluster).length === 0;
 
 /**
  * Summarises the parts of the cluster status whose change is worth showing. Log positions are left

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CallOptions } from '../../client/client.ts';
-import { askPatiently } from '../../client/internal.ts';
+import { retryDuringOutage } from '../../client/internal.ts';
 import type { CommandContext } from '../command.ts';
 
 /**
@@ -22,5 +22,5 @@ export function retryUntilResponse<T>(
     wait: (ms: number) => wait(ms, undefined, { signal }),
     isWanted: () => !signal.aborted,
   };
-  return askPatiently(clock, () => ask({ ...call, timeoutMs }));
+  return retryDuringOutage(clock, () => ask({ ...call, timeoutMs }));
 }

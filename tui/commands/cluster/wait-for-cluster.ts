@@ -15,7 +15,12 @@ import {
 } from '../../operations/move-progress.ts';
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
-import { hasReplicasToMove, isLive, leftText, nodesAwaitedByDrain } from './drain-progress.ts';
+import {
+  drainRemainderText,
+  hasReplicasToMove,
+  isLive,
+  nodesAwaitedByDrain,
+} from './drain-progress.ts';
 import { retryUntilResponse } from './until-answered.ts';
 
 const againMs = 1_000;
@@ -48,7 +53,7 @@ export async function waitForCluster(
     }
 
     const progress = poll % pollsPerProgress === 0 ? progressIn(cluster) : [];
-    for (const [subject, sentence] of [...awaitedIn(cluster), ...progress]) {
+    for (const [subject, sentence] of [...waitReasonsByNode(cluster), ...progress]) {
       if (said.get(subject) !== sentence) {
         context.note(sentence);
       }
@@ -74,16 +79,16 @@ function progressIn(cluster: ClusterReport): Map<string, string> {
 }
 
 /** The drained nodes whose replicas will move without further help. */
-export const nodesThatDrain = (cluster: ClusterReport): ReportedNode[] =>
+export const drainingNodes = (cluster: ClusterReport): ReportedNode[] =>
   cluster.nodes.filter(({ name, draining }) => draining && hasReplicasToMove(cluster, name));
 
 /**
  * One sentence for each node that keeps the cluster from being whole, by name. The name is empty
  * for the controller.
  */
-export function awaitedIn(cluster: ClusterReport): Map<string, string> {
+export function waitReasonsByNode(cluster: ClusterReport): Map<string, string> {
   const awaited = new Map<string, string>();
-  const draining = nodesThatDrain(cluster);
+  const draining = drainingNodes(cluster);
   for (const node of cluster.nodes) {
     const { name } = node;
     const drains =
@@ -91,7 +96,7 @@ export function awaitedIn(cluster: ClusterReport): Map<string, string> {
     if (isBehind(cluster, node)) {
       awaited.set(name, `Waiting for ${name}: ${reasonOf(cluster, node)}`);
     } else if (drains) {
-      awaited.set(name, `Waiting for the drain of ${name}: ${leftText(cluster, name)}.`);
+      awaited.set(name, `Waiting for the drain of ${name}: ${drainRemainderText(cluster, name)}.`);
     }
   }
   const lacksSomething = cluster.underReplicated > 0;

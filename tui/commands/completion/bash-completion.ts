@@ -1,6 +1,6 @@
 import { optionName } from '../../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
-import type { NamedThing } from '../option.ts';
+import type { ResourceNameKind } from '../option.ts';
 
 /** Generates the bash script that completes nouns, verbs, options, choices and resource names. */
 export function bashCompletion(commands: readonly AnyCommand[]): string {
@@ -47,7 +47,7 @@ interface Offer {
    * The kind of resource, such as queue, whose names shell completion looks up while the user
    * types.
    */
-  readonly names?: NamedThing | undefined;
+  readonly names?: ResourceNameKind | undefined;
 }
 
 const arms = (entries: Iterable<readonly [place: string, Offer]>): string[] =>

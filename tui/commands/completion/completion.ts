@@ -1,6 +1,6 @@
 import { type AnyCommand, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { choice, namedThings, optionalChoice, text } from '../option.ts';
+import { choice, optionalChoice, resourceNameKinds, text } from '../option.ts';
 import { plain } from '../print/view.ts';
 
 const shells = ['bash', 'zsh', 'fish'] as const;
@@ -11,7 +11,7 @@ const zshUnderstandsBash =
  * Defines the shell `completion` command. `load` supplies all commands lazily, because this one is
  * among them. `nouns` has the description of each command group.
  */
-export const completionOf = (
+export const completionCommand = (
   load: () => Promise<AnyCommand[]>,
   nouns: Readonly<Record<string, string>>,
 ): AnyCommand =>
@@ -24,7 +24,7 @@ export const completionOf = (
     options: {
       names: choice(
         'what',
-        namedThings,
+        resourceNameKinds,
         'Print the names of this kind instead, for the scripts; nothing if no node responds',
       ),
       prefix: text('text', 'Only names with this prefix'),
@@ -39,8 +39,10 @@ export const completionOf = (
     view: () => plain((script: string) => script),
     async run({ args: { shell }, options: { names, prefix = '' }, context }) {
       if (names !== undefined) {
-        const { liveNames } = await import('./live-names.ts');
-        return (await liveNames(names, prefix, context)).map((name) => `${name}\n`).join('');
+        const { fetchResourceNames } = await import('./live-names.ts');
+        return (await fetchResourceNames(names, prefix, context))
+          .map((name) => `${name}\n`)
+          .join('');
       }
       if (shell === undefined) {
         throw usageError(`Name your shell: ${shells.join(', ')}.`);

@@ -1,6 +1,6 @@
 import { optionName } from '../../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
-import type { NamedThing, Option } from '../option.ts';
+import type { Option, ResourceNameKind } from '../option.ts';
 
 const seen = (...words: string[]): string => `__fish_seen_subcommand_from ${words.join(' ')}`;
 const quote = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
@@ -8,7 +8,7 @@ const rule = (condition: string, rest: string): string =>
   `complete -c chasqui -n ${quote(condition)} ${rest}`;
 
 /** Builds the fish command substitution that fetches resource names for tab completion. */
-const live = (thing: NamedThing): string =>
+const live = (thing: ResourceNameKind): string =>
   `(chasqui completion --names ${thing} --prefix (commandline -ct) 2>/dev/null)`;
 
 /**

@@ -1,7 +1,7 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
 import { ContextStore } from '../../client/internal.ts';
 import type { CommandContext } from '../command.ts';
-import type { NamedThing } from '../option.ts';
+import type { ResourceNameKind } from '../option.ts';
 
 /**
  * Timeout for fetching names for shell completion. It is short because the user is waiting at a
@@ -26,7 +26,7 @@ type ListNames = (
   call: CallOptions,
 ) => Promise<readonly string[]>;
 
-const lists: Readonly<Record<Exclude<NamedThing, 'context'>, ListNames>> = {
+const lists: Readonly<Record<Exclude<ResourceNameKind, 'context'>, ListNames>> = {
   queue: async ({ queues }, request, call) =>
     (await queues.list(request, call)).queues.map(({ name }) => name),
   topic: async ({ topics }, request, call) =>
@@ -44,8 +44,8 @@ const lists: Readonly<Record<Exclude<NamedThing, 'context'>, ListNames>> = {
  * Returns the names with this prefix for completion. Returns none on failure, because an error
  * would garble the prompt.
  */
-export async function liveNames(
-  thing: NamedThing,
+export async function fetchResourceNames(
+  thing: ResourceNameKind,
   prefix: string,
   context: CommandContext,
 ): Promise<string[]> {
@@ -54,7 +54,7 @@ export async function liveNames(
 }
 
 async function list(
-  thing: NamedThing,
+  thing: ResourceNameKind,
   prefix: string,
   context: CommandContext,
 ): Promise<readonly string[]> {

@@ -1,22 +1,27 @@
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CallOptions, Credentials } from '../../client/client.ts';
-import { type Context, ContextStore, type Contexts, markOf } from '../../client/internal.ts';
+import {
+  ContextStore,
+  contextMarkOf,
+  type SavedContext,
+  type SavedContexts,
+} from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommonValues } from '../common-options.ts';
 import type { Env } from '../shell/shell.ts';
-import { type AnonymousClient, authorityOf, nodesOf } from './open-client.ts';
+import { type AnonymousClient, readCaOption, splitNodeUrls } from './open-client.ts';
 
 /**
  * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current
  * one. It need not exist yet. With only --url or CHASQUI_URL, it is named after the address.
  */
-export async function contextOf(
+export async function chooseLoginContext(
   common: CommonValues,
   env: Env,
   store: ContextStore,
 ): Promise<NamedContext> {
   const { name, context } = await savedOrNew(common, env, store);
-  const ca = authorityOf(common.ca, env) ?? context.ca;
+  const ca = readCaOption(common.ca, env) ?? context.ca;
   return { name, context: ca === undefined ? context : { ...context, ca } };
 }
 
@@ -31,11 +36,12 @@ async function savedOrNew(
   const wantedName = context ?? (url === undefined ? env.CHASQUI_CONTEXT || undefined : undefined);
   const name = wantedName ?? (wantedUrl === undefined ? current : undefined);
   const saved = name === undefined || !Object.hasOwn(contexts, name) ? undefined : contexts[name];
-  const nameFor = (url: string) => freeName(nameOf(url), all, (context) => leadsTo(context, url));
+  const nameFor = (url: string) =>
+    unusedContextName(nameOf(url), all, (context) => hasNodeAddress(context, url));
   if (wantedUrl === undefined) {
     return { name: name ?? nameFor(defaultUrl), context: saved ?? { nodes: [defaultUrl] } };
   }
-  const nodes = nodesOf(wantedUrl);
+  const nodes = splitNodeUrls(wantedUrl);
   const { learned, identity, cluster, ...known } = saved ?? { nodes };
   return { name: name ?? nameFor(nodes[0]!), context: { ...known, nodes } };
 }
@@ -47,10 +53,10 @@ const nameOf = (url: string): string => (URL.canParse(url) ? new URL(url).host :
  * Picks a name for a saved connection: the first of `wanted`, `wanted-2`, `wanted-3` … that is
  * unused or already belongs to this node.
  */
-export function freeName(
+export function unusedContextName(
   wanted: string,
-  { contexts }: Contexts,
-  isOfThisNode: (context: Context) => boolean,
+  { contexts }: SavedContexts,
+  isOfThisNode: (context: SavedContext) => boolean,
 ): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? wanted : `${wanted}-${count}`;
@@ -68,7 +74,7 @@ export function freeName(
 function contextForUser(
   username: string,
   { name, context }: NamedContext,
-  all: Contexts,
+  all: SavedContexts,
 ): NamedContext {
   if ((context.username ?? context.refreshToken ?? context.accessToken ?? username) === username) {
     return { name, context };
@@ -77,15 +83,15 @@ function contextForUser(
   const broker = name.startsWith(prefix) ? name.slice(prefix.length) : name;
   const first = all.contexts[broker];
   const isFirstUser =
-    first?.username === username && context.nodes.some((node) => leadsTo(first, node));
+    first?.username === username && context.nodes.some((node) => hasNodeAddress(first, node));
   const own = isFirstUser
     ? broker
-    : freeName(`${username}@${broker}`, all, (other) => other.username === username);
-  return { name: own, context: { ...context, ...markOf(all.contexts[own]) } };
+    : unusedContextName(`${username}@${broker}`, all, (other) => other.username === username);
+  return { name: own, context: { ...context, ...contextMarkOf(all.contexts[own]) } };
 }
 
 /** Whether a saved connection is configured with this address. A learned one may lead elsewhere. */
-export function leadsTo({ nodes }: Context, address: string): boolean {
+export function hasNodeAddress({ nodes }: SavedContext, address: string): boolean {
   return nodes.some((node) => originOf(node) === originOf(address));
 }
 
@@ -112,7 +118,7 @@ export async function saveSession(
     : contextForUser(username, wanted, await store.read());
   const { nodes, ca, ...rest } = context;
   const connection = {
-    ...markOf(rest),
+    ...contextMarkOf(rest),
     nodes,
     ...client.learnedNodes(),
     ...(ca === undefined ? {} : { ca }),

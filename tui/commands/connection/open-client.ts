@@ -1,12 +1,12 @@
 import type { Chasqui, ConnectOptions } from '../../client/client.ts';
 import {
-  type Context,
   ContextStore,
-  type Contexts,
-  joinAuthorities,
+  joinCaCertificates,
   type LearnedNodes,
   loadConnect,
-  readAuthority,
+  readCaCertificates,
+  type SavedContext,
+  type SavedContexts,
 } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { usageError } from '../command-error.ts';
@@ -18,7 +18,7 @@ type Where = Pick<CommonValues, 'url' | 'ca' | 'token' | 'context'>;
 /** How long a command waits for a response unless --timeout says otherwise. */
 const timeoutMsDefault = 10_000;
 
-type Note = (sentence: string) => void;
+type PrintNote = (sentence: string) => void;
 
 interface Retries {
   /** Whether the command waits for messages, and so may retry for longer than the timeout. */
@@ -33,7 +33,7 @@ interface Retries {
 export async function openClient(
   common: CommonValues,
   env: Env,
-  note: Note,
+  note: PrintNote,
   retries?: Retries,
 ): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
@@ -51,9 +51,9 @@ export interface AnonymousClient extends Chasqui {
 }
 
 export async function openAnonymousClient(
-  context: Context,
+  context: SavedContext,
   common: CommonValues,
-  note: Note,
+  note: PrintNote,
 ): Promise<AnonymousClient> {
   const { connectWithoutLogin } = await loadConnect();
   let current: LearnedNodes = { learned: context.learned ?? [], identity: context.identity };
@@ -73,9 +73,9 @@ async function connectionOf({ url, ca, token, context }: Where, env: Env): Promi
   }
   const givenToken = token ?? (context === undefined ? env.CHASQUI_TOKEN || undefined : undefined);
   const givenUrl = url ?? (context === undefined ? env.CHASQUI_URL || undefined : undefined);
-  const givenCa = authorityOf(ca, env);
+  const givenCa = readCaOption(ca, env);
   if (givenUrl !== undefined) {
-    const nodes = nodesOf(givenUrl);
+    const nodes = splitNodeUrls(givenUrl);
     return { nodes, ca: givenCa ?? (await authorityFor(nodes)), token: givenToken };
   }
   const name = context ?? (env.CHASQUI_CONTEXT || undefined);
@@ -83,7 +83,7 @@ async function connectionOf({ url, ca, token, context }: Where, env: Env): Promi
     return { context: name, ca: givenCa };
   }
   const saved = (await new ContextStore().get(name)).context;
-  return { nodes: saved.nodes, ca: joinAuthorities(saved.ca, givenCa), token: givenToken };
+  return { nodes: saved.nodes, ca: joinCaCertificates(saved.ca, givenCa), token: givenToken };
 }
 
 async function authorityFor(nodes: readonly string[]): Promise<string | undefined> {
@@ -93,16 +93,16 @@ async function authorityFor(nodes: readonly string[]): Promise<string | undefine
 }
 
 /** Reads the CA certificate that --ca or CHASQUI_CA holds or names, as PEM. */
-export function authorityOf(file: string | undefined, env: Env): string | undefined {
+export function readCaOption(file: string | undefined, env: Env): string | undefined {
   const named = file ?? (env.CHASQUI_CA || undefined);
   if (named === undefined) {
     return undefined;
   }
-  return readAuthority(named);
+  return readCaCertificates(named);
 }
 
 /** Splits a comma-separated list of node URLs. */
-export const nodesOf = (url: string): string[] => url.split(',').map((one) => one.trim());
+export const splitNodeUrls = (url: string): string[] => url.split(',').map((one) => one.trim());
 
 /**
  * The client's timeout and retry options. The first retry prints a note, or the command would seem
@@ -110,7 +110,7 @@ export const nodesOf = (url: string): string[] => url.split(',').map((one) => on
  */
 function retryOptions(
   { timeout }: CommonValues,
-  note: Note,
+  note: PrintNote,
   { waits, onUnreachable, isOptional }: Retries = {},
 ): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
@@ -142,7 +142,7 @@ function retryOptions(
  */
 function savedAuthority(
   nodes: readonly string[],
-  { current, contexts }: Contexts,
+  { current, contexts }: SavedContexts,
 ): string | undefined {
   const hosts = nodes
     .filter((url) => url.startsWith('https:') && URL.canParse(url))
@@ -150,7 +150,7 @@ function savedAuthority(
   if (hosts.length === 0) {
     return undefined;
   }
-  const leadsThere = ({ nodes, learned = [] }: Context): boolean =>
+  const leadsThere = ({ nodes, learned = [] }: SavedContext): boolean =>
     [...nodes, ...learned].some((url) => URL.canParse(url) && hosts.includes(new URL(url).host));
   const known = Object.values(contexts).find(
     (context) => context.ca !== undefined && leadsThere(context),

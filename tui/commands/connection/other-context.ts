@@ -12,7 +12,7 @@ const isOnThisMachine = (url: string): boolean =>
  * Names a saved context of this machine that responds, for a command whose current context does
  * not. Returns nothing if the user chose the connection. The probes carry no token.
  */
-export async function adviseOtherContext(
+export async function suggestOtherContext(
   common: CommonValues,
   env: Env,
 ): Promise<string | undefined> {
@@ -21,7 +21,7 @@ export async function adviseOtherContext(
     return undefined;
   }
   const { probeNode } = await import('../contexts/probe-node.ts');
-  const { leadsTo } = await import('./context-of.ts');
+  const { hasNodeAddress } = await import('./context-of.ts');
   const { current, contexts } = await new ContextStore().read();
   const silent = current === undefined ? undefined : contexts[current];
   if (silent === undefined) {
@@ -29,7 +29,7 @@ export async function adviseOtherContext(
   }
   const probes = Object.entries(contexts)
     .map(([name, { nodes, ca }]) => ({ name, ca, nodes: nodes.filter(isOnThisMachine) }))
-    .filter(({ nodes }) => nodes.length > 0 && !nodes.some((node) => leadsTo(silent, node)))
+    .filter(({ nodes }) => nodes.length > 0 && !nodes.some((node) => hasNodeAddress(silent, node)))
     .slice(0, probesMax)
     .map(({ name, nodes, ca }) =>
       Promise.all(nodes.map((node) => probeNode(node, ca))).then(

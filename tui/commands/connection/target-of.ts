@@ -5,7 +5,7 @@ import type { CommandContext } from '../command.ts';
  * The broker that a running command was asked to use. A variable becomes an option, because it may
  * have been set for this one command.
  */
-export function targetOf({
+export function connectionTargetOf({
   common,
   shell: { env },
 }: Pick<CommandContext, 'common' | 'shell'>): Target {

@@ -92,7 +92,7 @@ export const add = defineCommand({
   },
 });
 
-interface Marked extends ContextMark {
+interface MarkedContext extends ContextMark {
   readonly name: string;
 }
 
@@ -113,11 +113,11 @@ export const mark = defineCommand({
     return { color: saved.color ?? 'none', protected: saved.protected ? 'yes' : 'no' };
   },
   view: () =>
-    textView(({ name, color, protected: isProtected }: Marked) => {
+    textView(({ name, color, protected: isProtected }: MarkedContext) => {
       const how = [color ?? 'no colour', isProtected ? 'protected' : 'not protected'];
       return `Context ${name}: ${how.join(', ')}.`;
     }),
-  async run({ args: { context: name }, options, context }): Promise<Marked> {
+  async run({ args: { context: name }, options, context }): Promise<MarkedContext> {
     if (options.color === undefined && options.protected === undefined) {
       throw usageError(context.screen ? 'Nothing was changed.' : 'Give --color or --protected.');
     }

@@ -1,18 +1,18 @@
 import { contextNamePattern, nameProblem } from '../../../proto/text/pattern-rules.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import {
-  type Context,
   type ContextColor,
   type ContextMark,
   type ContextStore,
-  markOf,
+  contextMarkOf,
   parseNodeAddress,
+  type SavedContext,
 } from '../../client/internal.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { authorityOf } from '../connection/open-client.ts';
+import { readCaOption } from '../connection/open-client.ts';
 
 /** Returns the saved connection (context) of this name. @throws CommandError `context_not_found` */
-export async function findContext(store: ContextStore, name: string): Promise<Context> {
+export async function findContext(store: ContextStore, name: string): Promise<SavedContext> {
   const { contexts } = await store.read();
   if (Object.hasOwn(contexts, name)) {
     return contexts[name]!;
@@ -59,7 +59,7 @@ export async function newContext(
   store: ContextStore,
   name: string,
   { nodes, ca }: ContextAddresses,
-): Promise<Context> {
+): Promise<SavedContext> {
   checkContextName(name);
   for (const node of nodes) {
     checkNodeAddress(node);
@@ -68,7 +68,7 @@ export async function newContext(
   if (Object.hasOwn(contexts, name)) {
     throw new CommandError('context_exists', `There is a context ${name} already.`);
   }
-  const authority = authorityOf(ca, {});
+  const authority = readCaOption(ca, {});
   return { nodes, ...(authority === undefined ? {} : { ca: authority }) };
 }
 
@@ -76,7 +76,7 @@ export async function newContext(
  * Changes to a saved connection's display colour and delete protection. Omitted fields keep their
  * value.
  */
-export interface WantedMark {
+export interface ContextMarkPatch {
   readonly color?: ContextColor | 'none' | undefined;
   readonly protected?: boolean | undefined;
 }
@@ -88,7 +88,7 @@ export interface WantedMark {
 export async function markContext(
   store: ContextStore,
   name: string,
-  wanted: WantedMark,
+  wanted: ContextMarkPatch,
 ): Promise<ContextMark> {
   await findContext(store, name);
   const { contexts } = await store.change((all) => {
@@ -101,5 +101,5 @@ export async function markContext(
     };
     return { ...all, contexts: { ...all.contexts, [name]: context } };
   });
-  return markOf(contexts[name]);
+  return contextMarkOf(contexts[name]);
 }

@@ -1,10 +1,10 @@
 // Checks the address, the CA and the name that a user gives to the screen's welcome.
 import { existsSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { ContextStore, type Contexts, readAuthority } from '../../client/internal.ts';
+import { ContextStore, readCaCertificates, type SavedContexts } from '../../client/internal.ts';
 import type { Target } from '../../text/command-line.ts';
 import { usageError } from '../command-error.ts';
-import { freeName, leadsTo } from '../connection/context-of.ts';
+import { hasNodeAddress, unusedContextName } from '../connection/context-of.ts';
 import { connectionProblemOf } from '../print/connection-faults.ts';
 import { FieldError } from '../verb.ts';
 import { checkContextName } from './contexts.ts';
@@ -73,17 +73,17 @@ function readTypedAuthority(typed: string): string | undefined {
   if (existsSync(path) && !statSync(path).isFile()) {
     throw usageError(`${path} is not a file. Give the CA file, such as ca.pem.`);
   }
-  return readAuthority(path);
+  return readCaCertificates(path);
 }
 
 function chooseName(
   typed: string | undefined,
   edited: string | undefined,
   node: string,
-  all: Contexts,
+  all: SavedContexts,
 ): string {
   if (!typed) {
-    return freeName(new URL(node).host, all, (context) => leadsTo(context, node));
+    return unusedContextName(new URL(node).host, all, (context) => hasNodeAddress(context, node));
   }
   if (typed === edited) {
     return typed;
@@ -97,8 +97,8 @@ function chooseName(
 }
 
 /** The CA that the user has given for this same address before. */
-const authorityTrustedAt = (node: string, { contexts }: Contexts): string | undefined =>
-  Object.values(contexts).find(({ nodes, ca }) => ca && leadsTo({ nodes }, node))?.ca;
+const authorityTrustedAt = (node: string, { contexts }: SavedContexts): string | undefined =>
+  Object.values(contexts).find(({ nodes, ca }) => ca && hasNodeAddress({ nodes }, node))?.ca;
 
 async function failureOf(node: string, ca: string | undefined, signal: AbortSignal) {
   const error = await probeNode(node, ca, signal);

@@ -3,15 +3,15 @@
 import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Issue } from '../../client/client.ts';
-import { type Item, type Kind, keyOf } from '../../client/internal.ts';
+import { type DefinitionItem, type DefinitionKind, keyOf } from '../../client/internal.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { CommandError } from '../command-error.ts';
 
-export const invalid = (location: string, cause: string) =>
+export const invalidFileError = (location: string, cause: string) =>
   new CommandError('invalid_definitions', `${location}: ${cause}`);
 
 /** The sentence that says how to give a grant that the import has left out. */
-export const grantByHand = (
+export const manualGrantText = (
   user: string,
   pattern: string,
   permissions: readonly Permission[],
@@ -24,7 +24,7 @@ export const grantByHand = (
   )}`;
 
 /** A part of the file that has no equivalent, or only a rough one. */
-export interface Skipped {
+export interface SkippedItem {
   readonly action: 'skip';
   /** The other broker's word, such as `exchange`. */
   readonly kind: string;
@@ -35,23 +35,23 @@ export interface Skipped {
 }
 
 export class Conversion {
-  readonly definitions: Record<string, Item[]> = {};
-  readonly skipped: Skipped[] = [];
+  readonly definitions: Record<string, DefinitionItem[]> = {};
+  readonly skipped: SkippedItem[] = [];
   readonly issues: Issue[] = [];
   readonly #origins = new Map<string, string>();
-  readonly #defined = new Map<string, Item>();
+  readonly #defined = new Map<string, DefinitionItem>();
 
   /** Converts a JSON pointer into `definitions` to a location in the file. */
   originOf(path: string): string {
     return this.#origins.get(path.split('/', 3).join('/')) ?? '';
   }
 
-  protected find(kind: Kind, item: Item): Item | undefined {
+  protected find(kind: DefinitionKind, item: DefinitionItem): DefinitionItem | undefined {
     return this.#defined.get(keyOf(kind, item));
   }
 
   /** Adds a definition. Returns false if its name is taken. */
-  protected define(kind: Kind, item: Item, path: string): boolean {
+  protected define(kind: DefinitionKind, item: DefinitionItem, path: string): boolean {
     if (this.find(kind, item)) {
       return false;
     }
@@ -62,7 +62,7 @@ export class Conversion {
   }
 
   /** Adds a user. Returns false, and lists the user as skipped, if the name is invalid or taken. */
-  protected defineUser(user: Item, path: string): boolean {
+  protected defineUser(user: DefinitionItem, path: string): boolean {
     const name = String(user.name);
     if (new RegExp(limits.usernamePattern).test(name) && this.define('user', user, path)) {
       return true;

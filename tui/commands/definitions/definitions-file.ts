@@ -25,9 +25,9 @@ import { sizeText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
-import { type Conversion, invalid, type Skipped } from './conversion.ts';
+import { type Conversion, invalidFileError, type SkippedItem } from './conversion.ts';
 import { fromMosquitto } from './mosquitto.ts';
-import { type MosquittoFiles, readMosquitto } from './mosquitto-files.ts';
+import { type MosquittoFiles, readMosquittoFiles } from './mosquitto-files.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 
 const fileBytesMax = 16 * 1024 * 1024;
@@ -42,7 +42,7 @@ const starHint = 'A value that begins with * needs quotes.';
 export interface DefinitionsFile {
   readonly definitions: DefinitionSet;
   /** The parts of another broker's file that have no equivalent. */
-  readonly skipped: readonly (Omit<Skipped, 'path'> & { readonly at: string })[];
+  readonly skipped: readonly (Omit<SkippedItem, 'path'> & { readonly at: string })[];
   /** Returns `file:line` for a JSON pointer into `definitions`. */
   locationOf(path: string): string;
 }
@@ -57,7 +57,7 @@ export async function readDefinitionsFile(
 ): Promise<DefinitionsFile> {
   const name = file === '-' ? 'stdin' : file;
   const text = await readText(name, file === '-' ? context.shell.stdin : readFile(file));
-  const files = await readMosquitto(name, text, (other) => readText(other, readFile(other)));
+  const files = await readMosquittoFiles(name, text, (other) => readText(other, readFile(other)));
   const mosquitto = files && (await convertMosquitto(files, context));
   try {
     return definitionsOf(name, text, context, mosquitto);
@@ -66,7 +66,7 @@ export async function readDefinitionsFile(
     // misleading errors.
     const line = lineMatching(text, /^[ -]*(?:"?\w+"?:)? *\u00a0/);
     throw line
-      ? invalid(
+      ? invalidFileError(
           `${name}:${line}`,
           'The line has a no-break space. Replace it with an ordinary one.',
         )
@@ -118,10 +118,12 @@ function definitionsOf(
   const filled = converted?.definitions ?? withVariables(value, context.shell.env, unset);
   const { definitions, issues } = checkDefinitions(filled);
   const mistakes = [
-    ...(converted?.issues ?? unset).map(({ path, message }) => invalid(inFile(path), message)),
+    ...(converted?.issues ?? unset).map(({ path, message }) =>
+      invalidFileError(inFile(path), message),
+    ),
     ...issues
       .slice(0, mistakesShownMax)
-      .map(({ path, message }) => invalid(locationOf(path), message)),
+      .map(({ path, message }) => invalidFileError(locationOf(path), message)),
   ].slice(0, mistakesShownMax);
   const last = mistakes.pop();
   for (const { message } of mistakes) {
@@ -197,11 +199,11 @@ const escapeLines = (text: string): string => text.replace(/[^\n]+/g, escapeForT
 
 async function readText(name: string, stream: AsyncIterable<Buffer | string>): Promise<string> {
   const tooLarge = () =>
-    invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
+    invalidFileError(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
   const bytes = await readAtMost(stream, fileBytesMax, tooLarge);
   const line = invalidLineOf(bytes);
   if (line > 0) {
-    throw invalid(`${name}:${line}`, notTextMessage);
+    throw invalidFileError(`${name}:${line}`, notTextMessage);
   }
   return fileTextOf(bytes);
 }
@@ -219,24 +221,24 @@ function parse(name: string, text: string) {
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) {
     const line = lineAt(error.pos[0]);
-    throw invalid(`${name}:${line}`, syntaxCause(error, text.split('\n', line).at(-1)!));
+    throw invalidFileError(`${name}:${line}`, syntaxCause(error, text.split('\n', line).at(-1)!));
   }
   if (document.contents === null) {
-    throw invalid(name, 'The file is empty. `chasqui defs export` writes one.');
+    throw invalidFileError(name, 'The file is empty. `chasqui defs export` writes one.');
   }
   try {
     const value: unknown = document.toJS({ maxAliasCount: aliasesMax });
     return { value, lineOf: (path: string) => lineAt(offsetOf(document, path)) };
   } catch (error) {
     if ((error as Error).message.startsWith('Excessive alias')) {
-      throw invalid(
+      throw invalidFileError(
         name,
         `An anchor is used more than ${aliasesMax} times, also through other anchors. Split the file.`,
       );
     }
     const alias = /: (\S+)$/.exec((error as Error).message)?.[1];
     const cause = `${(error as Error).message}. ${starHint}`;
-    throw invalid(`${name}:${lineAt(Math.max(0, text.indexOf(`*${alias}`)))}`, cause);
+    throw invalidFileError(`${name}:${lineAt(Math.max(0, text.indexOf(`*${alias}`)))}`, cause);
   }
 }
 

@@ -1,14 +1,22 @@
 // Writes definitions and changes for people: durations and sizes get their units.
 import type { Change, DefinitionSet } from '../../client/client.ts';
-import { fieldsOf, type Item, itemsOf, type Kind, kinds } from '../../client/internal.ts';
+import {
+  type DefinitionItem,
+  type DefinitionKind,
+  fieldsOf,
+  itemsOf,
+  kinds,
+} from '../../client/internal.ts';
 import { durationText, sizeText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
-import type { Skipped } from './conversion.ts';
+import type { SkippedItem } from './conversion.ts';
 
 /** A line of `defs diff` or `defs apply`. `at` is the `file:line` of its definition. */
-export type ChangeRow = (Omit<Change, 'path'> | Omit<Skipped, 'path'>) & { readonly at?: string };
+export type ChangeRow = (Omit<Change, 'path'> | Omit<SkippedItem, 'path'>) & {
+  readonly at?: string;
+};
 
-function withUnit(kind: Kind, field: string, value: unknown): unknown {
+function withUnit(kind: DefinitionKind, field: string, value: unknown): unknown {
   const { type } = fieldsOf[kind][field]!;
   if (typeof value !== 'number' || value === 0) {
     return value;
@@ -19,8 +27,10 @@ function withUnit(kind: Kind, field: string, value: unknown): unknown {
   return type === 'size' && value % 1024 === 0 ? sizeText(value) : value;
 }
 
-export function withUnits(definitions: DefinitionSet): Record<string, Item[] | undefined> {
-  const convert = (kind: Kind, item: Item) =>
+export function withUnits(
+  definitions: DefinitionSet,
+): Record<string, DefinitionItem[] | undefined> {
+  const convert = (kind: DefinitionKind, item: DefinitionItem) =>
     Object.fromEntries(
       Object.entries(item).map(([field, value]) => [field, withUnit(kind, field, value)]),
     );
@@ -34,11 +44,11 @@ export function withUnits(definitions: DefinitionSet): Record<string, Item[] | u
 
 const signs = { create: '+', update: '~', delete: '-', keep: '=', conflict: '!', skip: '?' };
 
-export function rowText(row: ChangeRow): string {
+export function changeRowText(row: ChangeRow): string {
   const { action, kind, name, at } = row;
   const fields = row.action === 'skip' ? [] : row.fields;
   const valueText = (field: string, value: unknown) => {
-    const shown = withUnit(kind as Kind, field, value);
+    const shown = withUnit(kind as DefinitionKind, field, value);
     return typeof shown === 'string' && /^\S+$/.test(shown) ? shown : JSON.stringify(shown);
   };
   const location = action === 'conflict' || action === 'skip' ? ` (${at})` : '';
@@ -59,7 +69,10 @@ export function rowText(row: ChangeRow): string {
 }
 
 /** Counts the changes in words, such as `2 to create, 1 to update`. Empty if there are none. */
-export function countsText(changes: readonly Pick<Change, 'action'>[], isDone: boolean): string {
+export function changeCountsText(
+  changes: readonly Pick<Change, 'action'>[],
+  isDone: boolean,
+): string {
   const counts = (['create', 'update', 'delete'] as const).flatMap((action) => {
     const { length } = changes.filter((change) => change.action === action);
     return length === 0 ? [] : [`${length} ${isDone ? `${action}d` : `to ${action}`}`];

@@ -4,9 +4,9 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
 import { describeError } from '../print/describe-error.ts';
-import { namingCommands, plain, text } from '../print/view.ts';
+import { plain, text, withCommandHints } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
-import { type ChangeRow, countsText, rowText, withUnits } from './definitions-text.ts';
+import { type ChangeRow, changeCountsText, changeRowText, withUnits } from './definitions-text.ts';
 
 const file = one(
   'A YAML or JSON file, a RabbitMQ export, or a mosquitto.conf or its acl_file; - is stdin',
@@ -45,7 +45,7 @@ export const diff = defineCommand({
   options: { exitCode: flag('Exit with 6 if applying the file would change something or fail') },
   examples: ['chasqui defs diff broker.yaml', 'chasqui defs diff broker.yaml --exit-code'],
   client: true,
-  view: () => namingCommands(text(rowText)),
+  view: () => withCommandHints(text(changeRowText)),
   async *run({ args, options, context }) {
     const { source, plan } = await planFile(args.file, false, context);
     yield* source.skipped;
@@ -75,7 +75,7 @@ export const apply = defineCommand({
     'chasqui defs apply /etc/mosquitto/mosquitto.conf --dry-run',
   ],
   client: true,
-  view: () => namingCommands(text(rowText)),
+  view: () => withCommandHints(text(changeRowText)),
   async *run({ args, options: { dryRun, prune }, context }) {
     const { source, plan: all } = await planFile(args.file, prune, context);
     const plan = all.filter(({ action }) => prune || action !== 'keep');
@@ -93,10 +93,10 @@ export const apply = defineCommand({
     }
     if (dryRun) {
       yield* plan.map((change) => toRow(source, change));
-      return context.note(`Dry run: ${countsText(plan, false) || 'nothing to change'}.`);
+      return context.note(`Dry run: ${changeCountsText(plan, false) || 'nothing to change'}.`);
     }
     const done = yield* carryOut(source, plan, context);
-    context.note(`${countsText(done, true) || 'Nothing to change'}.`);
+    context.note(`${changeCountsText(done, true) || 'Nothing to change'}.`);
     const losses = done.filter(({ warning }) => warning !== undefined).length;
     if (losses > 0) {
       context.note(`Warning: messages are deleted by ${countText(losses, 'update')}.`);
@@ -150,7 +150,7 @@ async function* carryOut(
     }
     const { at, kind, name } = toRow(source, failed);
     const { code, message } = describeError(error);
-    const others = countsText(done, true);
+    const others = changeCountsText(done, true);
     const sentence = `${at === undefined ? '' : `${at}: `}${kind} ${name}: ${message}`;
     if (others === '') {
       throw new CommandError(code as CommandError['code'], sentence, { cause: error });

@@ -5,7 +5,7 @@ import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions, newTopicOptions } from '../../../proto/options.ts';
 import { quotaSettings } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
-import { readValue } from '../../client/internal.ts';
+import { parseFieldValue } from '../../client/internal.ts';
 import { flagOf } from '../option-flags.ts';
 
 const tables = [
@@ -40,20 +40,20 @@ test('a definitions file reads each number and word that a flag takes, with or w
 
     for (const typed of taken) {
       const expected = valueOfFlag(spec, typed);
-      assert.is(readValue(spec, typed).value, expected, `${name}: "${typed}"`);
-      assert.is(readValue(spec, parse(typed)).value, expected, `${name}: ${typed}`);
+      assert.is(parseFieldValue(spec, typed).value, expected, `${name}: "${typed}"`);
+      assert.is(parseFieldValue(spec, parse(typed)).value, expected, `${name}: ${typed}`);
     }
   }
 });
 
 test('a definitions file takes none for the headers of a webhook', () => {
-  assert.equal(readValue(groupOptions.webhookHeaders, 'none').value, {});
+  assert.equal(parseFieldValue(groupOptions.webhookHeaders, 'none').value, {});
 });
 
 test('a fraction in the range of an option is refused because it is no whole number', () => {
   for (const [name, spec] of rows) {
     if (spec.type === 'integer' || spec.type === 'size' || spec.type === 'duration') {
-      const { value, rule } = readValue(spec, spec.min + 0.5);
+      const { value, rule } = parseFieldValue(spec, spec.min + 0.5);
       assert.is(value, undefined, name);
       assert.match(rule, 'a whole number', name);
     }

@@ -4,7 +4,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeSettings } from '../../../broker/main.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
-import { type CommandRig, password, type Ran, withCommands } from '../test/with-commands.ts';
+import {
+  type CommandResult,
+  type CommandRig,
+  password,
+  withCommands,
+} from '../test/with-commands.ts';
 
 /** The hash that `mosquitto_passwd` wrote for the password `mqtt`. */
 const hash =
@@ -14,7 +19,7 @@ const conf = 'listener 1883\npassword_file passwd\nacl_file acl';
 
 interface Rig extends CommandRig {
   /** Writes the files, and applies the first one. */
-  apply(files: Record<string, string | Buffer>, ...options: string[]): Promise<Ran>;
+  apply(files: Record<string, string | Buffer>, ...options: string[]): Promise<CommandResult>;
   /** Connects over MQTT, and returns the reason code. */
   logIn(username: string, secret: string): Promise<number | undefined>;
 }
@@ -43,7 +48,7 @@ const withAdmin = (body: (rig: Rig) => Promise<void>, settings: Partial<NodeSett
     { localAdmin: true, listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'], ...settings },
   );
 
-const namesOf = ({ rows }: Ran, kind: string) =>
+const namesOf = ({ rows }: CommandResult, kind: string) =>
   rows.filter((row) => row.kind === kind && row.action === 'create').map(({ name }) => name);
 
 test('mosquitto.conf brings new users with their passwords, changes no other password, and shows no secret', () =>

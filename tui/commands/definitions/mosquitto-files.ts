@@ -2,7 +2,7 @@
 // its passwords.
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
-import { invalid } from './conversion.ts';
+import { invalidFileError } from './conversion.ts';
 
 /** A line that is neither empty nor a comment. `at` is its `file:line`. */
 export interface MosquittoLine {
@@ -55,7 +55,7 @@ export function linesOf(file: string, text: string): MosquittoLine[] {
  * Reads the files that belong to `file`, whose content is `text`. Undefined if it is not a file of
  * Mosquitto.
  */
-export async function readMosquitto(
+export async function readMosquittoFiles(
   file: string,
   text: string,
   read: ReadText,
@@ -63,7 +63,7 @@ export async function readMosquitto(
   const start = `${file}:1`;
   const lines = linesOf(file, text);
   if (/^[^"']+:\$\w+\$/.test(lines[0]?.words ?? '')) {
-    throw invalid(file, passwordFile);
+    throw invalidFileError(file, passwordFile);
   }
   if (!usualSetting.test(text) || yamlField.test(text)) {
     return isAclFile(text) ? { start, acl: lines } : undefined;
@@ -91,7 +91,7 @@ export async function readMosquitto(
     const [path, other] = new Set(named.map((setting) => locate(setting, file)));
     const cause = `Chasqui has one set of users and permissions for all listeners. Join the files of ${key}, or remove one.`;
     if (other !== undefined) {
-      throw invalid(named.at(-1)!.at, cause);
+      throw invalidFileError(named.at(-1)!.at, cause);
     }
     if (path === undefined) {
       return undefined;
@@ -116,7 +116,7 @@ function settingsOf(file: string, text: string): MosquittoSetting[] {
     const [, key, value = ''] =
       /^(?:plugin_opt_(?=(?:acl|password)_file))?([\w.-]+)\s+(.+)$/.exec(words) ?? [];
     if (key === undefined) {
-      throw invalid(at, 'Write the name of a setting, a space, and its value.');
+      throw invalidFileError(at, 'Write the name of a setting, a space, and its value.');
     }
     return { key, value, at };
   });
@@ -137,7 +137,10 @@ function locate({ key, value, at }: MosquittoSetting, conf: string): string {
   const found =
     [isAbsolute(value) ? value : join(dirname(conf), value), value].find(existsSync) ?? copy;
   if (found === undefined) {
-    throw invalid(at, `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`);
+    throw invalidFileError(
+      at,
+      `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`,
+    );
   }
   if (
     copy === undefined ||
@@ -148,7 +151,10 @@ function locate({ key, value, at }: MosquittoSetting, conf: string): string {
   }
   const wayOut =
     'For the second one, write its path here. For the first one, move the second one away.';
-  throw invalid(at, `${key} can mean this machine's ${found}, or its copy ${copy}. ${wayOut}`);
+  throw invalidFileError(
+    at,
+    `${key} can mean this machine's ${found}, or its copy ${copy}. ${wayOut}`,
+  );
 }
 
 const isInside = (directory: string, path: string) =>
@@ -161,6 +167,6 @@ function filesIn(directory: string, setting: MosquittoSetting): string[] {
       .sort(new Intl.Collator('en', { caseFirst: 'upper' }).compare)
       .map((name) => join(directory, name));
   } catch (error) {
-    throw invalid(setting.at, (error as Error).message);
+    throw invalidFileError(setting.at, (error as Error).message);
   }
 }

@@ -1,6 +1,6 @@
 // Explains the settings of `mosquitto.conf`. Definitions cannot change how nodes listen, so these
 // become notes.
-import type { Skipped } from './conversion.ts';
+import type { SkippedItem } from './conversion.ts';
 import type { MosquittoSetting } from './mosquitto-files.ts';
 
 /** The user who stands for clients without a user name. */
@@ -65,8 +65,8 @@ export function allowsAnonymous(settings: readonly MosquittoSetting[]): boolean 
  * Lists the listeners, and the settings without an equivalent. It repeats no value that may be a
  * password.
  */
-export function skippedSettings(settings: readonly MosquittoSetting[]): Skipped[] {
-  const skip = ({ key, at }: MosquittoSetting, name: string, reason: string): Skipped => ({
+export function skippedSettings(settings: readonly MosquittoSetting[]): SkippedItem[] {
+  const skip = ({ key, at }: MosquittoSetting, name: string, reason: string): SkippedItem => ({
     action: 'skip',
     kind: key,
     name,

@@ -9,8 +9,8 @@ import {
 } from '../../../proto/text/address-pattern.ts';
 import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mosquitto-hash.ts';
 import type { DefinitionSet } from '../../client/client.ts';
-import { type Item, itemsOf, type Kind, keyOf } from '../../client/internal.ts';
-import { Conversion, grantByHand } from './conversion.ts';
+import { type DefinitionItem, type DefinitionKind, itemsOf, keyOf } from '../../client/internal.ts';
+import { Conversion, manualGrantText } from './conversion.ts';
 import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
 import {
   allowsAnonymous,
@@ -70,7 +70,7 @@ class MosquittoConversion extends Conversion {
    * for `#`.
    */
   readonly #doubt: MosquittoSetting | undefined;
-  readonly #existing = new Map<string, Item>();
+  readonly #existing = new Map<string, DefinitionItem>();
 
   constructor(files: MosquittoFiles, broker: DefinitionSet) {
     super();
@@ -99,11 +99,11 @@ class MosquittoConversion extends Conversion {
     this.skip('file', files.settings ? 'mosquitto.conf' : 'acl_file', files.start, reasons.file);
   }
 
-  #asOnBroker(kind: Kind, name: string): Item {
+  #asOnBroker(kind: DefinitionKind, name: string): DefinitionItem {
     return this.#existing.get(keyOf(kind, { name })) ?? { name };
   }
 
-  #isNew(kind: Kind, { name }: Item): boolean {
+  #isNew(kind: DefinitionKind, { name }: DefinitionItem): boolean {
     return !this.#existing.has(keyOf(kind, { name }));
   }
 
@@ -310,7 +310,7 @@ class MosquittoConversion extends Conversion {
       'grant',
       `${user}/${filter}`,
       this.#doubt!.at,
-      `${cause} ${grantByHand(user!, filter, permissions)}`,
+      `${cause} ${manualGrantText(user!, filter, permissions)}`,
     );
   }
 

@@ -1,5 +1,5 @@
 // Finds the queue to which RabbitMQ routes the dead letters of another.
-import type { Item } from '../../client/internal.ts';
+import type { DefinitionItem } from '../../client/internal.ts';
 
 export interface DeadLetterRoute {
   readonly exchange: string;
@@ -11,10 +11,10 @@ export interface DeadLetterRoute {
  * The one queue that gets every dead letter of a route. Undefined if there are several or none, or
  * if that depends on the message. `type` and `bindings` are those of the route's exchange.
  */
-export function onlyQueueOf(
+export function deadLetterQueueOf(
   { exchange, key }: DeadLetterRoute,
   type: unknown,
-  bindings: readonly Item[],
+  bindings: readonly DefinitionItem[],
 ) {
   if (exchange === '') {
     return key;
@@ -22,7 +22,7 @@ export function onlyQueueOf(
   if (type !== 'fanout' && type !== 'direct' && type !== 'topic') {
     return undefined;
   }
-  const takesAll = ({ routing_key: bound = '' }: Item) => {
+  const takesAll = ({ routing_key: bound = '' }: DefinitionItem) => {
     if (type === 'fanout' || (type === 'topic' && bound === '#')) {
       return true;
     }

@@ -1,7 +1,7 @@
 // Converts the arguments, policies and permissions of RabbitMQ.
 import { limits } from '../../../proto/limits.ts';
 import { groupOptions } from '../../../proto/options.ts';
-import { type Item, isMapping, readValue } from '../../client/internal.ts';
+import { type DefinitionItem, isMapping, parseFieldValue } from '../../client/internal.ts';
 import type { DeadLetterRoute } from './rabbitmq-dead-letters.ts';
 
 /**
@@ -54,7 +54,7 @@ const overflowNotes = {
 };
 
 /** The pattern of a policy. Undefined if JavaScript cannot read this regular expression. */
-export function patternOf({ pattern }: Item): RegExp | undefined {
+export function patternOf({ pattern }: DefinitionItem): RegExp | undefined {
   try {
     return new RegExp(String(pattern));
   } catch {
@@ -66,7 +66,11 @@ export function patternOf({ pattern }: Item): RegExp | undefined {
  * The matching policies, highest priority first. `target` is a value of `apply-to`, such as
  * `quorum_queues`.
  */
-export function policiesFor(policies: readonly Item[], name: string, target: string): Item[] {
+export function policiesFor(
+  policies: readonly DefinitionItem[],
+  name: string,
+  target: string,
+): DefinitionItem[] {
   const appliesTo = ['all', target, ...(target === 'exchanges' ? [] : ['queues'])];
   return policies
     .filter(
@@ -83,9 +87,9 @@ export function policiesFor(policies: readonly Item[], name: string, target: str
 function policySettings(
   name: string,
   type: string,
-  policies: readonly Item[],
+  policies: readonly DefinitionItem[],
   notes: string[],
-): Item {
+): DefinitionItem {
   for (const policy of policiesFor(
     policies,
     name,
@@ -104,7 +108,11 @@ function policySettings(
 }
 
 /** The arguments of a queue without their `x-`, merged with its policy. */
-function settingsOf(queue: Item, policies: readonly Item[], notes: string[]): Map<string, unknown> {
+function settingsOf(
+  queue: DefinitionItem,
+  policies: readonly DefinitionItem[],
+  notes: string[],
+): Map<string, unknown> {
   const own = isMapping(queue.arguments) ? queue.arguments : {};
   const type = String(own['x-queue-type'] ?? queue.type ?? 'classic');
   const settings = new Map<string, unknown>(
@@ -131,8 +139,8 @@ function settingsOf(queue: Item, policies: readonly Item[], notes: string[]): Ma
  * Converts the settings of a queue to options. `notes` name the settings that have no equivalent.
  */
 export function queueOptions(
-  queue: Item,
-  policies: readonly Item[],
+  queue: DefinitionItem,
+  policies: readonly DefinitionItem[],
   kind: 'queue' | 'subscription',
 ) {
   const options: Record<string, unknown> = {};
@@ -147,7 +155,7 @@ export function queueOptions(
     // limit.
     const converted =
       option &&
-      readValue(groupOptions[option], Number(value) + Number(option === 'maxAttempts')).value;
+      parseFieldValue(groupOptions[option], Number(value) + Number(option === 'maxAttempts')).value;
     if (converted) {
       options[option] = converted;
     } else if (option && isBeyondRange(option, Number(value))) {
@@ -175,7 +183,7 @@ function overflowOf(
   settings: ReadonlyMap<string, unknown>,
   kind: 'queue' | 'subscription',
   notes: string[],
-): Item {
+): DefinitionItem {
   const overflow = settings.get('overflow');
   const isKept = deadRouteOf(settings) !== undefined && overflow !== 'reject-publish';
   if (isKept) {

@@ -1,10 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Skipped } from './conversion.ts';
+import type { SkippedItem } from './conversion.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 import { grantPatterns } from './rabbitmq-rules.ts';
 
-const reasonsOf = (skipped: readonly Skipped[]) => skipped.map(({ reason }) => reason).join('\n');
+const reasonsOf = (skipped: readonly SkippedItem[]) =>
+  skipped.map(({ reason }) => reason).join('\n');
 
 test('a permission becomes grants only if they allow no more than it does', () => {
   const expected = {

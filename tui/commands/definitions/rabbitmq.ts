@@ -2,13 +2,13 @@
 import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { deadChainOf } from '../../../proto/options.ts';
-import { type Item, isMapping, type Kind } from '../../client/internal.ts';
-import { Conversion, grantByHand } from './conversion.ts';
-import { type DeadLetterRoute, onlyQueueOf } from './rabbitmq-dead-letters.ts';
+import { type DefinitionItem, type DefinitionKind, isMapping } from '../../client/internal.ts';
+import { Conversion, manualGrantText } from './conversion.ts';
+import { type DeadLetterRoute, deadLetterQueueOf } from './rabbitmq-dead-letters.ts';
 import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
 
 interface ConvertedItem {
-  readonly item: Item;
+  readonly item: DefinitionItem;
   readonly path: string;
   readonly vhost: string;
 }
@@ -50,7 +50,7 @@ const reasons = {
  * Whether a parsed file is RabbitMQ's: it names a version or a virtual host, and has no list that
  * only Chasqui knows.
  */
-export function isRabbitMq(value: unknown): value is Item {
+export function isRabbitMq(value: unknown): value is DefinitionItem {
   if (
     !isMapping(value) ||
     ['topics', 'subscriptions', 'schedules', 'grants'].some((list) => list in value)
@@ -63,7 +63,7 @@ export function isRabbitMq(value: unknown): value is Item {
   return namesHost || 'rabbit_version' in value || 'rabbitmq_version' in value;
 }
 
-export const fromRabbitMq = (file: Item): Conversion => new RabbitMqConversion(file);
+export const fromRabbitMq = (file: DefinitionItem): Conversion => new RabbitMqConversion(file);
 
 class RabbitMqConversion extends Conversion {
   readonly #sections = new Map<string, ConvertedItem[]>();
@@ -86,9 +86,9 @@ class RabbitMqConversion extends Conversion {
   /**
    * RabbitMQ denies access by default. So if the file has permissions, everything in it is private.
    */
-  readonly #privacy: Item;
+  readonly #privacy: DefinitionItem;
 
-  constructor(file: Item) {
+  constructor(file: DefinitionItem) {
     super();
     for (const [section, list] of Object.entries(file)) {
       this.#readSection(section, list);
@@ -162,7 +162,12 @@ class RabbitMqConversion extends Conversion {
    * Defines a topic, queue or subscription under a valid name. Returns that name, or undefined if
    * it is taken.
    */
-  #defineNamed(kind: Kind, entry: ConvertedItem, given: string, fields: Item): string | undefined {
+  #defineNamed(
+    kind: DefinitionKind,
+    entry: ConvertedItem,
+    given: string,
+    fields: DefinitionItem,
+  ): string | undefined {
     const word = kind === 'topic' ? 'exchange' : 'queue';
     const name = (this.#prefixOf(entry.vhost) + validName(given)).slice(0, limits.nameLengthMax);
     if (!this.define(kind, { name, ...fields, ...this.#privacy }, entry.path)) {
@@ -240,7 +245,7 @@ class RabbitMqConversion extends Conversion {
     }
   }
 
-  #policies({ vhost }: ConvertedItem): Item[] {
+  #policies({ vhost }: ConvertedItem): DefinitionItem[] {
     return this.#all('policies').flatMap((policy) => (policy.vhost === vhost ? [policy.item] : []));
   }
 
@@ -316,7 +321,11 @@ class RabbitMqConversion extends Conversion {
       (one) => one.vhost === vhost && one.item.source === exchange,
     );
     const items = bindings.map(({ item }) => item);
-    const name = onlyQueueOf(deadRoute!, this.#topics.get(`${vhost}/${exchange}`)?.type, items);
+    const name = deadLetterQueueOf(
+      deadRoute!,
+      this.#topics.get(`${vhost}/${exchange}`)?.type,
+      items,
+    );
     return name === undefined ? undefined : this.#queues.get(`${vhost}/${name}`);
   }
 
@@ -386,7 +395,7 @@ class RabbitMqConversion extends Conversion {
       }
       const names = own.filter((name) => covers(pattern, name));
       const instead = names.length > 0 ? ' The allowed names of this file get a grant each.' : '';
-      const byHand = grantByHand(String(entry.item.user), pattern, [permission]);
+      const byHand = manualGrantText(String(entry.item.user), pattern, [permission]);
       this.#skip(
         'permission',
         entry,

@@ -1,4 +1,4 @@
-import { after } from '../../client/internal.ts';
+import { callAfter } from '../../client/internal.ts';
 import { createDemoResources, removeDemoResources } from '../../operations/demo/demo-resources.ts';
 import type { DemoLine } from '../../operations/demo/demo-story.ts';
 import { runTraffic } from '../../operations/demo/demo-traffic.ts';
@@ -36,7 +36,7 @@ export const demo = defineCommand({
     const client = await context.client();
     const ended = new AbortController();
     const made = await createDemoResources(client, context.call);
-    const cancel = ms === undefined ? undefined : after(ms, () => ended.abort());
+    const cancel = ms === undefined ? undefined : callAfter(ms, () => ended.abort());
     try {
       context.note('Sending and receiving; chasqui ui shows it.');
       const onScenarioLine = ({ text: line, cure }: DemoLine): void => {

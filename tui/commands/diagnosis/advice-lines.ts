@@ -9,9 +9,9 @@ import {
 } from '../../../proto/diagnosis/cause-row.ts';
 import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/command-line.ts';
-import { type CommandContext, isForPerson } from '../command.ts';
+import { type CommandContext, isHumanReadable } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
-import { targetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/target-of.ts';
 
 /** Advice as a command prints it in JSON. */
 export interface PrintedAdvice {
@@ -32,10 +32,10 @@ export interface PrintedAdvice {
 
 /** Writes an advised command for the broker of this invocation. */
 export const commandLine = (context: CommandContext, words: AdvisedCommand): string =>
-  advisedCommand(targetOf(context), words);
+  advisedCommand(connectionTargetOf(context), words);
 
 /** The permissions of the user who reads an advice. */
-export interface Reader {
+export interface ReaderPermissions {
   /** Whether the user may repair the queue or subscription. */
   readonly mayChange: boolean;
   readonly mayBrowse: boolean;
@@ -46,10 +46,10 @@ export interface Reader {
  * Asks for the user's permissions. A node cannot report them while the catalog has no leader. The
  * advice is needed most then, so the command does not wait, and holds nothing back.
  */
-export async function readerOf(
+export async function fetchReaderPermissions(
   context: CommandContext,
   group: PermissionsQuery = {},
-): Promise<Reader> {
+): Promise<ReaderPermissions> {
   const { common, shell, note, call } = context;
   await using client = await openClient(common, shell.env, note, { isOptional: true });
   const permissions = await client.users.rights(group, call).catch(() => undefined);
@@ -61,7 +61,7 @@ export async function readerOf(
 }
 
 /** Leaves out the commands that the reader may not run, and says whom to ask instead. */
-function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): Advice {
+function adviceFor({ mayChange, mayBrowse, isAdmin }: ReaderPermissions, advice: Advice): Advice {
   const mayRun = ([noun, verb]: AdvisedCommand) => {
     if (verb === 'browse') {
       return mayBrowse;
@@ -81,7 +81,7 @@ function adviceFor({ mayChange, mayBrowse, isAdmin }: Reader, advice: Advice): A
 export function printedAdvice(
   advice: Advice,
   context: CommandContext,
-  reader: Reader,
+  reader: ReaderPermissions,
 ): PrintedAdvice {
   const allowed = adviceFor(reader, advice);
   const { look, alsoLook, repair } = allowed;
@@ -89,7 +89,7 @@ export function printedAdvice(
     .filter((words) => words !== undefined)
     .map((words) => commandLine(context, words));
   const line = repair && commandLine(context, repair.command);
-  const isHidden = advice.hidesHang && isForPerson(context);
+  const isHidden = advice.hidesHang && isHumanReadable(context);
   const allow = reader.mayChange && !isHidden && advice.allow;
 
   return {
@@ -98,7 +98,7 @@ export function printedAdvice(
     ...(line && (repair.isSafe ? { next: line } : { afterRepair: line })),
     ...(allow && { allow: commandLine(context, allow) }),
     command: repair?.isForScripts ? line : inspections[0],
-    ...(isForPerson(context) && { lines: commandLines(allowed, line) }),
+    ...(isHumanReadable(context) && { lines: commandLines(allowed, line) }),
   };
 }
 

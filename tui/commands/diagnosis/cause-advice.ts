@@ -11,7 +11,12 @@ import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
-import { adviceLines, type PrintedAdvice, printedAdvice, type Reader } from './advice-lines.ts';
+import {
+  adviceLines,
+  type PrintedAdvice,
+  printedAdvice,
+  type ReaderPermissions,
+} from './advice-lines.ts';
 
 /**
  * `repair` is the advice of an error whose messages must not be tried again before it was followed.
@@ -33,7 +38,7 @@ export function withAdvice(
   verdict: readonly Reason[],
   group: NamedGroup,
   context: CommandContext,
-  reader: Reader,
+  reader: ReaderPermissions,
 ): AdvisedReason {
   const advise = (failure?: FailureCause) =>
     printedAdvice(adviceOf(reason, group, failure, verdict), context, reader);
@@ -66,7 +71,7 @@ export function reasonText(reason: AdvisedReason): string {
   const own = [presentText(reason), ...notes].filter(Boolean).join('\n  ');
 
   const warnings = refusals.map((one) =>
-    block(`Warning: ${one.title}.`, [...one.details, ...adviceLines(one)]),
+    indentedBlock(`Warning: ${one.title}.`, [...one.details, ...adviceLines(one)]),
   );
   return [own, ...warnings].join('\n');
 }
@@ -76,12 +81,12 @@ function presentText(reason: AdvisedReason): string {
   const { cause, sentence, facts, causes = [], examinedAt } = reason;
   const age = findingAgeText(examinedAt, Date.now()) ?? [];
   if (causes.length === 0) {
-    return block(sentence, findingLinesOf(reason).concat(adviceLines(reason), age));
+    return indentedBlock(sentence, findingLinesOf(reason).concat(adviceLines(reason), age));
   }
   // The sentence of `failing` also has the share of failed attempts.
   const isWhole = cause === 'failing' && causes.length === 1;
   const blocks = causes.map((one) =>
-    block(
+    indentedBlock(
       isWhole ? sentence : one.sentence,
       findingLinesOf(reason, one).concat(adviceLines(one), age),
     ),
@@ -96,11 +101,11 @@ function presentText(reason: AdvisedReason): string {
 }
 
 /** The lines that say how to declare the states of a verdict normal. */
-export function offerLines(verdict: readonly AdvisedReason[]): string[] {
+export function declareNormalLines(verdict: readonly AdvisedReason[]): string[] {
   const commands = new Set(verdict.flatMap(({ allow }) => allow ?? []));
   return Array.from(commands, (command) => safeText(`If this is normal: ${command}`));
 }
 
 /** A sentence with indented lines below it. All of it is escaped. */
-export const block = (sentence: string, lines: readonly string[]): string =>
+export const indentedBlock = (sentence: string, lines: readonly string[]): string =>
   [sentence, ...lines].map(safeText).join('\n  ');

@@ -6,7 +6,7 @@ import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
-import { verbs } from '../verbs.ts';
+import { commandForms } from '../verbs.ts';
 
 const smtp = causeIdOf('smtp 421 try later, id 1');
 const hour = 3_600_000;
@@ -243,7 +243,7 @@ test('on the screen, a cause command acts only on the queues that its question s
     for (const name of ['mail-1', 'mail-2']) {
       await client.queues.pause(name);
     }
-    const call = verbs['cause resume'].prepare({ cause: smtp });
+    const call = commandForms['cause resume'].prepare({ cause: smtp });
     assert.match((await call.question(client))!, 'Paused: 2 queues.');
     await client.queues.pause('mail-3');
     assert.match((await call.run(client)).sentence, 'Resumed 2 queues. Still paused: 1 queue.');
@@ -268,7 +268,7 @@ test('a queue without capacity for its dead letters is named, and the other queu
     await client.queues.create({ name: 'third' });
     await fail(client, 'third', smtpErrors(1), 1);
     assert.match(
-      (await verbs['cause redrive'].prepare({ cause: smtp }).run(client)).sentence,
+      (await commandForms['cause redrive'].prepare({ cause: smtp }).run(client)).sentence,
       'failed, first full: ',
     );
   }));
@@ -308,7 +308,7 @@ test('pause stops a slow queue whose last job died more than two minutes ago', (
         ? { ...chartData, failed: chartData.failed.map(() => 0) }
         : chartData;
     };
-    await verbs['cause pause'].prepare({ cause: smtp }).run(client);
+    await commandForms['cause pause'].prepare({ cause: smtp }).run(client);
     assert.is((await client.queues.info('slow')).paused, true);
   }));
 
@@ -360,7 +360,7 @@ test('a list of only the nodes names no queue, and says that no partition was co
     });
   }));
 
-test('a name in place of an id, and a cause that is no error, are refused with the way out', () =>
+test('a name in place of an id, and a cause that is no error, are refused with a fix', () =>
   withBroker(async (run, client) => {
     assert.match((await run('why orders')).err, 'run chasqui queue why orders');
     await client.queues.create({ name: 'orders', lateAfterMs: 1 });

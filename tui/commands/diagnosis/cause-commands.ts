@@ -11,9 +11,9 @@ import { counted, thousandsText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
-import { takenIdsText } from '../groups/taken-ids.ts';
+import { dedupIdsWarning } from '../groups/taken-ids.ts';
 import { one, optional } from '../option.ts';
-import type { Refused } from '../print/report-error.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
 import { commandLine } from './advice-lines.ts';
 import { findCause } from './why.ts';
@@ -134,7 +134,7 @@ async function planRedrive(id: string, context: CommandContext): Promise<Plan> {
   const amount = `${amountText(groups, 'dead', 'dead letter')} in ${countGroups(groups)}`;
   const warnings: string[] = [];
   for (const { name } of groups.filter(({ kind }) => kind === 'queue')) {
-    const warning = await takenIdsText(name, { search: `cause:${id}` }, context);
+    const warning = await dedupIdsWarning(name, { search: `cause:${id}` }, context);
     if (warning !== undefined) {
       warnings.push(warning);
     }
@@ -399,7 +399,7 @@ async function* forEach<Result>(
   groups: readonly Group[],
   context: CommandContext,
   act: (handle: Handle, group: Group) => Promise<Result>,
-): AsyncGenerator<(Group & Result) | Refused> {
+): AsyncGenerator<(Group & Result) | RefusedItem> {
   const client = await context.client();
   for (const [done, { kind, name }] of groups.entries()) {
     context.screen?.onProgress?.({ done, total: groups.length, text: name });

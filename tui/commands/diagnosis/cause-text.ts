@@ -21,9 +21,9 @@ import type { CommandContext } from '../command.ts';
 import {
   adviceLines,
   commandLine,
+  fetchReaderPermissions,
   type PrintedAdvice,
   printedAdvice,
-  readerOf,
 } from './advice-lines.ts';
 import { warnSlowComparison } from './more-time.ts';
 
@@ -51,7 +51,7 @@ export async function withFindings(
   context: CommandContext,
 ): Promise<AdvisedCause[]> {
   const verdicts = await fetchVerdicts(rankedGroups(causes), context);
-  const { isAdmin } = await readerOf(context);
+  const { isAdmin } = await fetchReaderPermissions(context);
   return causes.map((cause) => advised(cause, verdicts, isAdmin, context));
 }
 

@@ -4,10 +4,10 @@ import * as assert from 'uvu/assert';
 import { wordsOf } from '../../../broker/test/incidents/on-call.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { type Asked, problem } from '../../client/test/scripted-node.ts';
+import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
 import { runCommandLine, withCommands } from '../test/with-commands.ts';
-import { moreTimeText } from './more-time.ts';
+import { timeoutAdviceText } from './more-time.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 const ownProcess = `${hostname()}:${process.pid}`;
@@ -176,7 +176,7 @@ const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise
 
 test('if the comparison takes too long, why prints the causes without it, and says so', () => {
   const reason = { cause: 'falling_behind', severity: 'warning', sentence: 'Late.', facts: {} };
-  const respond = ({ path }: Asked) => {
+  const respond = ({ path }: ScriptedRequest) => {
     if (path.includes('rights') || path.includes('incidents')) {
       return problem('route_not_found');
     }
@@ -194,7 +194,7 @@ test('if the comparison takes too long, why prints the causes without it, and sa
 });
 
 test('the advised timeout is longer than the given one', () => {
-  const advice = [undefined, 60_000, 120_000].map((timeout) => moreTimeText({ timeout }));
+  const advice = [undefined, 60_000, 120_000].map((timeout) => timeoutAdviceText({ timeout }));
   assert.equal(advice, [
     'To give it more time, add --timeout 1m.',
     'To give it more time, add --timeout 2m.',
@@ -204,7 +204,7 @@ test('the advised timeout is longer than the given one', () => {
 
 test('why does not wait for a node that cannot report the permissions of the user', () => {
   const reason = { cause: 'no_consumers', severity: 'warning', sentence: 'None.', facts: {} };
-  const respond = ({ path }: Asked) =>
+  const respond = ({ path }: ScriptedRequest) =>
     path.includes('rights') ? problem('catalog_unavailable') : { body: [reason] };
   return withCluster(1, respond, async ({ nodes: [node] }) => {
     const { exitCode, rows, err } = await runCommandLine(
@@ -222,7 +222,7 @@ test('why tells only a user who may browse to do so', async () => {
     facts: { postponed: 1 },
   };
   const mustAdvise = (actions: readonly string[], command: RegExp) => {
-    const respond = ({ path }: Asked) => ({
+    const respond = ({ path }: ScriptedRequest) => ({
       body: path.includes('rights') ? { actions } : [reason],
     });
     return withCluster(1, respond, async ({ nodes: [node] }) => {

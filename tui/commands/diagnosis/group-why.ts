@@ -4,13 +4,13 @@ import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';
-import { defineCommand, isForPerson } from '../command.ts';
+import { defineCommand, isHumanReadable } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/view.ts';
-import { readerOf } from './advice-lines.ts';
-import { type AdvisedReason, offerLines, reasonText, withAdvice } from './cause-advice.ts';
+import { fetchReaderPermissions } from './advice-lines.ts';
+import { type AdvisedReason, declareNormalLines, reasonText, withAdvice } from './cause-advice.ts';
 import { warnSlowComparison } from './more-time.ts';
-import { pastFlag, pastText } from './past-incidents.ts';
+import { pastFlag, pastIncidentText } from './past-incidents.ts';
 
 export const why = (kind: GroupKind) =>
   defineCommand({
@@ -45,12 +45,12 @@ export const why = (kind: GroupKind) =>
         }
         return verdictOf(healthFromCounts(await groups.info(name, call)), false);
       });
-      const reader = await readerOf(context, { kind: kind.word, name });
+      const reader = await fetchReaderPermissions(context, { kind: kind.word, name });
       const group = { noun: kind.noun, name };
       const advised = reasons.map((one) => withAdvice(one, reasons, group, context, reader));
       yield* advised;
-      if (isForPerson(context)) {
-        yield* offerLines(advised).map((offer) => ({ offer }));
+      if (isHumanReadable(context)) {
+        yield* declareNormalLines(advised).map((offer) => ({ offer }));
       }
       warnSlowComparison(reasons, context);
     },
@@ -60,5 +60,5 @@ function rowText(row: AdvisedReason | Incident | { readonly offer: string }): st
   if ('offer' in row) {
     return row.offer;
   }
-  return 'cause' in row ? reasonText(row) : pastText(row);
+  return 'cause' in row ? reasonText(row) : pastIncidentText(row);
 }

@@ -10,8 +10,8 @@ import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
 import { reportOn } from '../../operations/incident-report.ts';
 import { clockText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
-import { type PrintedAdvice, printedAdvice, readerOf } from './advice-lines.ts';
-import { block } from './cause-advice.ts';
+import { fetchReaderPermissions, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
+import { indentedBlock } from './cause-advice.ts';
 import { fetchVerdicts, noTroubleText } from './cause-text.ts';
 
 /** Writes the lines of each incident. Its advice is that of its worst queue or subscription. */
@@ -23,7 +23,7 @@ export async function incidentTexts(
     .filter(({ harm, causes }) => harm !== 'none' && !adviceOfBroker(causes[0]!))
     .flatMap((incident) => incidentGroupsOf(incident).slice(0, 1));
   const verdicts = await fetchVerdicts(worst, context);
-  const { isAdmin } = await readerOf(context);
+  const { isAdmin } = await fetchReaderPermissions(context);
 
   return incidents.map((incident) => {
     const groups = incidentGroupsOf(incident);
@@ -42,7 +42,7 @@ function incidentText(
   const report = reportOn(incident, incidentGroupsOf(incident)[0], verdict);
   const { summary, fact, culprits, advice, otherFacts } = report;
   if (incident.harm === 'none') {
-    return block([headline(incident, summary), fact, noTroubleText].join(' '), []);
+    return indentedBlock([headline(incident, summary), fact, noTroubleText].join(' '), []);
   }
 
   const { lines: [action] = [], look } = print(advice[0]!);
@@ -53,7 +53,7 @@ function incidentText(
     action,
     [...otherFacts, ...(hasInspection ? [`See: ${look.join('; ')}`] : [])].join(' '),
   ];
-  return block(
+  return indentedBlock(
     headline(incident, summary),
     lines.filter((line): line is string => Boolean(line)),
   );

@@ -10,7 +10,9 @@ const advised = [
 ];
 
 /** The advice after a timeout. It never names a time that the user has already given. */
-export function moreTimeText({ timeout = 0 }: Pick<CommandContext['common'], 'timeout'>): string {
+export function timeoutAdviceText({
+  timeout = 0,
+}: Pick<CommandContext['common'], 'timeout'>): string {
   const longer = advised.find(({ ms }) => ms > timeout);
   return longer ? `To give it more time, add --timeout ${longer.text}.` : 'Try again later.';
 }
@@ -18,6 +20,6 @@ export function moreTimeText({ timeout = 0 }: Pick<CommandContext['common'], 'ti
 /** Warns that more time would help, if one of these reasons lacks its comparison for that. */
 export function warnSlowComparison(reasons: readonly Reason[], context: CommandContext): void {
   if (reasons.some(({ missingComparison }) => missingComparison === 'timed_out')) {
-    context.note(`The node is busy. ${moreTimeText(context.common)}`);
+    context.note(`The node is busy. ${timeoutAdviceText(context.common)}`);
   }
 }

@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ChasquiError, connect, type Incident, type WhyOptions } from '../../client/client.ts';
-import { type Asked, problem } from '../../client/test/scripted-node.ts';
+import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
 import { comparedVerdict } from '../../operations/compared-verdict.ts';
 import { inTimeZone } from '../../screen/test/in-time-zone.ts';
@@ -31,7 +31,7 @@ function withResponses(
   bodyOf: (path: string) => unknown,
   body: (run: Run, url: string) => Promise<void>,
 ) {
-  const respond = ({ path }: Asked) => {
+  const respond = ({ path }: ScriptedRequest) => {
     const found = bodyOf(path);
     return typeof found === 'string' ? problem(found as 'timed_out') : { body: found };
   };

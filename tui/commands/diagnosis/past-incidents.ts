@@ -6,15 +6,15 @@ import { incidentLines, incidentText, noIncidentText } from '../../text/incident
 import { counted } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
-import { block } from './cause-advice.ts';
+import { indentedBlock } from './cause-advice.ts';
 
 export const pastFlag = flag('List recent incidents (lateness or failures) with their causes');
 
 /** The lines of an incident on a terminal. In the list of the broker, it begins with its queue. */
-export function pastText(incident: Incident | BrokerIncident): string {
+export function pastIncidentText(incident: Incident | BrokerIncident): string {
   const group = 'group' in incident && groupNameOf(incident.group);
   const where = group ? `${group.noun} ${group.name}: ` : '';
-  return block(where + incidentText(incident), incidentLines(incident));
+  return indentedBlock(where + incidentText(incident), incidentLines(incident));
 }
 
 /** Yields the incidents of the whole broker, and says what the list leaves out. */

@@ -9,15 +9,15 @@ import { brokerCauses } from '../../operations/broker-causes.ts';
 import { currentIncidents } from '../../operations/current-incidents.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { counted } from '../../text/numbers.ts';
-import { type CommandContext, defineCommand, isForPerson } from '../command.ts';
+import { type CommandContext, defineCommand, isHumanReadable } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flag, integer, optional } from '../option.ts';
 import { text } from '../print/view.ts';
 import { commandLine } from './advice-lines.ts';
 import { type AdvisedCause, causeText, withFindings } from './cause-text.ts';
 import { incidentTexts } from './incident-text.ts';
-import { moreTimeText } from './more-time.ts';
-import { brokerIncidents, pastFlag, pastText } from './past-incidents.ts';
+import { timeoutAdviceText } from './more-time.ts';
+import { brokerIncidents, pastFlag, pastIncidentText } from './past-incidents.ts';
 
 export const why = defineCommand({
   name: 'why',
@@ -56,7 +56,7 @@ export const why = defineCommand({
       yield* await withFindings([await findCause(id, 'why', context)], context);
       return;
     }
-    if (isForPerson(context) && !byCause) {
+    if (isHumanReadable(context) && !byCause) {
       yield* listIncidents(count ?? limits.causesListed, context);
       return;
     }
@@ -74,7 +74,7 @@ function rowText(row: AdvisedCause | BrokerIncident | { readonly lines: string }
   if ('lines' in row) {
     return row.lines;
   }
-  return 'group' in row ? pastText(row) : causeText(row);
+  return 'group' in row ? pastIncidentText(row) : causeText(row);
 }
 
 async function* listIncidents(limit: number, context: CommandContext) {
@@ -113,7 +113,7 @@ const askCauses = async (query: BrokerCausesQuery, context: CommandContext) =>
 async function checked<List extends Gaps>(asked: Promise<List>, context: CommandContext) {
   const response = await asked.catch((error: unknown) => {
     if (hasCode(error, 'timed_out')) {
-      const advice = moreTimeText(context.common);
+      const advice = timeoutAdviceText(context.common);
       throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
     }
     if (!hasCode(error, 'route_not_found')) {

@@ -4,7 +4,7 @@ import { explanationLines } from '../../text/route-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { one, text as textOption } from '../option.ts';
-import { namingCommands, text } from '../print/view.ts';
+import { text, withCommandHints } from '../print/view.ts';
 
 export const explain = defineCommand({
   name: 'route explain',
@@ -23,7 +23,7 @@ export const explain = defineCommand({
   ],
   client: true,
   view: () =>
-    namingCommands(
+    withCommandHints(
       text((explanation: RouteExplanation) =>
         explanationLines(explanation)
           .map(({ text, indent }) => ' '.repeat(indent) + safeText(text))

@@ -1,5 +1,5 @@
 import type { Chasqui, FeedMessage, FeedMessageJson, FeedOptions } from '../../client/client.ts';
-import { after } from '../../client/internal.ts';
+import { callAfter } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -47,7 +47,7 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
       const client = await context.client();
       const idle = new AbortController();
       const startTimer = () =>
-        timeout === undefined ? undefined : after(timeout, () => idle.abort());
+        timeout === undefined ? undefined : callAfter(timeout, () => idle.abort());
       const signal = AbortSignal.any([context.signal, idle.signal]);
       const onDropped = (dropped: number | undefined) => {
         context.note(

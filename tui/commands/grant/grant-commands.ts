@@ -11,10 +11,10 @@ import {
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { pageByPage } from '../../operations/page-by-page.ts';
-import { defineCommand, type Need } from '../command.ts';
+import { defineCommand, type RequiredPermission } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
-import { namingCommands, table, text as textView } from '../print/view.ts';
+import { table, text as textView, withCommandHints } from '../print/view.ts';
 
 /** The flags for the permissions of a grant or a token. */
 export const permissionOptions = {
@@ -75,7 +75,7 @@ export const ls = defineCommand({
   },
 });
 
-function needs({ pattern = '' }: { readonly pattern?: string }): Need {
+function needs({ pattern = '' }: { readonly pattern?: string }): RequiredPermission {
   const name = isAddressPattern(pattern) ? topicOfPattern(pattern) : pattern;
   return name === undefined || name.endsWith('*')
     ? { action: 'manageGrants' }
@@ -216,7 +216,7 @@ export const rm = defineCommand({
   client: true,
   needs,
   question: ({ args }) => `Remove the permissions of ${args.username} on ${args.pattern}?`,
-  view: () => namingCommands(textView(revokedText)),
+  view: () => withCommandHints(textView(revokedText)),
   async run({ args, context: { client, call } }): Promise<Revoked> {
     await (await client()).grants.remove(args.username, args.pattern, call);
     const stillOwns =

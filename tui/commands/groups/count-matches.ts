@@ -23,7 +23,7 @@ export async function countMatches(
 }
 
 /** Counts the matches of each search in one state. */
-export async function countEach(
+export async function countEachSearch(
   kind: GroupKind,
   { name, searches, state }: { name: string; searches: readonly string[]; state: Matches['state'] },
   context: CommandContext,

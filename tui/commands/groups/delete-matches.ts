@@ -4,12 +4,12 @@ import { counted, thousandsText } from '../../text/numbers.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { mustBeAllowed, planOnce } from '../confirm.ts';
+import { planOnce, requirePermission } from '../confirm.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIdleTerms } from './idle-terms.ts';
+import { warnIneffectiveTerms, withIneffectiveTerms } from './idle-terms.ts';
 
 /**
  * The messages that `delete --search` is for. `args` is the object that its question and its run
@@ -88,7 +88,7 @@ export async function deletionQuestion(
   const found = `${thousandsText(count)} of ${counted(looked, nounOf(selection.state))} match.`;
   const { name } = selection.args;
   const asked = `${found} Delete them from ${kind.word} ${name}?`;
-  const question = await withIdleTerms(kind, { ...selection, name }, context, asked);
+  const question = await withIneffectiveTerms(kind, { ...selection, name }, context, asked);
   const examples = context.screen ? await exampleLines(kind, selection, context) : [];
   return [question, ...examples].join('\n');
 }
@@ -126,7 +126,7 @@ export async function deleteMatches(
   const { args, search, state } = selection;
   const { name } = args;
   const group = kind.group(await context.client(), name);
-  await mustBeAllowed({ action: 'deleteMessage', kind: kind.word, name }, context);
+  await requirePermission({ action: 'deleteMessage', kind: kind.word, name }, context);
   const matches = await matchesOf(kind, selection, context);
   if (matches.count === 0) {
     await printNoMatchAdvice(context, search, (page) =>

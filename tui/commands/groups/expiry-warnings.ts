@@ -1,7 +1,7 @@
 import type { Matches } from '../../client/client.ts';
 import { durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
-import { countEach } from './count-matches.ts';
+import { countEachSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 
 /** A rule of postponement without conditions. */
@@ -27,7 +27,7 @@ export async function expiryWarnings(
   }
 
   // The rule also covers delayed, retrying and postponed matches.
-  const scheduled = await countEach(kind, { name, searches, state: 'scheduled' }, context);
+  const scheduled = await countEachSearch(kind, { name, searches, state: 'scheduled' }, context);
   const pages = [...ready, ...scheduled].flatMap((matches) => matches.pages);
   return pages.some(({ mayExpire }) => mayExpire) ? [warning('some have their own ttl')] : [];
 }

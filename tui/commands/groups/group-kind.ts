@@ -39,7 +39,7 @@ export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
   ],
 });
 
-export const groupContent = (view: GroupView): string =>
+export const groupContentText = (view: GroupView): string =>
   countText(waitingIn(view) + view.counts.dead, 'message');
 
 const countColumn = (state: keyof GroupView['counts']): TableColumn<GroupView> => ({

@@ -9,7 +9,7 @@ import type { GroupKind } from './group-kind.ts';
 export const listedByName = 'listed by';
 
 /** Puts the negated terms that exclude nothing before a question. Empty if both are missing. */
-export async function withIdleTerms(
+export async function withIneffectiveTerms(
   kind: GroupKind,
   searched: SearchedGroup,
   context: CommandContext,
@@ -27,7 +27,7 @@ export async function warnIneffectiveTerms(
   context: CommandContext,
 ): Promise<void> {
   const isSilent = context.screen !== undefined || context.common.quiet;
-  const warning = isSilent ? '' : await withIdleTerms(kind, searched, context);
+  const warning = isSilent ? '' : await withIneffectiveTerms(kind, searched, context);
   if (warning !== '') {
     context.note(warning);
   }

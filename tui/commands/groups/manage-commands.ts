@@ -7,7 +7,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, flag } from '../option.ts';
-import type { Refused } from '../print/report-error.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { requiredSearchOption } from './count-matches.ts';
@@ -20,7 +20,7 @@ import {
   selectionOf,
 } from './delete-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { listedByName, withIdleTerms } from './idle-terms.ts';
+import { listedByName, withIneffectiveTerms } from './idle-terms.ts';
 import { reportOtherMatches } from './other-matches.ts';
 import { warnRetainedPayloads } from './remains.ts';
 
@@ -134,7 +134,7 @@ export const deleteMessages = (kind: GroupKind) =>
       }
       const what = id.length === 1 ? `message ${id[0]}` : `${id.length} messages`;
       const listed = { name, search: context.screen?.values[listedByName], state: 'dead' } as const;
-      return withIdleTerms(kind, listed, context, `Delete ${what} of ${kind.word} ${name}?`);
+      return withIneffectiveTerms(kind, listed, context, `Delete ${what} of ${kind.word} ${name}?`);
     },
     sentence: (rows: readonly Deleted[]) =>
       rows.length === 1 ? rowText(rows[0]!) : `${rows.length} messages deleted.`,
@@ -166,9 +166,9 @@ async function* deleteByIds(
   for (const [index, id] of ids.entries()) {
     try {
       if (ifDead) {
-        await deadLetter(kind, { name, id }, context);
+        await fetchDeadLetter(kind, { name, id }, context);
       } else if (context.screen) {
-        await shownMessage(id, context);
+        await fetchShownMessage(id, context);
       }
       await messages.remove(name, id, context.call);
       deleted += 1;
@@ -206,7 +206,7 @@ const ofOneItem: readonly ErrorCode[] = [
  * detail to print.
  * @throws the error itself when it is not about the item
  */
-export function refusalOfItem(error: unknown): Refused['error'] {
+export function refusalOfItem(error: unknown): RefusedItem['error'] {
   const code = ofOneItem.find((one) => hasCode(error, one));
   if (code === undefined) {
     throw error;
@@ -215,12 +215,12 @@ export function refusalOfItem(error: unknown): Refused['error'] {
 }
 
 /** Fetches a dead letter. @throws CommandError `not_dead` if the message is in another state */
-export async function deadLetter(
+export async function fetchDeadLetter(
   { word }: GroupKind,
   { name, id }: { readonly name: string; readonly id: string },
   context: CommandContext,
 ): Promise<MessageStatus> {
-  const message = await shownMessage(id, context);
+  const message = await fetchShownMessage(id, context);
   const state = message.groups.find((group) => group.kind === word && group.name === name)?.state;
   if (state === 'dead') {
     return message;
@@ -238,7 +238,7 @@ export const publishTimeName = (id: string): string => `publishedAt ${id}`;
  * Reads a message. Throws if the screen has shown another message with this id, as it can before a
  * restore.
  */
-export async function shownMessage(
+export async function fetchShownMessage(
   id: string,
   { client, call, screen }: CommandContext,
 ): Promise<MessageStatus> {

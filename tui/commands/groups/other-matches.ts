@@ -5,7 +5,7 @@ import { matchPages } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
-import { targetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/target-of.ts';
 import type { GroupKind } from './group-kind.ts';
 
 interface Searched {
@@ -28,7 +28,12 @@ export async function reportOtherMatches(
   }
 
   const options = ['--search', searched.search, '--state', other];
-  const command = writeCommand(targetOf(context), `${kind.noun} ${verb}`, [searched.name], options);
+  const command = writeCommand(
+    connectionTargetOf(context),
+    `${kind.noun} ${verb}`,
+    [searched.name],
+    options,
+  );
   const purpose = verb === 'browse' ? 'see' : 'delete';
   context.note(`Some ${other} messages match. To ${purpose} them: ${command}`);
 }

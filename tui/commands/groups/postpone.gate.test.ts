@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { connect } from '../../client/client.ts';
-import { type CommandRig, type Ran, withCommands } from '../test/with-commands.ts';
+import { type CommandResult, type CommandRig, withCommands } from '../test/with-commands.ts';
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }
@@ -121,7 +121,7 @@ test('an empty search, and options that contradict each other, are refused', () 
     }
   }));
 
-test('below feature level 8 the new verbs need an upgrade, and a redrive still takes a search', () =>
+test('below feature level 8 the new commands need an upgrade, and a redrive still takes a search', () =>
   withCommands(
     async (rig) => {
       succeeded(await rig.run('queue create q'));
@@ -186,7 +186,7 @@ test('--search given twice means that both must match, and an empty or unfinishe
     assert.is(succeeded(await rig.run('queue ls --search other --search q')).rows.length, 0);
   }));
 
-test('each verb that changes messages names the negated terms that exclude nothing', () =>
+test('each command that changes messages names the negated terms that exclude nothing', () =>
   withCommands(async (rig) => {
     await sendOrders(rig);
     const errOf = async (verb: string, search: string) =>

@@ -10,16 +10,16 @@ import { hasEnded, ruleText } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { targetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/target-of.ts';
 import { duration, flag, integer, type Option, repeated } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
-import { countEach, requiredSearch, requiredSearchOption } from './count-matches.ts';
+import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import { expiryWarnings } from './expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
-import { withIdleTerms } from './idle-terms.ts';
+import { withIneffectiveTerms } from './idle-terms.ts';
 
 const rate: Option<string | undefined> = {
   describe: 'Matches run at most at this rate, such as 5/s or 30/m',
@@ -77,7 +77,7 @@ export const postpone = (kind: GroupKind) =>
     async question({ args: { name }, options, context }) {
       const searches = searchesOf(kind, options);
       const current = await kind.group(await context.client(), name).postponement(context.call);
-      const ready = await countEach(kind, { name, searches, state: 'ready' }, context);
+      const ready = await countEachSearch(kind, { name, searches, state: 'ready' }, context);
       const counts = countsText(ready, searches);
       const warnings = await warningsOf(kind, name, searches, context);
       if (isTimed(options)) {
@@ -103,7 +103,12 @@ export const postpone = (kind: GroupKind) =>
       }
 
       const { whenIdle, maxLeased } = options;
-      const undo = writeCommand(targetOf(context), `${kind.noun} retry`, [name], ['--postponed']);
+      const undo = writeCommand(
+        connectionTargetOf(context),
+        `${kind.noun} retry`,
+        [name],
+        ['--postponed'],
+      );
       const state = await withProgress(context, undo, (onProgress) =>
         group.postpone(searches[0]!, {
           ...context.call,
@@ -190,7 +195,7 @@ async function warningsOf(
 ): Promise<string[]> {
   const warnings = [ruleSearchWarning(searches)];
   for (const search of searches) {
-    warnings.push(await withIdleTerms(kind, { name, search, state: 'ready' }, context));
+    warnings.push(await withIneffectiveTerms(kind, { name, search, state: 'ready' }, context));
   }
 
   const { options } = await kind.group(await context.client(), name).info(context.call);

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CommandRig, type Ran, withCommands } from '../test/with-commands.ts';
+import { type CommandResult, type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const search = '--search json.project:7';
 
-function succeeded(ran: Ran): Ran {
+function succeeded(ran: CommandResult): CommandResult {
   assert.is(ran.exitCode, 0, ran.err);
   return ran;
 }
@@ -19,7 +19,7 @@ async function givenPostponed({ run }: CommandRig): Promise<void> {
 }
 
 /** The command at the end of a hint, without the program's name. */
-const hintedIn = ({ err }: Ran) => /them: chasqui (.*)/.exec(err)?.[1];
+const hintedIn = ({ err }: CommandResult) => /them: chasqui (.*)/.exec(err)?.[1];
 
 test('the state postponed leaves out a delayed message, and the state scheduled has both', () =>
   withCommands(async (rig) => {

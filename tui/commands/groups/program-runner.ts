@@ -8,12 +8,12 @@ import { limits } from '../../../proto/limits.ts';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
 import { isNestedDeeper } from '../../../proto/text/json-text.ts';
 import type { Backoff, Interruption, ReceivedMessage } from '../../client/client.ts';
-import { abandonMs, ackWithResult, after, backoffMs } from '../../client/internal.ts';
+import { abandonMs, ackWithResult, backoffMs, callAfter } from '../../client/internal.ts';
 import { countText, durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
-import { type Pipe, RealPipes } from './real-pipes.ts';
+import { FifoPipes, type Pipe } from './real-pipes.ts';
 
 interface RunnerOptions {
   /** Most messages to process. */
@@ -56,7 +56,7 @@ export class ProgramRunner {
   readonly #program: readonly string[];
   readonly #options: RunnerOptions;
   readonly #stop = new AbortController();
-  readonly #pipes = new RealPipes();
+  readonly #pipes = new FifoPipes();
   #cancelIdle: () => void = () => {};
   #running = 0;
   #taken = 0;
@@ -161,7 +161,7 @@ export class ProgramRunner {
       return;
     }
     this.#cancelIdle();
-    this.#cancelIdle = after(timeout, () => this.#stop.abort());
+    this.#cancelIdle = callAfter(timeout, () => this.#stop.abort());
   }
 
   async #run(message: ReceivedMessage, signal: AbortSignal): Promise<ProgramEnd> {
@@ -308,7 +308,7 @@ function watchStderr(stderr: Socket): () => Promise<string | undefined> {
   stderr.once('close', resolve);
   return async () => {
     // A process that the program has left behind may keep the pipe open.
-    const cancel = after(stderrTail.waitMs, resolve);
+    const cancel = callAfter(stderrTail.waitMs, resolve);
     await ended;
     cancel();
     if (!stderr.destroyed) {
@@ -367,7 +367,7 @@ async function runProgram(program: ProgramRun): Promise<ProgramEnd> {
   const terminate = () => {
     signalGroup('SIGTERM')();
     if (killsLate) {
-      cancelKill = after(killAfterMs, end);
+      cancelKill = callAfter(killAfterMs, end);
     }
   };
   child.once('error', (error: NodeJS.ErrnoException) => {

@@ -16,7 +16,7 @@ export interface Pipe {
 const pipesAtOnce = 16;
 
 /** Hands out pipes that a program can open again by their path. */
-export class RealPipes {
+export class FifoPipes {
   readonly #spare: Pipe[] = [];
 
   /** Returns a new pipe. Undefined if the system needs none, or cannot make one. */

@@ -1,6 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { problem, type Scripted, withScriptedNode } from '../../client/test/scripted-node.ts';
+import {
+  problem,
+  type ScriptedResponse,
+  withScriptedNode,
+} from '../../client/test/scripted-node.ts';
 import { startCommandLine } from '../test/with-commands.ts';
 
 const times = { leaseUntil: '2030-01-01T00:00:30.000Z', publishedAt: '2030-01-01T00:00:00.000Z' };
@@ -12,12 +16,12 @@ const message = {
   payload: 7,
   ...times,
 };
-const one: Scripted = { body: { messages: [message] } };
+const one: ScriptedResponse = { body: { messages: [message] } };
 /** The transport does not retry this error without a `Retry-After`, so it reaches the command. */
 const outage = problem('storage_full');
 
 /** Runs `queue receive` against a node that gives these responses in order. */
-async function receiveFrom(responses: Scripted[], options: string) {
+async function receiveFrom(responses: ScriptedResponse[], options: string) {
   let result!: Awaited<ReturnType<typeof startCommandLine>['ended']>;
   await withScriptedNode(
     () => responses.shift()!,

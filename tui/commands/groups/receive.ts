@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { duration, flag, integer, text } from '../option.ts';
-import { plain, text as textView, type View } from '../print/view.ts';
+import { type OutputView, plain, text as textView } from '../print/view.ts';
 import { deliveryText } from '../queues/message-view.ts';
 import type { GroupKind } from './group-kind.ts';
 import { OutputAcker } from './output-acker.ts';
@@ -45,7 +45,7 @@ export const receive = (kind: GroupKind) =>
     client: true,
     stopsWithReader: true,
     stopsCleanly: ({ follow, count }) => follow && count === undefined,
-    view: ({ raw, ack, count = 1, follow, ...options }): View<Delivery> => {
+    view: ({ raw, ack, count = 1, follow, ...options }): OutputView<Delivery> => {
       const decoding = decodingOf(options);
       return raw
         ? plain((delivery) => rawPayload(delivery, follow || count > 1))

@@ -12,8 +12,8 @@ import { printNoMatchAdvice } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIdleTerms } from './idle-terms.ts';
-import { takenIdsText, warnOfTakenIds } from './taken-ids.ts';
+import { warnIneffectiveTerms, withIneffectiveTerms } from './idle-terms.ts';
+import { dedupIdsWarning, warnOfTakenIds } from './taken-ids.ts';
 
 const rate: Option<number | undefined> = {
   describe:
@@ -45,11 +45,11 @@ export const redrive = (kind: GroupKind) =>
     needs: needsPermission(kind, 'redrive'),
     async question({ args: { name, id: ids }, options: { search }, context }) {
       const warning =
-        kind.noun === 'queue' ? await takenIdsText(name, { ids, search }, context) : undefined;
+        kind.noun === 'queue' ? await dedupIdsWarning(name, { ids, search }, context) : undefined;
       const lead = warning === undefined ? '' : `${warning} `;
       if (search !== undefined) {
         const question = `${lead}Redrive the dead letters of ${name} that match ${search}?`;
-        return withIdleTerms(kind, { name, search, state: 'dead' }, context, question);
+        return withIneffectiveTerms(kind, { name, search, state: 'dead' }, context, question);
       }
       const count =
         ids.length ||
@@ -129,7 +129,7 @@ export const retry = (kind: GroupKind) =>
     needs: needsPermission(kind, 'redrive'),
     async question({ args: { name }, options: { search, delayed }, context }) {
       const searched = { name, search, state: retriedState(delayed) };
-      const warning = await withIdleTerms(kind, searched, context);
+      const warning = await withIneffectiveTerms(kind, searched, context);
       return warning === '' ? undefined : `${warning} Retry the matches in ${name} now?`;
     },
     view: () =>

@@ -12,7 +12,7 @@ import { waitingIn } from '../../operations/group-view.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { shownMessage } from './manage-commands.ts';
+import { fetchShownMessage } from './manage-commands.ts';
 
 /** A message, and its state in its queue. */
 export interface QueuedMessage {
@@ -23,12 +23,12 @@ export interface QueuedMessage {
 /**
  * Fetches a ready or scheduled message of a queue. @throws CommandError if it is in another state
  */
-export async function waitingMessage(
+export async function fetchWaitingMessage(
   name: string,
   id: string,
   context: CommandContext,
 ): Promise<QueuedMessage> {
-  const message = await shownMessage(id, context);
+  const message = await fetchShownMessage(id, context);
   const groupStatus = message.groups.find((group) => group.kind === 'queue' && group.name === name);
   if (groupStatus === undefined) {
     throw new CommandError('message_not_found', `Queue ${name} has no message ${id}.`);

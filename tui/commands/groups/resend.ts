@@ -10,7 +10,7 @@ import { headerLines } from '../../text/option-text.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { mustBeAllowed } from '../confirm.ts';
+import { requirePermission } from '../confirm.ts';
 import { sendBatch } from '../messages/send-lines.ts';
 import { parseAddress, payloadArgument } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
@@ -18,13 +18,14 @@ import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
 import { describeError } from '../print/describe-error.ts';
-import type { Refused } from '../print/report-error.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
-import { deadLetter } from './manage-commands.ts';
+import { fetchDeadLetter } from './manage-commands.ts';
 import { warnRetainedPayloads } from './remains.ts';
 import {
+  fetchWaitingMessage,
   keptDueTime,
   keptExpiry,
   newSenderText,
@@ -33,9 +34,8 @@ import {
   removeOriginal,
   replacingFields,
   requireCapacity,
-  waitingMessage,
 } from './replace-waiting.ts';
-import { takenIdText } from './taken-ids.ts';
+import { dedupIdWarning } from './taken-ids.ts';
 
 type OriginalMessage = Omit<MessageStatus, 'groups'>;
 /** The message to replace. `queued` is set if it is a waiting message, and not a dead letter. */
@@ -81,12 +81,12 @@ async function originalOf(
   context: CommandContext,
 ): Promise<Original> {
   if (!isWaiting) {
-    return { message: await deadLetter(kind, args, context), queued: undefined };
+    return { message: await fetchDeadLetter(kind, args, context), queued: undefined };
   }
   if (kind.noun === 'sub') {
     throw usageError('--waiting is only for queues: other subscriptions share the message.');
   }
-  const queued = await waitingMessage(args.name, args.id, context);
+  const queued = await fetchWaitingMessage(args.name, args.id, context);
   return { message: queued.message, queued };
 }
 
@@ -141,7 +141,7 @@ export const resend = (kind: GroupKind) =>
     },
     view: () => text(resentText),
     async *run({ args, options, context }) {
-      await mustBeAllowed(needsPermission(kind, 'deleteMessage')(args), context);
+      await requirePermission(needsPermission(kind, 'deleteMessage')(args), context);
       // A payload on stdin may take long, so the original is read afterwards.
       const typed = await typedPayload(args.payload, context);
       const original = await originalOf(kind, args, options.waiting, context);
@@ -170,7 +170,7 @@ export const resend = (kind: GroupKind) =>
   });
 
 function idWarningOf({ groups }: MessageStatus): string | undefined {
-  return groups[0] && takenIdText(groups[0]);
+  return groups[0] && dedupIdWarning(groups[0]);
 }
 
 /**
@@ -211,7 +211,7 @@ async function sendAndDelete(
   { message: letter, queued }: Original,
   correction: CorrectionJson,
   context: CommandContext,
-): Promise<Resent | Refused> {
+): Promise<Resent | RefusedItem> {
   const groups = kind.calls(await context.client());
   const group = await groups.info(name, context.call);
   const replacing = await replacingFields(queued, context);

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { connect, type Handler } from '../../client/client.ts';
 import { withCommands } from '../test/with-commands.ts';
-import { verbs } from '../verbs.ts';
+import { commandForms } from '../verbs.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 
@@ -93,7 +93,7 @@ for (const isLeased of [true, false]) {
       const [{ id }] = (await run('queue send q 1')).rows;
       await using client = await connect({ context: 'ana' });
       const held = isLeased ? await client.queue('q').receiveBatch() : [];
-      const call = verbs['queue take-back'].prepare({ name: 'q', id });
+      const call = commandForms['queue take-back'].prepare({ name: 'q', id });
       assert.not.match((await call.question(client))!, 'last attempt');
       for (const message of held) {
         await message.nack({ delayMs: 0 });

@@ -5,12 +5,12 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
 import { many } from '../option.ts';
-import type { Refused } from '../print/report-error.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { canAsk } from '../shell/shell.ts';
 import type { GroupKind } from './group-kind.ts';
-import { refusalOfItem, shownMessage } from './manage-commands.ts';
+import { fetchShownMessage, refusalOfItem } from './manage-commands.ts';
 
 type Taken = TakeBackResult & { readonly id: string; readonly warning: string };
 
@@ -75,7 +75,7 @@ interface SeenLease {
    */
   readonly isLast?: 'yes' | 'no' | 'unknown';
   /** The reason why there is nothing to take back. */
-  readonly error?: Refused['error'];
+  readonly error?: RefusedItem['error'];
 }
 
 /** Reads the running attempt of each message, once for the question and the run. */
@@ -100,7 +100,7 @@ async function leaseOf(
   context: CommandContext,
 ): Promise<SeenLease> {
   try {
-    const group = (await shownMessage(id, context)).groups.find(
+    const group = (await fetchShownMessage(id, context)).groups.find(
       (one) => one.kind === kind.word && one.name === name,
     );
     // The node knows whether the name or the id is wrong.

@@ -6,7 +6,7 @@ import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 
 /** The dead letters of a redrive: those with these ids, or those that match, or else all. */
-export interface ChosenLetters {
+export interface DeadLetterSelection {
   readonly ids?: readonly string[];
   readonly search?: string | undefined;
 }
@@ -19,7 +19,7 @@ const examinedMax = 10_000;
 const consequence = 'so both may run, and cancel reaches only the other one.';
 
 /** Warns that one job will run without its id, or a second time. Undefined if it will not. */
-export function takenIdText({ idHeldBy, idKeptBy }: Letter): string | undefined {
+export function dedupIdWarning({ idHeldBy, idKeptBy }: Letter): string | undefined {
   if (idHeldBy !== undefined) {
     return `The job will run without its dedup id. The job ${idHeldBy} holds that, ${consequence}`;
   }
@@ -30,7 +30,11 @@ export function takenIdText({ idHeldBy, idKeptBy }: Letter): string | undefined 
  * Warns that redriven jobs will run without their ids, or a second time. Undefined if none will, or
  * if the user may not read them.
  */
-export async function takenIdsText(queue: string, chosen: ChosenLetters, context: CommandContext) {
+export async function dedupIdsWarning(
+  queue: string,
+  chosen: DeadLetterSelection,
+  context: CommandContext,
+) {
   const { options } = await (await context.client()).queues.info(queue, context.call);
   if (options.dedupUntil !== 'end') {
     return undefined;
@@ -73,10 +77,10 @@ async function countIds(letters: AsyncIterable<Letter>) {
 /** Prints the warning in a shell. The screen has shown it with its question. */
 export async function warnOfTakenIds(
   queue: string,
-  chosen: ChosenLetters,
+  chosen: DeadLetterSelection,
   context: CommandContext,
 ): Promise<void> {
-  const warning = context.screen ? undefined : await takenIdsText(queue, chosen, context);
+  const warning = context.screen ? undefined : await dedupIdsWarning(queue, chosen, context);
   if (warning !== undefined) {
     context.note(warning);
   }
@@ -84,7 +88,7 @@ export async function warnOfTakenIds(
 
 async function* lettersOf(
   queue: string,
-  chosen: ChosenLetters,
+  chosen: DeadLetterSelection,
   context: CommandContext,
 ): AsyncGenerator<Letter> {
   const { messages } = await context.client();

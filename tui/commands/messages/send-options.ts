@@ -40,12 +40,12 @@ export const topicName = new RegExp(limits.topicPattern);
  * Converts a user's address or filter to its stored form: a leading `/`, as MQTT allows, maps to a
  * built-in topic.
  */
-export const storedForm = (typed: string): string =>
+export const normalizeAddress = (typed: string): string =>
   typed.startsWith('/') ? addressOfName(typed) : typed;
 
 /** Tells the user that a message went to the built-in topic, if their address does not name it. */
 export function warnReservedTopic({ note }: CommandContext, typed: string): void {
-  if (storedForm(typed) !== typed) {
+  if (normalizeAddress(typed) !== typed) {
     note(
       `The message went to the shared topic ${reservedTopic}, because its address begins with a slash. For another topic, write TOPIC/PATH.`,
     );
@@ -57,7 +57,7 @@ export function warnReservedTopic({ note }: CommandContext, typed: string): void
  * @throws CommandError `invalid_address`
  */
 export function parseAddress(typed: string): { readonly topic: string; readonly path?: string } {
-  const address = storedForm(typed);
+  const address = normalizeAddress(typed);
   const topic = firstLevel(address);
   if (!topicName.test(topic) || address === `${topic}/`) {
     const detail = `${JSON.stringify(typed)} is not a valid address. An MQTT name that does not begin with a topic goes after ${reservedTopic}/.`;

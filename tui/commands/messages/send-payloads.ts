@@ -73,7 +73,7 @@ export async function* sendPayloads(
   }
   yield* await sendBatch(
     context,
-    [{ ...fields, ...(await givenPayload(context, argument, options)) }],
+    [{ ...fields, ...(await readGivenPayload(context, argument, options)) }],
     idempotencyKey,
   );
 }
@@ -103,7 +103,7 @@ function refuseBesideSaved(
  * Reads one payload from an argument, a file or stdin, and detects its content type. A JSON file
  * with a byte order mark or in UTF-16 is converted. Other files keep their bytes.
  */
-export async function givenPayload(
+export async function readGivenPayload(
   context: CommandContext,
   argument: string | undefined,
   options: Pick<SendValues, 'file' | 'raw' | 'contentType'>,

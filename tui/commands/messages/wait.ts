@@ -1,12 +1,12 @@
 import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { MessageEnd, Receipt } from '../../client/client.ts';
-import { ChasquiError, endText } from '../../client/internal.ts';
+import { ChasquiError, messageEndText } from '../../client/internal.ts';
 import { progressText } from '../../text/event-text.ts';
 import { utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { duration, many } from '../option.ts';
-import { isRefused, type Refused } from '../print/report-error.ts';
+import { isRefused, type RefusedItem } from '../print/report-error.ts';
 import { plain } from '../print/view.ts';
 
 /** Prints only the result of each message. A text or JSON result ends with a line break. */
@@ -23,13 +23,13 @@ type AwaitedId = Pick<Receipt, 'id' | 'duplicate'>;
  * Waits until each message has ended, and yields the outcomes in order. Any outcome but an ack
  * counts as refused.
  */
-export function endsOf(
+export function waitForOutcomes(
   context: CommandContext,
-  messages: Iterable<AwaitedId> | AsyncIterable<Receipt | Refused>,
+  messages: Iterable<AwaitedId> | AsyncIterable<Receipt | RefusedItem>,
   timeoutMs: number | undefined,
-): AsyncIterable<MessageEnd | Refused> {
+): AsyncIterable<MessageEnd | RefusedItem> {
   let count = 0;
-  const end = (row: AwaitedId | Refused) => {
+  const end = (row: AwaitedId | RefusedItem) => {
     if (isRefused(row)) {
       return row;
     }
@@ -46,7 +46,7 @@ async function endOf(
   context: CommandContext,
   { id, duplicate }: AwaitedId,
   timeoutMs: number | undefined,
-): Promise<MessageEnd | Refused> {
+): Promise<MessageEnd | RefusedItem> {
   const { messages } = await context.client();
   try {
     const show = (progress: unknown) => context.note(`${id}: progress ${progressText(progress)}`);
@@ -54,7 +54,7 @@ async function endOf(
     const options = { ...context.call, timeoutMs, onProgress, isDuplicate: duplicate };
     const end = await messages.endedRaw(id, options);
     if (end.state !== 'acked') {
-      return { ...end, error: { code: 'not_acked', detail: `It ${endText(end)}` } };
+      return { ...end, error: { code: 'not_acked', detail: `It ${messageEndText(end)}` } };
     }
     if (end.resultBase64 === undefined && !context.common.json) {
       context.note(`${id} was acked without a result.`);
@@ -85,6 +85,6 @@ export const wait = defineCommand({
   view: resultView,
   run({ args, options, context }) {
     const messages = args.id.map((id) => ({ id }));
-    return endsOf(context, messages, options.timeout);
+    return waitForOutcomes(context, messages, options.timeout);
   },
 });

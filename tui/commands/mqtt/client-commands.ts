@@ -8,11 +8,11 @@ import { countText, durationText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { wordsOption } from '../common-options.ts';
+import { nameSearchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { parseDuration } from '../parse/duration.ts';
-import { countingHidden } from '../print/hidden-rows.ts';
+import { withHiddenCount } from '../print/hidden-rows.ts';
 import { details, table, text } from '../print/view.ts';
 
 const clientArguments = { client: one('The client id') };
@@ -58,7 +58,9 @@ export const ls = defineCommand({
   options: {
     user: textOption('name', 'Only the clients of this user'),
     state: choice('state', ['connected', 'away'], 'Only clients in this state'),
-    search: wordsOption('Only clients whose user or id contains all these words; ! negates one'),
+    search: nameSearchOption(
+      'Only clients whose user or id contains all these words; ! negates one',
+    ),
     count: integer('Show at most this many; default all'),
   },
   examples: ['chasqui client ls', 'chasqui client ls --state away --search sensor'],
@@ -79,7 +81,7 @@ export const ls = defineCommand({
   async *run({ options: { user, state, search, count = Number.POSITIVE_INFINITY }, context }) {
     const query = defined({ owner: user, search, connected: state && state === 'connected' });
     const { clients } = await context.client();
-    const ask = countingHidden(context, 'MQTT client', async (page) => {
+    const ask = withHiddenCount(context, 'MQTT client', async (page) => {
       const response = await clients.list({ ...query, ...page }, context.call);
       if (response.downNodes.length > 0 && page.cursor === undefined) {
         context.note(downText(response.downNodes));

@@ -25,7 +25,7 @@ export function decodeText(bytes: Buffer): Buffer {
  * Converts a stream of UTF-8 or UTF-16 text to UTF-8 without a byte order mark.
  * @throws CommandError `usage` if it begins as UTF-16 and is not valid UTF-16
  */
-export async function* decodePieces(
+export async function* decodeTextStream(
   pieces: AsyncIterable<Buffer>,
 ): AsyncGenerator<Buffer, void, undefined> {
   let start: Buffer = Buffer.alloc(0);

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { decodePieces, withoutBom } from './decode-text.ts';
+import { decodeTextStream, withoutBom } from './decode-text.ts';
 
 export interface PayloadSource {
   /** The payload itself, or `-` for stdin. */
@@ -63,7 +63,7 @@ export async function* readPayloadLines(
 ): AsyncGenerator<PayloadLine[], void, undefined> {
   let rest: Buffer = Buffer.alloc(0);
   let number = 0;
-  for await (const piece of decodePieces(open(source))) {
+  for await (const piece of decodeTextStream(open(source))) {
     const whole = rest.length === 0 ? piece : Buffer.concat([rest, piece]);
     const end = whole.lastIndexOf('\n') + 1;
     const { lines, count } = splitLines(whole.subarray(0, end), number);

@@ -1,19 +1,19 @@
 // Carries the number of rows that a user may not see from a listing command to its printer.
 import type { PageRequest } from '../../operations/page-by-page.ts';
 import { type HiddenCount, unlistedText } from '../../text/hidden-text.ts';
-import { type CommandContext, isForPerson } from '../command.ts';
+import { type CommandContext, isHumanReadable } from '../command.ts';
 import type { RowPrinter } from './row-printer.ts';
 
 const hiddenByRun = new WeakMap<CommandContext, { noun: string; hidden: HiddenCount }>();
 
 /** Wraps the request for a list's pages, so that the first page also counts the hidden rows. */
-export function countingHidden<Page extends { readonly hidden?: number | undefined }>(
+export function withHiddenCount<Page extends { readonly hidden?: number | undefined }>(
   context: CommandContext,
   noun: string,
   ask: (request: PageRequest & { readonly part?: 'first' }) => Promise<Page>,
 ): (request: PageRequest) => Promise<Page> {
   return async (request) => {
-    if (request.cursor !== undefined || !isForPerson(context)) {
+    if (request.cursor !== undefined || !isHumanReadable(context)) {
       return ask(request);
     }
     const page = await ask({ ...request, part: 'first' });

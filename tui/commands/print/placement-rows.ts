@@ -1,14 +1,14 @@
 // The rows of `info` that name the leaders and replicas of a queue, subscription or topic.
 import type { Cluster } from '../../client/client.ts';
 import { type Partitioned, partitionsOf, placementTexts } from '../../operations/placement.ts';
-import { type CommandContext, isForPerson } from '../command.ts';
+import { type CommandContext, isHumanReadable } from '../command.ts';
 
 /** The time after which `info` prints its other rows without the cluster's status. */
 const statusMs = 5_000;
 
 /** Adds the cluster's status to a view for `placementRows`. JSON output stays as the node gave it. */
-export async function withCluster<View>(view: View, context: CommandContext): Promise<View> {
-  if (!isForPerson(context)) {
+export async function withClusterStatus<View>(view: View, context: CommandContext): Promise<View> {
+  if (!isHumanReadable(context)) {
     return view;
   }
 

@@ -4,7 +4,7 @@ import type { Shell } from '../shell/shell.ts';
 import { describeError, describeRefusal, type ErrorReport } from './describe-error.ts';
 
 /** A refused item of a batch. Other items may have succeeded. */
-export interface Refused {
+export interface RefusedItem {
   readonly id?: string | undefined;
   readonly lease?: string | undefined;
   /** Number of the input line that the refused item came from. */
@@ -12,8 +12,8 @@ export interface Refused {
   readonly error: { readonly code: string; readonly detail?: string | undefined };
 }
 
-export function isRefused(row: unknown): row is Refused {
-  const error: unknown = (row as Partial<Refused> | undefined)?.error;
+export function isRefused(row: unknown): row is RefusedItem {
+  const error: unknown = (row as Partial<RefusedItem> | undefined)?.error;
   return (
     typeof error === 'object' &&
     error !== null &&
@@ -33,7 +33,7 @@ export function reportError(
 
 /** Prints a refused item on stderr. Returns the exit code. */
 export function reportRefused(
-  { id, lease, line, error }: Refused,
+  { id, lease, line, error }: RefusedItem,
   shell: Shell,
   json: boolean,
   target: Target,

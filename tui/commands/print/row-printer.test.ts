@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { rowPrinter } from './row-printer.ts';
-import { details, plain, table, text, type View } from './view.ts';
+import { details, type OutputView, plain, table, text } from './view.ts';
 
 interface Row {
   readonly name: string;
 }
-const views: Record<string, View<Row>> = {
+const views: Record<string, OutputView<Row>> = {
   table: table('There is nothing.', [{ title: 'NAME', cell: (row) => row.name }]),
   text: text((row) => `made ${row.name}`),
   plain: plain((row) => row.name),
@@ -18,7 +18,7 @@ interface Given {
   readonly terminal?: boolean;
 }
 
-async function printed(view: View<Row>, rows: readonly Row[], given: Given): Promise<string> {
+async function printed(view: OutputView<Row>, rows: readonly Row[], given: Given): Promise<string> {
   let out = '';
   const target = {
     json: false,

@@ -1,7 +1,7 @@
 import { safeLines } from '../../text/safe-text.ts';
 import { jsonLine } from './json-line.ts';
-import type { TableText } from './table-text.ts';
-import type { PlainView, TableView, TextView, View } from './view.ts';
+import type { TableFormatter } from './table-text.ts';
+import type { OutputView, PlainView, TableView, TextView } from './view.ts';
 
 /**
  * Prints a command's results, one item (row) at a time. `write` resolves when the item is written.
@@ -32,7 +32,7 @@ const nothing = async (): Promise<void> => {};
  * Creates the printer for a command's results: a table or text on a terminal or with --table, JSON
  * lines in a pipe or with --json. Raw output, such as a script, stays raw in a pipe.
  */
-export function rowPrinter<Row>(view: View<Row>, target: PrintTarget): RowPrinter<Row> {
+export function rowPrinter<Row>(view: OutputView<Row>, target: PrintTarget): RowPrinter<Row> {
   if (view.kind === 'plain' && !target.json) {
     return plainPrinter(view, target);
   }
@@ -71,13 +71,13 @@ function plainPrinter<Row>(view: PlainView<Row>, target: PrintTarget): RowPrinte
 }
 
 function tablePrinter<Row>(view: TableView<Row>, target: PrintTarget): RowPrinter<Row> {
-  let lines: TableText<Row> | undefined;
+  let lines: TableFormatter<Row> | undefined;
   let waiting: Row[] = [];
   const flush = async (): Promise<void> => {
     // The module that measures text loads slowly, and most commands print no table.
-    const { TableText } = await import('./table-text.ts');
+    const { TableFormatter } = await import('./table-text.ts');
     const columns = target.terminal ? target.columns : Infinity;
-    lines ??= new TableText(view.columns, { ...target, columns, heading: !target.quiet });
+    lines ??= new TableFormatter(view.columns, { ...target, columns, heading: !target.quiet });
     const rows = waiting;
     waiting = [];
     await target.writeOut(lines.render(rows));

@@ -77,7 +77,7 @@ interface TableOptions {
  * Formats a table. The first rows set the column widths. A wider cell in a later row shifts the
  * rest of that row.
  */
-export class TableText<Row> {
+export class TableFormatter<Row> {
   readonly #columns: readonly TableColumn<Row>[];
   readonly #options: TableOptions;
   #widths: readonly number[] | undefined;

@@ -1,12 +1,12 @@
-import { type CommandContext, isForPerson } from '../command.ts';
+import { type CommandContext, isHumanReadable } from '../command.ts';
 import type { DecodingValues } from '../messages/decoding-options.ts';
 import type { ParsedCommand } from '../parse-arguments.ts';
-import type { View } from './view.ts';
+import type { OutputView } from './view.ts';
 
 /** Prints a note if the options ask to decode payloads, but the output is JSON or raw. */
 export function warnUnusedDecoding(
   { command, options }: ParsedCommand,
-  view: View<unknown>,
+  view: OutputView<unknown>,
   context: CommandContext,
 ): void {
   if (!('payloadFormat' in command.options)) {
@@ -15,7 +15,7 @@ export function warnUnusedDecoding(
 
   const { payloadFormat, proto } = options as DecodingValues;
   const isAsked = payloadFormat !== undefined || proto.length > 0;
-  if (isAsked && (!isForPerson(context) || view.kind === 'plain')) {
+  if (isAsked && (!isHumanReadable(context) || view.kind === 'plain')) {
     context.note(
       'JSON and raw output keep the original bytes. Use --table instead to decode them.',
     );

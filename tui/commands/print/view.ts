@@ -4,7 +4,7 @@ import { aimCommands, type Target } from '../../text/command-line.ts';
  * Describes how a command's results are shown. The printer escapes all text, so a view may include
  * untrusted text.
  */
-export type View<Row> = (TableView<Row> | TextView<Row> | PlainView<Row>) & {
+export type OutputView<Row> = (TableView<Row> | TextView<Row> | PlainView<Row>) & {
   readonly namesCommands?: true;
 };
 
@@ -59,13 +59,13 @@ export const plain = <Row>(show: (row: Row) => string | Uint8Array): PlainView<R
 });
 
 /** Marks a view whose sentences may name commands. Never use it for a view that shows payloads. */
-export const namingCommands = <Row>(view: View<Row>): View<Row> => ({
+export const withCommandHints = <Row>(view: OutputView<Row>): OutputView<Row> => ({
   ...view,
   namesCommands: true,
 });
 
-/** Leads the commands in a view's own sentences to the target. */
-export function aimedView<Row>(view: View<Row>, target: Target): View<Row> {
+/** Adds the target's connection flags to the commands in a view's own sentences. */
+export function withConnectionFlags<Row>(view: OutputView<Row>, target: Target): OutputView<Row> {
   const aimed = (show: (row: Row) => string) =>
     view.namesCommands ? (row: Row) => aimCommands(show(row), target) : show;
   if (view.kind === 'table') {

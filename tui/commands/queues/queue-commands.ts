@@ -3,7 +3,7 @@ import type { MessageEnd, Queue, Receipt } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import {
   type GroupKind,
-  groupContent,
+  groupContentText,
   groupDetails,
   groupList,
   groupTable,
@@ -11,15 +11,15 @@ import {
 } from '../groups/group-kind.ts';
 import { payloadArgument, sendOptions } from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
-import { endsOf, resultView } from '../messages/wait.ts';
+import { resultView, waitForOutcomes } from '../messages/wait.ts';
 import { type Argument, flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
-import type { View } from '../print/view.ts';
-import type { Creatable } from '../resource-commands.ts';
+import type { OutputView } from '../print/view.ts';
+import type { CreatableKind } from '../resource-commands.ts';
 
 const queueArgument: Argument<string> = one('Name of the queue', 'queue');
 
-export const queueKind: GroupKind & Creatable = {
+export const queueKind: GroupKind & CreatableKind = {
   noun: 'queue',
   word: 'queue',
   Word: 'Queue',
@@ -42,7 +42,7 @@ export const queueKind: GroupKind & Creatable = {
   group: (client, name) => client.queue(name),
   table: groupTable('There are no queues.', []),
   details: (queue: Queue) => groupDetails(queue, [['partition', queue.partition]]),
-  content: groupContent,
+  content: groupContentText,
 };
 
 const { replace, maxDelayMs } = queueMessageOptions;
@@ -70,14 +70,14 @@ export const send = defineCommand({
   ],
   client: true,
   needs: ({ queue }) => ({ action: 'send', kind: 'queue', name: queue }),
-  view: ({ wait }): View<Receipt | MessageEnd> =>
-    (wait ? resultView() : receiptView('Sent')) as View<Receipt | MessageEnd>,
+  view: ({ wait }): OutputView<Receipt | MessageEnd> =>
+    (wait ? resultView() : receiptView('Sent')) as OutputView<Receipt | MessageEnd>,
   sentence: ([receipt], { args, options }) =>
     receiptText('Sent', receipt as Receipt, args.queue, options.delay),
   run({ args: { queue, payload }, options, context }) {
     const replacing = options.replace && ({ replace: true } as const);
     const target = { queue, ...replacing, ...readFlags({ maxDelayMs }, options) };
     const receipts = sendPayloads(context, target, payload, options);
-    return options.wait ? endsOf(context, receipts, context.common.timeout) : receipts;
+    return options.wait ? waitForOutcomes(context, receipts, context.common.timeout) : receipts;
   },
 });

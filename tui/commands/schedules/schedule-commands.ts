@@ -1,6 +1,6 @@
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
-import { payloadBytes, repeatIfLost } from '../../client/internal.ts';
+import { payloadBytes, retryIfResponseLost } from '../../client/internal.ts';
 import { defined } from '../../operations/defined.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { pageByPage } from '../../operations/page-by-page.ts';
@@ -12,7 +12,7 @@ import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { messageValues } from '../groups/resend.ts';
 import { payloadArgument, sendOptions } from '../messages/send-options.ts';
-import { givenPayload, receiptView } from '../messages/send-payloads.ts';
+import { readGivenPayload, receiptView } from '../messages/send-payloads.ts';
 import {
   flag,
   integer,
@@ -22,7 +22,7 @@ import {
   type ValuesOf,
 } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
-import { countingHidden } from '../print/hidden-rows.ts';
+import { withHiddenCount } from '../print/hidden-rows.ts';
 import { details, table, text } from '../print/view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 
@@ -50,7 +50,7 @@ async function payloadOf(
   argument: string | undefined,
   options: MessageValues,
 ) {
-  const given = await givenPayload(context, argument, {
+  const given = await readGivenPayload(context, argument, {
     ...options,
     contentType: options.contentType || undefined,
   });
@@ -106,7 +106,10 @@ export const create = defineCommand({
     const { schedules } = await context.client();
     const create = () => schedules.create(name, schedule, context.call);
     try {
-      return { ...(await (options.ifNotExists ? repeatIfLost(create) : create())), created: true };
+      return {
+        ...(await (options.ifNotExists ? retryIfResponseLost(create) : create())),
+        created: true,
+      };
     } catch (error) {
       if (!options.ifNotExists || !hasCode(error, 'schedule_exists')) {
         throw error;
@@ -143,7 +146,7 @@ export const ls = defineCommand({
     ]),
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
     const { schedules } = await context.client();
-    const ask = countingHidden(context, 'schedule', (page) =>
+    const ask = withHiddenCount(context, 'schedule', (page) =>
       schedules.list({ ...defined(query), ...page }, context.call),
     );
     yield* pageByPage(count, 'schedules', ask);
@@ -310,7 +313,7 @@ export const rm = defineCommand({
     const remove = async () => (await context.client()).schedules.remove(name, context.call);
     try {
       await context.confirm();
-      await (options.ifExists ? repeatIfLost(remove) : remove());
+      await (options.ifExists ? retryIfResponseLost(remove) : remove());
       return { name, deleted: true };
     } catch (error) {
       if (options.ifExists && hasCode(error, 'schedule_not_found')) {

@@ -3,7 +3,7 @@ import { isDatabaseUrl } from '../../../proto/text/database-url.ts';
 import { brokenPemText, certificatesOf, isPemText } from '../../../proto/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
-import { type Env, fromHome } from './node-variables.ts';
+import { type Env, expandHome } from './node-variables.ts';
 
 /** The variable with the CA of the database server. */
 export const storeCaVariable = 'CHASQUI_NODE_STORE_CA';
@@ -40,7 +40,7 @@ export function withStoreCa(store: string, env: Env): string {
     throw usageError(`${storeCaVariable} is set, but the store's URL turns TLS off; remove one.`);
   }
 
-  const ca = isPemText(given) ? parseCertificates(storeCaVariable, given) : fromHome(given, env);
+  const ca = isPemText(given) ? parseCertificates(storeCaVariable, given) : expandHome(given, env);
   const separator = store.includes('?') ? '&' : '?';
   return `${store.trimEnd()}${separator}sslrootcert=${encodeURIComponent(ca)}`;
 }

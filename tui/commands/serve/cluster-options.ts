@@ -11,7 +11,7 @@ import { settingFlags } from './setting-rows.ts';
 export const clusterOptions = settingFlags(clusterSettingTable);
 
 /** The coordinator URL that means: run as a single node, without ZooKeeper. */
-export const alone = 'standalone:';
+export const standaloneUrl = 'standalone:';
 
 type Given = ValuesOf<typeof clusterOptions> & {
   readonly node: string | undefined;
@@ -25,8 +25,8 @@ export function clusterSettings(
   given: Given,
   env: Readonly<Record<string, string | undefined>>,
 ): ClusterSettings | undefined {
-  const { coordinator = alone, expectNodes = defaults.expectNodes } = given;
-  if (coordinator === alone) {
+  const { coordinator = standaloneUrl, expectNodes = defaults.expectNodes } = given;
+  if (coordinator === standaloneUrl) {
     return undefined;
   }
   if (!coordinator.startsWith('zookeeper://')) {

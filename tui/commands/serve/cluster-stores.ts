@@ -8,7 +8,7 @@ import { safeLines } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { ServeSettings } from './node-options.ts';
-import { unlessRefused } from './run-node.ts';
+import { withStartErrors } from './run-node.ts';
 
 /**
  * Checks the nodes' stores, and creates their databases. `store` is the URL from which those are
@@ -26,7 +26,7 @@ export async function prepareStores(
     accepted: nodes[0]!.acceptStorage,
     report: note,
   });
-  const statements = await unlessAborted(unlessRefused(prepared), signal);
+  const statements = await unlessAborted(withStartErrors(prepared), signal);
   if (statements.length === 0) {
     return;
   }

@@ -17,7 +17,7 @@ const storeFiles = ['chasqui.db', 'store.json', join('n1', 'chasqui.db')];
  * looked with the same settings.
  * @throws CommandError `usage`
  */
-export function refuseForgottenStore(now: StoreLocation, before: StoreLocation): void {
+export function refuseIfLegacyStore(now: StoreLocation, before: StoreLocation): void {
   const hasData = (data: string): boolean =>
     storeFiles.some((file) => existsSync(join(data, file)));
   refuse(now.data, before.data, hasData);

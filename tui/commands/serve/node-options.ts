@@ -16,16 +16,16 @@ import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { parsePemOption, storeCaVariable, withStoreCa } from './authority-settings.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
-import { refuseForgottenStore, type StoreLocation } from './forgotten-store.ts';
+import { refuseIfLegacyStore, type StoreLocation } from './forgotten-store.ts';
 import {
   type ConfigFile,
   type Env,
-  fromHome,
+  expandHome,
   mergeVariables,
   readConfigFile,
   variableName,
 } from './node-variables.ts';
-import { unlessRefused } from './run-node.ts';
+import { withStartErrors } from './run-node.ts';
 import { settingFlags, toFields } from './setting-rows.ts';
 
 /** Options that say where a node keeps its data. */
@@ -71,8 +71,8 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   const merged = mergeVariables(file, env, variables);
   const before = mergeVariables(file && { ...file, variables: file.before }, env, variables);
   const options = { data: typed.data, store: typed.store, config: typed.config };
-  refuseForgottenStore(
-    locationOf(options, merged, fromHome),
+  refuseIfLegacyStore(
+    locationOf(options, merged, expandHome),
     locationOf(options, before, (path) => path),
   );
   return merged;
@@ -163,7 +163,7 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
 
 /** The data directory and store that a node would use with these options. */
 export function storeLocationOf(typed: StoreOptions, env: Env): StoreLocation {
-  const { data, store } = locationOf(typed, env, fromHome);
+  const { data, store } = locationOf(typed, env, expandHome);
   return { data, store: withStoreCa(store, env) };
 }
 
@@ -180,7 +180,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
     return location;
   }
   const { requireDefaultStore } = await import('../../../broker/offline/stopped-store.ts');
-  await unlessRefused(requireDefaultStore(location.store, location.data));
+  await withStartErrors(requireDefaultStore(location.store, location.data));
   return location;
 }
 
@@ -210,9 +210,9 @@ export async function prepareStore(
   const env = nodeVariables(typed, shellEnv);
   const location = await locateStore(typed, shellEnv);
   const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
-  const files = plugin.map((file) => fromHome(file, env));
+  const files = plugin.map((file) => expandHome(file, env));
   const { loadStorePlugins } = await import('../../../broker/plugins/load-plugins.ts');
-  await unlessRefused(loadStorePlugins(files, [location.store, ...otherStores]));
+  await withStartErrors(loadStorePlugins(files, [location.store, ...otherStores]));
   return location;
 }
 
@@ -243,12 +243,12 @@ function withFilesFromHome(given: NodeOptions, env: Env): NodeOptions {
   const expanded = named.map(([key]) => {
     const value = given[key as keyof NodeOptions];
     if (Array.isArray(value)) {
-      return [key, value.map((path: string) => fromHome(path, env))];
+      return [key, value.map((path: string) => expandHome(path, env))];
     }
     if (typeof value !== 'string') {
       return [key, value];
     }
-    return [key, isPemText(value) ? parsePemOption(key, value) : fromHome(value, env)];
+    return [key, isPemText(value) ? parsePemOption(key, value) : expandHome(value, env)];
   });
   return { ...given, ...Object.fromEntries(expanded) };
 }

@@ -49,7 +49,7 @@ const critical = [
 ];
 
 /** Replaces `~` at the start of a path by the home directory. */
-export function fromHome(path: string, env: Env): string {
+export function expandHome(path: string, env: Env): string {
   return path === '~' || path.startsWith('~/') ? join(env.HOME || homedir(), path.slice(1)) : path;
 }
 
@@ -69,7 +69,8 @@ export function readConfigFile(
   if (named === noFile) {
     return undefined;
   }
-  const path = named === undefined ? join(configDirectory(env), 'node.env') : fromHome(named, env);
+  const path =
+    named === undefined ? join(configDirectory(env), 'node.env') : expandHome(named, env);
   const text = readText(path, named !== undefined);
   if (text === undefined) {
     return undefined;

@@ -2,7 +2,7 @@ import { withoutPemText } from '../../../proto/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
 import { withoutPassword } from '../storage/without-password.ts';
 import { serveOptions } from '../up/serve-command.ts';
-import { alone } from './cluster-options.ts';
+import { standaloneUrl } from './cluster-options.ts';
 import {
   configFile,
   type NodeOptions,
@@ -32,7 +32,7 @@ export function configRows(
   const variables = nodeVariables(typed, env);
   const file = configFile(typed, env);
   const effective: Readonly<Record<string, unknown>> = {
-    coordinator: alone,
+    coordinator: standaloneUrl,
     ...serveOptions(nodeSettings(typed, variables, localAdmin)),
   };
   const sourceOf = (key: keyof NodeOptions): string => {

@@ -44,7 +44,7 @@ export interface ProcessSettings {
 }
 
 /** The facts about a Node.js that starts with only the user's flags. */
-export interface Engine {
+export interface EngineInfo {
   readonly v8Version: string;
   /** The limit of both generations in bytes, or 0 if it is unknown. */
   readonly heapLimit: number;
@@ -81,7 +81,7 @@ function flagsToKeep(heapLimit: number): string[] {
 }
 
 /** Starts the executable `node` for a moment, and asks it for its facts. */
-export function probeEngine(node: string, own: ProcessSettings): Engine {
+export function probeEngine(node: string, own: ProcessSettings): EngineInfo {
   // The user's other flags may print something, or wait for a debugger.
   const heapFlags = flagsOf(own).filter((flag) => subjectOf(flag) === 'max-old-space-size');
   const env = { ...own.env, NODE_OPTIONS: heapFlags.join(' ') };

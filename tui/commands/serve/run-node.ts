@@ -4,7 +4,7 @@ import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
 /** Describes a running node. */
-export interface Serving {
+export interface ServingNode {
   readonly addresses: readonly string[];
   readonly data: string;
   readonly pid: number;
@@ -27,7 +27,7 @@ export async function* runNode(
   settings: NodeSettings,
   { signal, shell }: CommandContext,
   stop?: AbortSignal,
-): AsyncGenerator<Serving, void, undefined> {
+): AsyncGenerator<ServingNode, void, undefined> {
   const { releaseStartMemory, startNode } = await import('../../../broker/main.ts');
   const stopped = stop === undefined ? signal : AbortSignal.any([signal, stop]);
   let node: RunningNode | undefined;
@@ -37,7 +37,7 @@ export async function* runNode(
   try {
     node = await startNode(settings, undefined, stopped).catch((error: unknown) => {
       if (!stopped.aborted) {
-        throw refusalToStart(error);
+        throw toStartError(error);
       }
       if (settings.isAttended) {
         throw error;
@@ -67,7 +67,7 @@ export async function* runNode(
 }
 
 /** Converts an error from starting a node or opening its store to a CommandError. */
-function refusalToStart(error: unknown): unknown {
+function toStartError(error: unknown): unknown {
   // Errors are matched by name, because broker classes are not imported here.
   const { name, code, reason, message } = error as {
     name?: string;
@@ -103,7 +103,7 @@ function refusalToStart(error: unknown): unknown {
  * Awaits an operation on a node's database. Its errors get the same words as those of a starting
  * node.
  */
-export async function unlessRefused<T>(work: Promise<T>): Promise<T> {
+export async function withStartErrors<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
@@ -112,6 +112,6 @@ export async function unlessRefused<T>(work: Promise<T>): Promise<T> {
     if (name === 'StorageError' && code === 'full') {
       throw new CommandError('storage_full', message, { cause: error });
     }
-    throw refusalToStart(error);
+    throw toStartError(error);
   }
 }

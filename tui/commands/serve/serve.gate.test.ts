@@ -10,7 +10,7 @@ import { defaultUrl } from '../../../proto/node-settings.ts';
 import {
   closedUrl,
   runCommandLine,
-  type Started,
+  type StartedCommand,
   startCommandLine,
   withCommands,
 } from '../test/with-commands.ts';
@@ -21,7 +21,7 @@ const anywhere = ['--listen', 'http://127.0.0.1:0'];
 /** Runs the command during `use`, then interrupts it and expects exit code 0. */
 async function whileRunning(
   command: readonly string[],
-  use: (serving: Started) => Promise<void>,
+  use: (serving: StartedCommand) => Promise<void>,
 ): Promise<void> {
   const started = startCommandLine(command);
   const ended = started.ended.then(({ err }) => err);

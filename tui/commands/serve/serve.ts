@@ -2,7 +2,7 @@ import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/view.ts';
 import { advertiseWarning } from './certificate-hosts.ts';
-import { followParent } from './follow-parent.ts';
+import { watchParent } from './follow-parent.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
@@ -50,7 +50,7 @@ export const serve = defineCommand({
     const warnings = [defaultStoreWarning(options, context.shell.env), advertiseWarning(settings)];
     warnings.filter((warning) => warning !== undefined).forEach(context.note);
 
-    const parent = options.stopWithParent ? followParent() : undefined;
+    const parent = options.stopWithParent ? watchParent() : undefined;
     // The parent is `chasqui up`.
     const isAttended = parent !== undefined;
     for await (const serving of runNode({ ...settings, isAttended }, context, parent?.gone)) {

@@ -2,13 +2,13 @@ import { writeCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { rowPrinter } from '../print/row-printer.ts';
 import { details, text } from '../print/view.ts';
-import type { Serving } from './run-node.ts';
+import type { ServingNode } from './run-node.ts';
 
 const howToGetAdmin =
   'none yet. To get one, start the node with up instead of serve, add --admin-password-file FILE, or set CHASQUI_NODE_ADMIN_PASSWORD';
 
 /** Formats the startup text that says where a node listens and how to reach it. */
-export function servingText(serving: Serving): string {
+export function startupText(serving: ServingNode): string {
   const { addresses, data, registration, context, attached } = serving;
   const at = { url: addresses[0] };
   return details([
@@ -50,10 +50,10 @@ export function logStartupText(text: string, { shell, note }: CommandContext): v
  * Prints the startup text of a node in this process. The node serves on if stdout is full, closed
  * or not read.
  */
-export function announceOwnNode(serving: Serving, context: CommandContext): void {
+export function announceOwnNode(serving: ServingNode, context: CommandContext): void {
   const { terminal, writeOut } = context.shell;
-  logStartupText(servingText(serving), context);
-  rowPrinter(text(servingText), {
+  logStartupText(startupText(serving), context);
+  rowPrinter(text(startupText), {
     ...terminal,
     ...context.common,
     terminal: terminal.stdout,

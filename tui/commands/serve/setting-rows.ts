@@ -14,7 +14,7 @@ import {
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
-import { byHeading } from '../help-groups.ts';
+import { sortByHeading } from '../help-groups.ts';
 import {
   choice,
   duration,
@@ -47,7 +47,7 @@ export function withAllSettings<S extends OptionSet>(
   own: S,
 ): SettingFlags<typeof settingTable> & S {
   const flags = rows.map(([name, spec]) => [name, { ...flagOf(spec), group: spec.heading }]);
-  return byHeading(settingHeadings, { ...Object.fromEntries(flags), ...own });
+  return sortByHeading(settingHeadings, { ...Object.fromEntries(flags), ...own });
 }
 
 function flagOf(spec: SettingSpec): Option<unknown> {

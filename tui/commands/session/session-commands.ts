@@ -1,10 +1,10 @@
 import type { User } from '../../client/client.ts';
-import { ChasquiError, ContextStore, repeatIfLost } from '../../client/internal.ts';
+import { ChasquiError, ContextStore, retryIfResponseLost } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { writeCommand } from '../../text/command-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { contextOf, saveSession } from '../connection/context-of.ts';
+import { chooseLoginContext, saveSession } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
 import { flag, one, optional, text } from '../option.ts';
 import { details, text as textView } from '../print/view.ts';
@@ -33,7 +33,7 @@ export const register = defineCommand({
     ),
   async run({ args: { username }, options, context }) {
     const { shell, common, call, note } = context;
-    const where = await contextOf(common, shell.env, new ContextStore());
+    const where = await chooseLoginContext(common, shell.env, new ContextStore());
     const password = await passwordReader(context, options.passwordStdin).readNew('Password');
     await using client = await openAnonymousClient(where.context, common, note);
     const registerWith = ({ users }: Pick<typeof client, 'users'>) => {
@@ -41,7 +41,7 @@ export const register = defineCommand({
       if (!options.ifNotExists) {
         return create();
       }
-      return repeatIfLost(create).catch((error: unknown): undefined => {
+      return retryIfResponseLost(create).catch((error: unknown): undefined => {
         if (!hasCode(error, 'user_exists')) {
           throw error;
         }
@@ -118,7 +118,7 @@ export const login = defineCommand({
     if (options.data !== undefined) {
       return await logInAsOwner(options.data, args.username, context);
     }
-    const { context: saved } = await contextOf(
+    const { context: saved } = await chooseLoginContext(
       context.common,
       context.shell.env,
       new ContextStore(),
@@ -139,7 +139,7 @@ async function logInAs(
   context: CommandContext,
 ): Promise<LoggedIn> {
   const { shell, common, call, note } = context;
-  const wanted = await contextOf(common, shell.env, new ContextStore());
+  const wanted = await chooseLoginContext(common, shell.env, new ContextStore());
   // A login on the screen must not change the broker or the user of shells.
   const makeCurrent = context.screen === undefined;
   await using client = await openAnonymousClient(wanted.context, common, note);

@@ -1,6 +1,6 @@
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 /** Whether this Node.js can run the broker and the commands. */
-export const isNewEnough = major > 24 || (major === 24 && minor >= 7);
+export const isSupportedNodejs = major > 24 || (major === 24 && minor >= 7);
 
 /**
  * Whether this Node.js has ICU's data only for English. It then crashes in `Intl.Segmenter`, which
@@ -14,17 +14,17 @@ export const lacksIcuData =
  * The environment variable that is set when an old Node.js restarts the program under a newer one.
  * It prevents an endless loop if that one is too old as well.
  */
-export const secondNode = 'CHASQUI_SECOND_NODE';
+export const relaunchVariable = 'CHASQUI_SECOND_NODE';
 
 /**
  * If an old Node.js restarted this program under a newer one, makes this process stop when that
  * parent exits. Without the parent, Ctrl-C and npm's SIGTERM would not reach it.
  */
-export function followFirstNode(): void {
-  if (process.env[secondNode] === undefined) {
+export function exitWithLauncher(): void {
+  if (process.env[relaunchVariable] === undefined) {
     return;
   }
-  delete process.env[secondNode]; // Child processes must not inherit it.
+  delete process.env[relaunchVariable]; // Child processes must not inherit it.
   process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
   process.channel?.unref();
 }

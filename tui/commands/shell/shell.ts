@@ -62,5 +62,5 @@ export interface Shell {
 export const canAsk = (shell: Shell): boolean => shell.terminal.stdin && shell.terminal.stderr;
 
 /** Whether the full-screen UI can be opened. */
-export const hasScreen = ({ terminal }: Shell): boolean =>
+export const canOpenScreen = ({ terminal }: Shell): boolean =>
   terminal.stdin && terminal.stdout && terminal.foreground;

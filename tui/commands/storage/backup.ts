@@ -4,7 +4,7 @@ import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -38,12 +38,12 @@ export const backup = defineCommand({
   async run({ args, options, context }): Promise<BackedUp> {
     const { data, store } = await locateStore(options, context.shell.env);
     const { refuseOutdatedStore } = await import('../../../broker/offline/stopped-store.ts');
-    await unlessRefused(refuseOutdatedStore(store, data));
+    await withStartErrors(refuseOutdatedStore(store, data));
     const file = backupFile(args.file);
     const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
-    const bytes = await unlessRefused(
+    const bytes = await withStartErrors(
       backUpStore(store, file, { signal: context.signal, onProgress }, new Date()),
     );
     return { store: withoutPassword(store), file, bytes };

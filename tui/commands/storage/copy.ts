@@ -8,7 +8,7 @@ import { text as textOption } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { text } from '../print/view.ts';
 import { anyStoreOptions, nodeOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 type Copied = CopiedStore & { readonly from: string; readonly to: string };
@@ -51,7 +51,7 @@ export const copy = defineCommand({
     const onProgress = (done: number, of: number, rows: number) =>
       progress.show(done, of, countText(rows, 'row'));
     const options = { signal: context.signal, onProgress, acceptWeakDurability };
-    const copied = await unlessRefused(copyStore(from, to, options));
+    const copied = await withStartErrors(copyStore(from, to, options));
     return { from: withoutPassword(from), to: withoutPassword(to), ...copied };
   },
 });

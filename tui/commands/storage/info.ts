@@ -3,7 +3,7 @@ import { bytesText, countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 type Info = StoreDescription & { readonly store: string };
@@ -23,7 +23,7 @@ export const info = defineCommand({
   async run({ options, context }): Promise<Info> {
     const { store } = await prepareStore(options, context.shell.env);
     const { describeStore } = await import('../../../broker/offline/stopped-store.ts');
-    return { store: withoutPassword(store), ...(await unlessRefused(describeStore(store))) };
+    return { store: withoutPassword(store), ...(await withStartErrors(describeStore(store))) };
   },
 });
 

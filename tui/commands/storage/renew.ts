@@ -2,7 +2,7 @@ import type { RenewedStore } from '../../../broker/offline/stopped-store.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 type Renewed = RenewedStore & { readonly store: string };
@@ -22,7 +22,7 @@ export const renew = defineCommand({
   async run({ options, context }): Promise<Renewed> {
     const { store } = await prepareStore(options, context.shell.env);
     const { renewStore } = await import('../../../broker/offline/stopped-store.ts');
-    return { store: withoutPassword(store), ...(await unlessRefused(renewStore(store))) };
+    return { store: withoutPassword(store), ...(await withStartErrors(renewStore(store))) };
   },
 });
 

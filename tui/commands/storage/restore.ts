@@ -5,7 +5,7 @@ import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { details, text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -51,7 +51,7 @@ export const restore = defineCommand({
       onProgress,
       onWarning,
     });
-    return { store: withoutPassword(store), file, ...(await unlessRefused(work)) };
+    return { store: withoutPassword(store), file, ...(await withStartErrors(work)) };
   },
 });
 

@@ -2,7 +2,7 @@ import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 export const setAside = defineCommand({
@@ -24,7 +24,7 @@ export const setAside = defineCommand({
   async run({ options, context }) {
     const { data, store } = await locateStore(options, context.shell.env);
     const { setStoreAside } = await import('../../../broker/offline/store-files.ts');
-    const file = await unlessRefused(
+    const file = await withStartErrors(
       setStoreAside(store, { data, now: new Date(), label: 'aside' }),
     );
     if (file !== undefined) {

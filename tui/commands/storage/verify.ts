@@ -3,10 +3,10 @@ import { bytesText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { optional } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import type { Refused } from '../print/report-error.ts';
-import { namingCommands, table } from '../print/view.ts';
+import type { RefusedItem } from '../print/report-error.ts';
+import { table, withCommandHints } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from '../serve/run-node.ts';
+import { withStartErrors } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';
 
 type Verified = Omit<VerifiedPartition, 'damage'>;
@@ -21,7 +21,7 @@ export const verify = defineCommand({
   examples: ['chasqui storage verify --data /var/lib/chasqui', 'chasqui storage verify today.db'],
   client: false,
   view: () =>
-    namingCommands(
+    withCommandHints(
       table<Verified>('The store is empty.', [
         { title: 'PARTITION', align: 'right', cell: ({ partition }) => String(partition) },
         { title: 'ROWS', align: 'right', cell: ({ rows }) => String(rows) },
@@ -48,16 +48,19 @@ export const verify = defineCommand({
   },
 });
 
-async function verified(store: string, context: CommandContext): Promise<(Verified | Refused)[]> {
+async function verified(
+  store: string,
+  context: CommandContext,
+): Promise<(Verified | RefusedItem)[]> {
   const { verifyStore } = await import('../../../broker/offline/verify-store.ts');
-  const found: (Verified | Refused)[] = [];
+  const found: (Verified | RefusedItem)[] = [];
   using progress = new ProgressLine(context);
   const onPartition = ({ damage, ...rest }: VerifiedPartition, of: number) => {
     const id = `partition ${rest.partition}`;
     found.push(damage === undefined ? rest : { id, error: { code: 'corrupt', detail: damage } });
     progress.show(found.length, of, id);
   };
-  await unlessRefused(verifyStore(store, onPartition, context.signal));
+  await withStartErrors(verifyStore(store, onPartition, context.signal));
   return found;
 }
 

@@ -10,13 +10,13 @@ import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import {
   type GroupKind,
-  groupContent,
+  groupContentText,
   groupDetails,
   groupList,
   groupTable,
   withRuleSearch,
 } from '../groups/group-kind.ts';
-import { storedForm } from '../messages/send-options.ts';
+import { normalizeAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
 import { lossAnswer, lossQuestion, warnOfLoss } from '../option-loss.ts';
@@ -62,7 +62,7 @@ export const subscriptionKind: GroupKind = {
       ['seeking', view.seeking ? 'yes, a seek is still running' : undefined],
       ['partitions', view.partitions.join(' ')],
     ]),
-  content: groupContent,
+  content: groupContentText,
 };
 
 export const create = defineCommand({
@@ -106,7 +106,7 @@ export const create = defineCommand({
     const { subscriptions } = await context.client();
     try {
       const request = {
-        filter: storedForm(filter),
+        filter: normalizeAddress(filter),
         ...defined({ start: options.start }),
         ...readFlags(groupOptions, options),
       };

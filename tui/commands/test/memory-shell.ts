@@ -11,7 +11,7 @@ export interface MemoryShell extends Shell {
   interrupt(signal?: Interrupt): void;
 }
 
-export interface ShellGiven {
+export interface MemoryShellOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly stdin?: string | Uint8Array | Readable;
   /** The streams that are a terminal, and its width. */
@@ -25,7 +25,7 @@ export interface ShellGiven {
 }
 
 /** An in-memory shell for tests. By default no stream is a terminal. */
-export function memoryShell(given: ShellGiven = {}): MemoryShell {
+export function memoryShell(given: MemoryShellOptions = {}): MemoryShell {
   const {
     stdin = '',
     terminal = {},

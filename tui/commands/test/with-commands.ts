@@ -4,9 +4,9 @@ import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { runCli } from '../../run-cli.ts';
-import { type MemoryShell, memoryShell, type ShellGiven } from './memory-shell.ts';
+import { type MemoryShell, type MemoryShellOptions, memoryShell } from './memory-shell.ts';
 
-export interface Ran {
+export interface CommandResult {
   readonly exitCode: number;
   readonly out: string;
   readonly err: string;
@@ -22,7 +22,7 @@ export interface CommandRig {
   readonly addresses: readonly string[];
   readonly directory: string;
   /** Runs a command in this process; a text is split at its spaces. */
-  run(command: string | readonly string[], given?: ShellGiven): Promise<Ran>;
+  run(command: string | readonly string[], given?: MemoryShellOptions): Promise<CommandResult>;
 }
 
 export const password = 'long password';
@@ -84,8 +84,8 @@ async function logInUsers(url: string): Promise<void> {
 /** Runs a command in this process with an in-memory shell. Starts no node. */
 export async function runCommandLine(
   command: string | readonly string[],
-  given: ShellGiven = {},
-): Promise<Ran> {
+  given: MemoryShellOptions = {},
+): Promise<CommandResult> {
   return startCommandLine(command, given).ended;
 }
 
@@ -96,8 +96,8 @@ export async function runCommandLine(
 export async function runUntilError(
   expected: RegExp,
   command: string,
-  given: ShellGiven = {},
-): Promise<Ran> {
+  given: MemoryShellOptions = {},
+): Promise<CommandResult> {
   for (let timeoutMs = 200; ; timeoutMs *= 4) {
     const ran = await runCommandLine(`${command} --timeout ${timeoutMs}ms`, given);
     if (expected.test(ran.err) || timeoutMs > 30_000) {
@@ -106,16 +106,16 @@ export async function runUntilError(
   }
 }
 
-export interface Started {
+export interface StartedCommand {
   readonly shell: MemoryShell;
-  readonly ended: Promise<Ran>;
+  readonly ended: Promise<CommandResult>;
 }
 
 /** Starts a long-running command. Its shell can be inspected and interrupted. */
 export function startCommandLine(
   command: string | readonly string[],
-  given: ShellGiven = {},
-): Started {
+  given: MemoryShellOptions = {},
+): StartedCommand {
   const shell = memoryShell({ env: process.env, ...given });
   const ended = runCli(typeof command === 'string' ? command.split(' ') : command, shell).then(
     (exitCode) => ({

@@ -9,7 +9,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flaggedPermissions, permissionOptions, toPermissions } from '../grant/grant-commands.ts';
 import { duration, flag, one, optional, text } from '../option.ts';
-import { plain, table, text as textView, type View } from '../print/view.ts';
+import { type OutputView, plain, table, text as textView } from '../print/view.ts';
 
 /** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {
@@ -129,7 +129,7 @@ export const create = defineCommand({
   needs: () => ({ action: 'manageTokens' }),
   sentence: ([token]: readonly NewServiceToken[]) =>
     `Token ${token!.name} created. It is shown only once.`,
-  view: ({ raw }): View<NewServiceToken> =>
+  view: ({ raw }): OutputView<NewServiceToken> =>
     raw ? plain((created) => `${secretText(created)}\n`) : textView(createdText),
   async run({ args: { name }, options, context: { client, call } }) {
     const form = { short: options.short || undefined, sqs: options.sqs || undefined };

@@ -21,21 +21,21 @@ import { tailCommand } from '../feed/tail-command.ts';
 import { warnRetainedPayloads } from '../groups/remains.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import {
+  normalizeAddress,
   parseAddress,
   payloadArgument,
   sendOptions,
-  storedForm,
   topicName,
   warnReservedTopic,
 } from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
-import { instantOf, unixTime } from '../parse/instant.ts';
+import { parseTimestamp, parseUnixTime } from '../parse/instant.ts';
 import { placementRows } from '../print/placement-rows.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { details, table, text } from '../print/view.ts';
-import { type Creatable, needsPermission, type ResourceKind } from '../resource-commands.ts';
+import { type CreatableKind, needsPermission, type ResourceKind } from '../resource-commands.ts';
 import { planDeletion } from './deletion-plan.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');
@@ -73,7 +73,7 @@ function topicDetails(topic: Topic): string {
   ]);
 }
 
-export const topicKind: ResourceKind<Topic> & Creatable = {
+export const topicKind: ResourceKind<Topic> & CreatableKind = {
   noun: 'topic',
   word: 'topic',
   Word: 'Topic',
@@ -162,11 +162,11 @@ export const publish = defineCommand({
   needs: ({ address }) => ({
     action: 'send',
     kind: 'topic',
-    name: address && storedForm(address).split('/')[0],
+    name: address && normalizeAddress(address).split('/')[0],
   }),
   view: () => receiptView('Published'),
   sentence: ([receipt], { args, options }) =>
-    receiptText('Published', receipt!, storedForm(args.address), options.delay),
+    receiptText('Published', receipt!, normalizeAddress(args.address), options.delay),
   async *run({ args: { address, payload }, options, context }) {
     const target = { ...parseAddress(address), ...(options.retain && { retain: true as const }) };
     let isFirst = true;
@@ -191,7 +191,7 @@ export const clear = defineCommand({
   needs: ({ address }) => ({
     action: 'send',
     kind: 'topic',
-    name: address && storedForm(address).split('/')[0],
+    name: address && normalizeAddress(address).split('/')[0],
   }),
   question: ({ args: { address } }) =>
     `Clear the retained message of ${address}? Subscribers get an empty message.`,
@@ -219,7 +219,7 @@ const from: Option<string | undefined> = {
   parse: (typed) => {
     const [, named, offset] = /^(offset:)?(\d{1,15})$/.exec(typed) ?? [];
     if (offset !== undefined) {
-      const time = named === undefined ? unixTime(offset) : undefined;
+      const time = named === undefined ? parseUnixTime(offset) : undefined;
       if (time === undefined) {
         return offset;
       }
@@ -227,7 +227,7 @@ const from: Option<string | undefined> = {
         `${typed} looks like a Unix time. For messages since then, write --from ${time}; for that offset, --from offset:${typed}.`,
       );
     }
-    const time = instantOf(typed, Date.now());
+    const time = parseTimestamp(typed, Date.now());
     if (time !== undefined) {
       return time;
     }
@@ -238,7 +238,7 @@ const from: Option<string | undefined> = {
 };
 
 /** Builds a step for each page of a read. It prints the node's hint if no page had a message. */
-function hintNoter(context: CommandContext) {
+function hintPrinter(context: CommandContext) {
   let isEmpty = true;
   return (page: TopicMessages): TopicMessages => {
     isEmpty &&= page.messages.length === 0;
@@ -286,7 +286,7 @@ export const read = defineCommand({
     }
     const query = { ...defined(range), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
-    const printHint = hintNoter(context);
+    const printHint = hintPrinter(context);
     const isMore = yield* searchWithProgress(context, count, {
       text: search,
       ask: (page) => topics.read(topic, { ...query, ...page }, context.call).then(printHint),
@@ -318,9 +318,9 @@ export const latest = defineCommand({
       payloadColumn(options),
     ]),
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
-    const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);
+    const filter = topicName.test(args.filter) ? `${args.filter}/#` : normalizeAddress(args.filter);
     const { topics } = await context.client();
-    const printHint = hintNoter(context);
+    const printHint = hintPrinter(context);
     const ask = (page: PageRequest) =>
       topics.latest({ filter, ...page }, context.call).then(printHint);
     yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
@@ -334,5 +334,5 @@ export const tail = tailCommand({
   open: (client, what, options) =>
     topicName.test(what)
       ? client.topic(what).feed(options)
-      : client.feed(storedForm(what), options),
+      : client.feed(normalizeAddress(what), options),
 });

@@ -9,9 +9,9 @@ import { slowRateText } from '../../text/numbers.ts';
 import { type Payload, payloadText } from '../../text/payload-text.ts';
 import { incompleteText } from '../../text/route-text.ts';
 import { defineCommand } from '../command.ts';
-import { wordsOption } from '../common-options.ts';
+import { nameSearchOption } from '../common-options.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
-import { storedForm } from '../messages/send-options.ts';
+import { normalizeAddress } from '../messages/send-options.ts';
 import { integer, optional } from '../option.ts';
 import { table } from '../print/view.ts';
 
@@ -27,7 +27,7 @@ export const tree = defineCommand({
   summary: 'Show the addresses of all topics with their latest values, retained or not',
   arguments: { address: optional('Show only this topic or address, and the addresses below it') },
   options: {
-    search: wordsOption('Only addresses that contain all these words; ! negates one'),
+    search: nameSearchOption('Only addresses that contain all these words; ! negates one'),
     count: integer('Show at most this many rows; default all'),
     ...decodingOptions,
   },
@@ -52,7 +52,10 @@ export const tree = defineCommand({
     options: { search, count = Number.POSITIVE_INFINITY },
     context,
   }) {
-    const query = defined({ under: address && storedForm(address).replace(/\/#?$/, ''), search });
+    const query = defined({
+      under: address && normalizeAddress(address).replace(/\/#?$/, ''),
+      search,
+    });
     const { topics } = await context.client();
     const ask = async (page: PageRequest) => {
       let response = await topics.addresses({ ...query, ...page }, context.call);

@@ -2,7 +2,7 @@ import { markOfContext } from '../../operations/saved-contexts.ts';
 import type { ProtoSchema } from '../../payloads/proto-schema.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { targetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/target-of.ts';
 import type { Option } from '../option.ts';
 import type { ViewName } from './views.ts';
 
@@ -52,7 +52,7 @@ export async function snapshot(wanted: SnapshotWanted, context: CommandContext):
     view,
     isReadOnly,
     schema,
-    target: targetOf(context),
+    target: connectionTargetOf(context),
   };
   return await takeSnapshot(
     options,

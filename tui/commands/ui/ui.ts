@@ -3,15 +3,15 @@ import { ContextStore } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { contextOf, leadsTo } from '../connection/context-of.ts';
+import { chooseLoginContext, hasNodeAddress } from '../connection/context-of.ts';
 import { openAnonymousClient, openClient } from '../connection/open-client.ts';
-import { targetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/target-of.ts';
 import { decodingOptions, schemaOf } from '../messages/decoding-options.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';
 import { nodeOptions } from '../serve/node-options.ts';
-import { hasScreen } from '../shell/shell.ts';
-import { isRunning, localContext, ownerOf } from '../up/local-context.ts';
+import { canOpenScreen } from '../shell/shell.ts';
+import { isRunning, localContext, ownerLoginOf } from '../up/local-context.ts';
 import { type NodePlan, planNode } from '../up/plan-node.ts';
 import { upOnScreen } from '../up/up-on-screen.ts';
 import { noMouse, openScreen, type ScreenFlags } from './open-screen.ts';
@@ -61,7 +61,7 @@ export const ui = defineCommand({
     if (shown.size !== undefined || shown.color) {
       throw usageError('--size and --color are for --snapshot.');
     }
-    if (!hasScreen(context.shell)) {
+    if (!canOpenScreen(context.shell)) {
       const { stdin, stdout } = context.shell.terminal;
       const where = stdin && stdout ? 'its terminal in the foreground, without &' : 'a terminal';
       const sentence = `The terminal UI needs ${where}; chasqui --help lists the commands for scripts.`;
@@ -69,7 +69,7 @@ export const ui = defineCommand({
     }
     const chosen = {
       view: shown.view,
-      target: targetOf(context),
+      target: connectionTargetOf(context),
       isReadOnly: shown.readOnly,
       noMouse: shown.noMouse,
       hasBell: shown.bell,
@@ -113,7 +113,8 @@ async function openOnFound(
 ): Promise<void> {
   const { common, note, shell } = context;
   const { contexts } = await new ContextStore().read();
-  const [contextName] = Object.entries(contexts).find(([, each]) => leadsTo(each, url)) ?? [];
+  const [contextName] =
+    Object.entries(contexts).find(([, each]) => hasNodeAddress(each, url)) ?? [];
   if (contextName === undefined) {
     return await openOnWelcome(context, { ...shown, target: { ...shown.target, url } });
   }
@@ -132,7 +133,7 @@ async function findNode(context: CommandContext): Promise<string | undefined> {
 /** Opens the terminal UI on the selected connection. The UI asks for a login if needed. */
 async function openOnContext(context: CommandContext, shown: ScreenFlags): Promise<void> {
   const { common, note, shell } = context;
-  const selected = await contextOf(common, shell.env, new ContextStore());
+  const selected = await chooseLoginContext(common, shell.env, new ContextStore());
   const { refreshToken, accessToken } = selected.context;
   const logInAsOwner = await ownerHere(selected, context);
   // Log in first: a client that is created without a session never picks one up later.
@@ -159,7 +160,7 @@ async function ownerHere(
   if (token !== undefined || url !== undefined || CHASQUI_TOKEN || CHASQUI_URL) {
     return undefined;
   }
-  return await ownerOf(saved, localPlan(context).settings.data, context);
+  return await ownerLoginOf(saved, localPlan(context).settings.data, context);
 }
 
 /** Opens the terminal UI on the welcome, which checks the given address or asks for one. */

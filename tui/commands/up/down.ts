@@ -1,11 +1,11 @@
-import { isAlive } from '../../client/internal.ts';
+import { isProcessAlive } from '../../client/internal.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { text } from '../print/view.ts';
 import { nodeVariables, storeLocationOf, storeOptions } from '../serve/node-options.ts';
 import { readLiveClusterFile } from './cluster/cluster-note.ts';
 import { type LocalNode, readNodeFile } from './local-node.ts';
-import { isFree } from './plan-node.ts';
+import { isAddressFree } from './plan-node.ts';
 import { pollUntil } from './poll-until.ts';
 
 interface Stopped {
@@ -34,14 +34,14 @@ export const down = defineCommand({
       nodeVariables(options, shell.env),
     );
     const { pid } = (await readLiveClusterFile(data)) ?? (await listeningNode(data)) ?? {};
-    if (pid === undefined || !isAlive(pid)) {
+    if (pid === undefined || !isProcessAlive(pid)) {
       throw new CommandError(
         'unreachable',
         `No node runs on ${data}. Name its directory with --data.`,
       );
     }
     process.kill(pid, 'SIGTERM');
-    const isGone = async () => !isAlive(pid) || undefined;
+    const isGone = async () => !isProcessAlive(pid) || undefined;
     if ((await pollUntil(isGone, { deadlineMs: stopMs, signal })) === undefined) {
       throw new CommandError(
         'failure',
@@ -58,5 +58,5 @@ export const down = defineCommand({
  */
 async function listeningNode(data: string): Promise<LocalNode | undefined> {
   const node = await readNodeFile(data);
-  return node === undefined || (await isFree(node.address)) ? undefined : node;
+  return node === undefined || (await isAddressFree(node.address)) ? undefined : node;
 }

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keepRunning } from './keep-running.ts';
+import { superviseProcess } from './keep-running.ts';
 
 /**
  * Fake processes that exit after the given times, on a manual clock. One that lives for 0 ms was
@@ -27,7 +27,7 @@ function lives(...livedMs: readonly number[]) {
   };
   return new Promise<{ readonly started: number; readonly givenUp: string | undefined }>(
     (resolve) => {
-      keepRunning(start(), {
+      superviseProcess(start(), {
         startAgain: async () => start(),
         hasEnded: () => {},
         servesAgain: () => started > livedMs.length && resolve({ started, givenUp: undefined }),

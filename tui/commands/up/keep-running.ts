@@ -18,7 +18,7 @@ interface RestartHooks<R extends Running> {
   readonly now?: () => number;
 }
 
-export interface Kept<R extends Running> {
+export interface SupervisedProcess<R extends Running> {
   /** The supervised server's current process. It changes at each restart. */
   readonly running: R;
   /** Stops the process without restarting it. */
@@ -48,7 +48,10 @@ function requireRestartable(ended: Running, soon: number): void {
 }
 
 /** Restarts a process whenever it exits unexpectedly. */
-export function keepRunning<R extends Running>(first: R, keeping: RestartHooks<R>): Kept<R> {
+export function superviseProcess<R extends Running>(
+  first: R,
+  keeping: RestartHooks<R>,
+): SupervisedProcess<R> {
   const { hasEnded, isGivenUp, now = () => performance.now(), servesAgain, startAgain } = keeping;
   const stopping = new AbortController();
   let running = first;

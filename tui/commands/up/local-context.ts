@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Context, ContextStore } from '../../client/internal.ts';
+import { ContextStore, type SavedContext } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { freeName, leadsTo } from '../connection/context-of.ts';
+import { hasNodeAddress, unusedContextName } from '../connection/context-of.ts';
 import { isReady, type LocalNode, readNodeFile, throwIfAccessDenied } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 
@@ -66,7 +66,7 @@ const localAdmin = 'admin';
  * the saved connection belongs to another node or user, or the node keeps no session in the
  * directory.
  */
-export async function ownerOf(
+export async function ownerLoginOf(
   { context: { nodes, username = localAdmin }, name }: NamedContext,
   data: string,
   context: CommandContext,
@@ -92,9 +92,9 @@ export async function localContextFor({
   address,
   cluster,
 }: Pick<LocalNode, 'address' | 'cluster'>): Promise<string> {
-  return freeName(localContext, await new ContextStore().read(), (context) =>
+  return unusedContextName(localContext, await new ContextStore().read(), (context) =>
     context.cluster === undefined || cluster === undefined
-      ? leadsTo(context, address)
+      ? hasNodeAddress(context, address)
       : context.cluster === cluster,
   );
 }
@@ -105,12 +105,12 @@ export async function localContextFor({
  */
 export async function contextForUp(address: string, data: string): Promise<string> {
   const { local } = (await new ContextStore().read()).contexts;
-  const isFree = local === undefined || leadsTo(local, address) || !(await isRunning(local));
+  const isFree = local === undefined || hasNodeAddress(local, address) || !(await isRunning(local));
   return isFree ? localContext : await localContextFor({ ...(await readNodeFile(data)), address });
 }
 
 /** Whether a node of a saved connection is ready. */
-export async function isRunning({ nodes, ca }: Context): Promise<boolean> {
+export async function isRunning({ nodes, ca }: SavedContext): Promise<boolean> {
   return (await Promise.all(nodes.map((node) => isReady(node, ca)))).includes(true);
 }
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
-import { isAlive } from '../../client/internal.ts';
+import { isProcessAlive } from '../../client/internal.ts';
 import { CommandError } from '../command-error.ts';
 import { pollUntil } from './poll-until.ts';
 
@@ -71,7 +71,7 @@ async function probeLocalNode(
   let found: { node: LocalNode; probe: Probe } | undefined;
   const isDecided = async () => {
     const node = await readNodeFile(data);
-    if (node === undefined || !isAlive(node.pid)) {
+    if (node === undefined || !isProcessAlive(node.pid)) {
       found = undefined;
       return true;
     }

@@ -69,12 +69,12 @@ export async function withFreePort(
   if (!anyPort) {
     return settings;
   }
-  const usual = await usualAddress(settings.data);
+  const usual = await lastUsedAddress(settings.data);
   if (usual !== undefined) {
     return withRestAddress(settings, usual);
   }
   const [address] = settings.listen as [string];
-  if (await isFree(address)) {
+  if (await isAddressFree(address)) {
     return settings;
   }
   note(`${address} is taken: the node gets a free port, and keeps it`);
@@ -99,14 +99,14 @@ export async function rememberAddress(data: string, address: string): Promise<vo
  * The address that the node of this data directory last listened on. Undefined if there is none or
  * it is taken.
  */
-export async function usualAddress(data: string): Promise<string | undefined> {
+export async function lastUsedAddress(data: string): Promise<string | undefined> {
   const address = (await readFile(fileOf(data), 'utf8').catch(() => '')).trim();
-  return /^https?:\/\/127\.0\.0\.1:\d+$/.test(address) && (await isFree(address))
+  return /^https?:\/\/127\.0\.0\.1:\d+$/.test(address) && (await isAddressFree(address))
     ? address
     : undefined;
 }
 
-export async function isFree(address: string): Promise<boolean> {
+export async function isAddressFree(address: string): Promise<boolean> {
   const { hostname: host, port } = new URL(address);
   const server = createServer().listen({ host, port: Number(port), exclusive: true });
   try {

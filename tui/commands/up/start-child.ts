@@ -42,7 +42,7 @@ export const stopMs = 15_000;
  * even after kill -9. It gets its own process group, so Ctrl-C at the terminal does not reach it.
  * @throws CommandError `node_failed` with the node's error, or the reason of the signal
  */
-export async function startChild(
+export async function startChildNode(
   settings: ServeSettings,
   { signal, spawned, waits }: StartChildOptions,
 ): Promise<ChildNode> {

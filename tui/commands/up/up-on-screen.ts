@@ -4,11 +4,11 @@ import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { type OpenScreenOptions, openScreen, type ScreenFlags } from '../ui/open-screen.ts';
-import { keepRunning } from './keep-running.ts';
+import { superviseProcess } from './keep-running.ts';
 import { contextForUp, saveLocalContext, shellContextHint } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
 import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
-import { type ChildNode, startChild } from './start-child.ts';
+import { type ChildNode, startChildNode } from './start-child.ts';
 
 /**
  * Opens the terminal UI on the node of this data directory. Starts one if there is none, and stops
@@ -55,7 +55,7 @@ export async function openLocalScreen(
 
 interface FoundNode extends Pick<LocalNode, 'address' | 'addresses'> {
   /** The node's child process. Set only if this command started the node and has to stop it. */
-  readonly child?: KeptNode;
+  readonly child?: SupervisedNode;
 }
 
 async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<FoundNode> {
@@ -82,13 +82,21 @@ async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<F
   }
 }
 
-async function keepChild(child: KeptNode, data: string, { note }: CommandContext): Promise<void> {
+async function keepChild(
+  child: SupervisedNode,
+  data: string,
+  { note }: CommandContext,
+): Promise<void> {
   await child.release();
   note(`The node runs on at ${child.address}, and its log is ${join(data, 'node.log')}.`);
   note(`To stop it: ${writeCommand({ data }, 'down')}`);
 }
 
-async function stopChild(child: KeptNode, data: string, { note }: CommandContext): Promise<void> {
+async function stopChild(
+  child: SupervisedNode,
+  data: string,
+  { note }: CommandContext,
+): Promise<void> {
   const reason = child.endReason();
   if (reason !== undefined) {
     note(`the node had ended: ${reason}`);
@@ -99,7 +107,7 @@ async function stopChild(child: KeptNode, data: string, { note }: CommandContext
   }
 }
 
-type KeptNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' | 'release'>;
+type SupervisedNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' | 'release'>;
 
 /**
  * Starts a node as a child process and restarts it after a crash, because the terminal UI needs it.
@@ -107,15 +115,15 @@ type KeptNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' |
 async function keepNode(
   settings: ServeSettings,
   { note, signal }: CommandContext,
-): Promise<KeptNode> {
-  const first = await startChild(settings, { signal });
+): Promise<SupervisedNode> {
+  const first = await startChildNode(settings, { signal });
   const { address, addresses } = first;
   // A node on port 0 must come back at its first address, because the screen is connected there.
   const again = /^https?:.*:0\/?$/.test(settings.listen[0]!)
     ? withRestAddress(settings, address)
     : settings;
-  const kept = keepRunning(first, {
-    startAgain: (stopped) => startChild(again, { signal: stopped }),
+  const kept = superviseProcess(first, {
+    startAgain: (stopped) => startChildNode(again, { signal: stopped }),
     hasEnded: (why) => note(`The node is down and will restart: ${why}`),
     isGivenUp: (why) => note(`The node is not started again: ${why}`),
   });

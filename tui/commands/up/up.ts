@@ -11,15 +11,15 @@ import {
   storeLocationOf,
 } from '../serve/node-options.ts';
 import { type Env, variableName } from '../serve/node-variables.ts';
-import { runNode, type Serving } from '../serve/run-node.ts';
-import { announceOwnNode, logStartupText, servingText } from '../serve/serving-text.ts';
+import { runNode, type ServingNode } from '../serve/run-node.ts';
+import { announceOwnNode, logStartupText, startupText } from '../serve/serving-text.ts';
 import { withAllSettings } from '../serve/setting-rows.ts';
-import { hasScreen } from '../shell/shell.ts';
+import { canOpenScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';
-import { type ClusterRow, clusterText } from './cluster/local-cluster-text.ts';
+import { type ClusterRow, localClusterText } from './cluster/local-cluster-text.ts';
 import { nodesMax, planCluster, refusedSettingsHelp } from './cluster/plan-cluster.ts';
-import { upAttached, upCluster } from './cluster/up-cluster.ts';
+import { attachToCluster, upCluster } from './cluster/up-cluster.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
 import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
@@ -61,7 +61,9 @@ export const up = defineCommand({
   ],
   client: false,
   view: () =>
-    text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
+    text((row: ServingNode | ClusterRow) =>
+      'nodes' in row ? localClusterText(row) : startupText(row),
+    ),
   async *run({ options: { nodes, noMouse, mqttPort, sqs, ...options }, context }) {
     const warn = (warning: string | undefined) => warning && context.note(warning);
     warn(defaultStoreWarning(options, context.shell.env));
@@ -75,7 +77,7 @@ export const up = defineCommand({
     // The log of a background job would get between the user's commands.
     const isQuiet =
       terminal.stderr &&
-      !hasScreen(context.shell) &&
+      !canOpenScreen(context.shell) &&
       !nodeVariables(options, env).CHASQUI_NODE_LOG_LEVEL;
     const plan = planNode(
       { ...options, logLevel: options.logLevel ?? (isQuiet ? 'warn' : undefined) },
@@ -92,8 +94,8 @@ export const up = defineCommand({
 
     const cluster = await findRunningCluster(data, context);
     if (cluster !== undefined) {
-      yield* upAttached(cluster, { data, store: options.store }, context, { noMouse });
-    } else if (hasScreen(context.shell)) {
+      yield* attachToCluster(cluster, { data, store: options.store }, context, { noMouse });
+    } else if (canOpenScreen(context.shell)) {
       await upOnScreen(plan, context, { noMouse });
     } else {
       yield* upInForeground(plan, context);
@@ -122,7 +124,7 @@ async function clusterVariables(options: NodeOptions, context: CommandContext): 
 async function* upInForeground(
   plan: NodePlan,
   context: CommandContext,
-): AsyncGenerator<Serving, void, undefined> {
+): AsyncGenerator<ServingNode, void, undefined> {
   const { data } = plan.settings;
   const running = await findLocalNode(data, context.signal);
   if (running !== undefined) {
@@ -143,11 +145,11 @@ async function* upInForeground(
 }
 
 async function* announce(
-  serving: Serving,
+  serving: ServingNode,
   context: CommandContext,
-): AsyncGenerator<Serving, void, undefined> {
+): AsyncGenerator<ServingNode, void, undefined> {
   const named = await withContext(serving, context);
-  logStartupText(servingText(named), context);
+  logStartupText(startupText(named), context);
   yield named;
 }
 
@@ -155,7 +157,7 @@ async function* announce(
  * Saves an admin connection to the started node, and adds its name. The node runs even if that
  * fails.
  */
-async function withContext(serving: Serving, context: CommandContext): Promise<Serving> {
+async function withContext(serving: ServingNode, context: CommandContext): Promise<ServingNode> {
   try {
     const name = await contextForUp(serving.addresses[0]!, serving.data);
     await saveLocalContext([serving.addresses[0]!], serving.data, context, name);

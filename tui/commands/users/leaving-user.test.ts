@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { secret, withTarget } from '../../../broker/webhooks/test/with-target.ts';
-import { type CommandRig, type Ran, withCommands } from '../test/with-commands.ts';
+import { type CommandResult, type CommandRig, withCommands } from '../test/with-commands.ts';
 
-type Run = (command: string, stdin?: string) => Promise<Ran>;
+type Run = (command: string, stdin?: string) => Promise<CommandResult>;
 
 /** Runs `body` with ana's private queue `bills`, and her token `billing` for it. */
 const withLeaver = (body: (run: CommandRig['run'], admin: Run, token: string) => Promise<void>) =>

@@ -11,8 +11,8 @@ import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { flag, integer, one, optional } from '../option.ts';
-import { forUpdate, readFlags, typedValues } from '../option-flags.ts';
-import { details, namingCommands, type TableView, table, text } from '../print/view.ts';
+import { flagsForUpdate, readFlags, typedValues } from '../option-flags.ts';
+import { details, type TableView, table, text, withCommandHints } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
 const permissionsText = ({ admin, disabled, deleted }: User) =>
@@ -78,7 +78,7 @@ export const quota = defineCommand({
   summary: 'Set or remove quotas of a user; for admins',
   details: 'Only the given quotas change. 0 removes a quota.',
   arguments: { username: one('Name of the user', 'user') },
-  options: forUpdate(quotaSettings),
+  options: flagsForUpdate(quotaSettings),
   examples: [
     'chasqui user quota ana --max-bytes 1GiB --max-queues 50',
     'chasqui user quota ana --max-bytes 0',
@@ -137,7 +137,7 @@ const patchCommand = ({ verb, patch, done, question, ...help }: UserChange): Any
     needs: () => ({ action: 'manageUsers' }),
     question: ({ args, context }) => question?.(args.username, context),
     view: () =>
-      namingCommands(
+      withCommandHints(
         text(
           (user: AlteredUser) =>
             `${user.username} ${typeof done === 'string' ? done : done(user)}.${revokedText(user.endedTokenNames)}${affectedText(user.affected)}`,
@@ -180,7 +180,7 @@ export const rm = defineCommand({
   question: async ({ args, context }) =>
     `Delete ${args.username}? All their tokens, grants and MQTT sessions are deleted too.${await tokensAtStake(args.username, context)}`,
   view: () =>
-    namingCommands(
+    withCommandHints(
       text(
         ({ username, endedTokens, endedGrants, endedClients, affected }: RemovedUser) =>
           `${username} is deleted, with ${countText(endedTokens, 'token')}, ${countText(endedGrants, 'grant')} and ${countText(endedClients, 'MQTT session')}. The name stays reserved.${affectedText(affected)}`,
@@ -229,7 +229,7 @@ export const handover = defineCommand({
   client: true,
   needs: () => ({ action: 'manageUsers' }),
   view: () =>
-    namingCommands(
+    withCommandHints(
       text(
         ({ queues, topics, subscriptions, schedules, affected }: HandoverCounts) =>
           `Handed over ${countText(queues, 'queue')}, ${countText(topics, 'topic')}${schedules ? `, ${countText(schedules, 'schedule')}` : ''} and ${countText(subscriptions, 'subscription')}.${affectedText(affected)}`,

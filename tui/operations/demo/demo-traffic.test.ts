@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { type Chasqui, ChasquiError } from '../../client/client.ts';
 import type { WorkOptions } from '../../client/receive/worker.ts';
 import { withClock } from '../../client/test/with-clock.ts';
-import { after } from '../../client/transport/timers.ts';
+import { callAfter } from '../../client/transport/timers.ts';
 import type { DemoLine } from './demo-story.ts';
 import { runTraffic } from './demo-traffic.ts';
 
@@ -102,7 +102,7 @@ async function runDemo(seconds: number, onLine: (line: DemoLine, queue: Queues) 
   const troubles: string[] = [];
   const onScenarioLine = (line: DemoLine): void => {
     lines.push(line);
-    after(1_000, () => void onLine(line, queue));
+    callAfter(1_000, () => void onLine(line, queue));
   };
   await withClock(async (pass) => {
     const stop = new AbortController();

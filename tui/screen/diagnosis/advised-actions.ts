@@ -6,7 +6,7 @@ import type { AdvisedCommand } from '../../../proto/diagnosis/cause-row.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { isWaitReason } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';
-import type { Values } from '../../commands/verb.ts';
+import type { FormValues } from '../../commands/verb.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import { postponeAction } from '../messages/postpone-actions.ts';
 import type { Action } from '../page.ts';
@@ -71,7 +71,7 @@ export function advisedPostpone(
 }
 
 /** The values of the form of `postpone` for the words of such a command. */
-export function offeredValues(command: AdvisedCommand): Values {
+export function offeredValues(command: AdvisedCommand): FormValues {
   const after = (option: string) =>
     command.filter((_, index) => command[index - 1] === option).join('\n');
   return {

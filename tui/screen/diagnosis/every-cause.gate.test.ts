@@ -20,7 +20,7 @@ import {
 } from '../../../proto/diagnosis/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
-import { verbs } from '../../commands/verbs.ts';
+import { commandForms } from '../../commands/verbs.ts';
 import { lineText } from '../terminal/line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
 import { actionText } from './advice-text.ts';
@@ -81,7 +81,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   const text = fullAdviceText(advice);
   if (key?.[0] === 'options') {
     assert.ok(
-      verbs['queue update'].fields.some(({ name }) => name === key[2]),
+      commandForms['queue update'].fields.some(({ name }) => name === key[2]),
       `O has no field for ${cause}`,
     );
   }

@@ -1,12 +1,12 @@
 // The names by which `:` finds the verbs of the command line.
-import { type VerbName, verbs } from '../../commands/verbs.ts';
+import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
 import { keysOf, type keyTable } from '../keys.ts';
 import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { keyLabel } from '../terminal/input.ts';
 
 /** Verbs that need no selection, because their form asks for everything. */
-export const formVerbs = (Object.keys(verbs) as VerbName[]).filter(
+export const formVerbs = (Object.keys(commandForms) as CommandFormName[]).filter(
   (name) =>
     /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(
       name,
@@ -86,11 +86,11 @@ const placed = viewCommands.flatMap(([noun, view, row, keys]) =>
 );
 
 export const isCommandName = (name: string): boolean =>
-  Object.hasOwn(verbs, name) || placed.some((each) => each.name === name);
+  Object.hasOwn(commandForms, name) || placed.some((each) => each.name === name);
 
 /** Whether typed text is the start of a command, or of one of its words. */
 export const isPartOfCommand = (typed: string): boolean =>
-  [...Object.keys(verbs), ...placed.map(({ name }) => name)].some((name) =>
+  [...Object.keys(commandForms), ...placed.map(({ name }) => name)].some((name) =>
     ` ${name}`.includes(` ${typed}`),
   );
 

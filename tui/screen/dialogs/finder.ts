@@ -1,5 +1,5 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
-import { type VerbName, verbs } from '../../commands/verbs.ts';
+import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
 import { keysOf, keyTable, noEffectText } from '../keys.ts';
 import { type Column, tableLines } from '../lists/columns.ts';
 import { matcher, remember } from '../lists/search.ts';
@@ -170,7 +170,9 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): F
       const { key, label, run } = action!;
       const meaning =
         typeof key === 'number' ? 'Open this view' : key && key !== 'open' && keyTable[key].meaning;
-      const about = Object.hasOwn(verbs, name) ? verbs[name as VerbName].summary : meaning || label;
+      const about = Object.hasOwn(commandForms, name)
+        ? commandForms[name as CommandFormName].summary
+        : meaning || label;
       return { name, keys: keysText(action!), about, refusal: screen.refusalOf(action!), run };
     },
   );

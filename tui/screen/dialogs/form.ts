@@ -1,4 +1,4 @@
-import { type Field, FieldError, type Values } from '../../commands/verb.ts';
+import { type CommandField, FieldError, type FormValues } from '../../commands/verb.ts';
 import { aimCommands } from '../../text/command-line.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isJson } from '../../text/payload-text.ts';
@@ -23,7 +23,7 @@ import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
 import type { PayloadRecall } from './payload-history.ts';
 import { questionArea, questionWidth } from './question.ts';
 
-export interface FormField extends Field {
+export interface FormField extends CommandField {
   /** Returns a fixed text that is shown before the typed text, and cannot be edited. */
   prefix?(typed: string): string;
 }
@@ -34,7 +34,7 @@ export interface FormSpec {
   readonly text?: string | undefined;
   readonly fields: readonly FormField[];
   /** Start values that replace the fields' defaults. */
-  readonly values?: Values;
+  readonly values?: FormValues;
   /** The field in which the cursor starts. */
   readonly focus?: string | undefined;
   /** An error about the start values. */
@@ -44,14 +44,14 @@ export interface FormSpec {
   /** The earlier texts of the field `payload`. */
   readonly recall?: PayloadRecall | undefined;
   /** Returns the shell command for these values. It may throw while they are incomplete. */
-  command?(values: Values): string;
+  command?(values: FormValues): string;
   /** Reads a text of two lines that says what these values would do. */
-  readonly preview?: ((values: Values) => Reading<string>) | undefined;
+  readonly preview?: ((values: FormValues) => Reading<string>) | undefined;
   /**
    * Does the work. If it throws, the form stays open and shows the error. A `FieldError` also moves
    * the cursor.
    */
-  submit(values: Values, signal: AbortSignal): unknown;
+  submit(values: FormValues, signal: AbortSignal): unknown;
 }
 
 /** A field for a form that no verb defines. */
@@ -59,8 +59,8 @@ export function formField(
   name: string,
   label: string,
   hint: string,
-  more: Partial<Field> = {},
-): Field {
+  more: Partial<CommandField> = {},
+): CommandField {
   return { name, label, hint, kind: 'text', initial: '', required: true, rare: false, ...more };
 }
 
@@ -75,7 +75,7 @@ export function openForm(screen: Screen, spec: FormSpec): Page {
   return page;
 }
 
-const drafts = () => new Map<string, Values>();
+const drafts = () => new Map<string, FormValues>();
 const draftsMax = 20;
 const formWidth = 76;
 /** The rows below the fields: a blank one, and two for the hint or the error. */
@@ -93,7 +93,7 @@ class Form implements Pane {
   readonly #texts = new Map<string, TextField>();
   /** The number of visible fields. Moving past them shows the rest. */
   #shown: number;
-  readonly #rare: readonly Field[];
+  readonly #rare: readonly CommandField[];
   #index = 0;
   #error: string | undefined;
 
@@ -239,11 +239,11 @@ class Form implements Pane {
     ];
   }
 
-  get #field(): Field {
+  get #field(): CommandField {
     return this.#fields[this.#index]!;
   }
 
-  get #values(): Values {
+  get #values(): FormValues {
     return Object.fromEntries([...this.#texts].map(([name, { value }]) => [name, value]));
   }
 
@@ -251,11 +251,11 @@ class Form implements Pane {
     return JSON.stringify([this.#spec.title, this.#spec.values]);
   }
 
-  #initial({ name, initial }: Field): string {
+  #initial({ name, initial }: CommandField): string {
     return this.#spec.values?.[name] ?? initial;
   }
 
-  #text({ name }: Field): TextField {
+  #text({ name }: CommandField): TextField {
     return this.#texts.get(name)!;
   }
 

@@ -1,5 +1,5 @@
 // The key and the form with which the user chooses the format of binary payloads.
-import { FieldError, type Values } from '../../commands/verb.ts';
+import { FieldError, type FormValues } from '../../commands/verb.ts';
 import { binaryFormats, declaredMessageType, formatNames } from '../../payloads/declared-format.ts';
 import { type DecodingChoice, decodingText } from '../../payloads/decode-payload.ts';
 import { ProtoSchema } from '../../payloads/proto-schema.ts';
@@ -48,7 +48,7 @@ function askFormat(screen: Screen, decodings: Decodings, message: Message): void
   const { format = 'none', schema, messageType = '' } = decodings.choiceFor(message);
   const startScope = decodings.chosenScope(message) ?? scopes.at(-1)!;
 
-  const submit = (values: Values): void => {
+  const submit = (values: FormValues): void => {
     const scope = scopes.find(({ kind }) => kind === values.scope) ?? startScope;
     decodings.choose(message, scope, choiceOf(values, message, schema));
 
@@ -70,7 +70,7 @@ function askFormat(screen: Screen, decodings: Decodings, message: Message): void
 const filesText = (schema: ProtoSchema | undefined): string => schema?.paths.join(', ') ?? '';
 
 /** Checks the form's values. The files are read again, because the user may have edited them. */
-function choiceOf(values: Values, message: Message, before?: ProtoSchema): DecodingChoice {
+function choiceOf(values: FormValues, message: Message, before?: ProtoSchema): DecodingChoice {
   const file = values.file?.trim() ?? '';
   const messageType = values.type?.trim() || undefined;
   const chosenFormat = binaryFormats.find((format) => format === values.format);

@@ -2,7 +2,7 @@
 // messages that the last saved file lacks.
 import { basename } from 'node:path';
 import type { Matches } from '../../client/client.ts';
-import type { Values } from '../../commands/verb.ts';
+import type { FormValues } from '../../commands/verb.ts';
 import { counted } from '../../text/numbers.ts';
 import type { Screen } from '../screen.ts';
 import { groupClient } from './message.ts';
@@ -31,7 +31,7 @@ export function refuseWhileSaving({ activity }: Screen): void {
 export async function unsavedWarning(
   screen: Screen,
   verb: string,
-  values: Values,
+  values: FormValues,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { last } = screen.keep(savesOf);
@@ -58,7 +58,7 @@ export async function unsavedWarning(
 
 async function idsToDelete(
   group: ReturnType<typeof groupClient>,
-  { id = '', search, state }: Values,
+  { id = '', search, state }: FormValues,
   signal: AbortSignal,
 ): Promise<string[]> {
   if (!search) {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { verbs } from '../../commands/verbs.ts';
+import { commandForms } from '../../commands/verbs.ts';
 import { offeredValues } from '../diagnosis/advised-actions.ts';
 import { withScreen } from '../test/with-screen.ts';
 
@@ -15,7 +15,7 @@ test('an offered command keeps all its options, and its question counts each mat
   withScreen({ given }, async (_, client) => {
     const options = ['--search', 'big', '--or', 'small text', '--or', 'text', '--when-idle'];
     const values = offeredValues(['queue', 'postpone', 'builds', ...options, '--max-leased', '2']);
-    const verb = verbs['queue postpone'].prepare({ name: 'builds', ...values });
+    const verb = commandForms['queue postpone'].prepare({ name: 'builds', ...values });
 
     assert.is(
       verb.shellText,
@@ -47,7 +47,9 @@ test('postponed messages get a tab, whose list and deletion leave out a delayed 
 test('the question of a timed rule warns if a ready or delayed match may expire', () =>
   withScreen({ given }, async (_, client) => {
     const questionOf = async (values: Record<string, string>) =>
-      (await verbs['queue postpone'].prepare({ name: 'builds', ...values }).question(client))!;
+      (await commandForms['queue postpone']
+        .prepare({ name: 'builds', ...values })
+        .question(client))!;
     await client.queue('builds').send([
       { payload: 'urgent', ttlMs: 3_600_000 },
       { payload: 'reminder', ttlMs: 3_600_000, delayMs: 600_000 },

@@ -1,7 +1,7 @@
 // The actions that redrive, resend and delete messages.
 
-import type { Values } from '../../commands/verb.ts';
-import { messageValues, publishTimeName, verbs } from '../../commands/verbs.ts';
+import type { FormValues } from '../../commands/verb.ts';
+import { commandForms, messageValues, publishTimeName } from '../../commands/verbs.ts';
 import { idleTermsText } from '../../operations/idle-terms.ts';
 import { counted } from '../../text/numbers.ts';
 import { hiddenReceiversText } from '../../text/route-text.ts';
@@ -22,7 +22,7 @@ export const idsOf = (messages: readonly NamedMessage[]): string => targetsOf(me
  * The values that name messages to a verb that deletes them. The publish times tell them from later
  * ones with their ids.
  */
-export const selectionOf = (messages: readonly NamedMessage[]): Values => ({
+export const selectionOf = (messages: readonly NamedMessage[]): FormValues => ({
   id: idsOf(messages),
   ...Object.fromEntries(messages.map(({ id, publishedAt }) => [publishTimeName(id), publishedAt])),
 });
@@ -31,7 +31,7 @@ export const selectionOf = (messages: readonly NamedMessage[]): Values => ({
 export function redriveMany(
   { noun, name }: GroupName,
   what: string,
-  values: Values = {},
+  values: FormValues = {},
   note = '',
 ): VerbUse {
   const form = {
@@ -213,11 +213,11 @@ async function replacementOf(
     return { ...use, form: { title: `Edit and resend ${id}`, text } };
   }
   const isWaiting = address === undefined && (state === 'ready' || state === 'scheduled');
-  if (!isWaiting || (await verbs[verb].refusal(client, use.values)) !== undefined) {
+  if (!isWaiting || (await commandForms[verb].refusal(client, use.values)) !== undefined) {
     return undefined;
   }
   const values = { ...use.values, waiting: 'yes' };
-  const overtaking = await verbs[verb].prepare(values).question(client);
+  const overtaking = await commandForms[verb].prepare(values).question(client);
   const text = `Replaces it with a new message, which ${keptText(message)}.${overtaking ? `\n${overtaking}` : ''}`;
   return { ...use, values, form: { title: `Edit and replace ${id}`, text } };
 }

@@ -1,4 +1,4 @@
-import { isAlive } from '../../../client/internal.ts';
+import { isProcessAlive } from '../../../client/internal.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import { isNodeReady } from '../local-node.ts';
@@ -17,7 +17,7 @@ const startingMs = 60_000;
 /** How long to wait for leftover nodes and ZooKeeper to exit. */
 const endingMs = 30_000;
 
-export interface HeldCluster extends ServingCluster {
+export interface RunningCluster extends ServingCluster {
   /** Process id of the `chasqui up` command that runs the cluster. */
   readonly pid: number;
 }
@@ -30,7 +30,7 @@ export interface HeldCluster extends ServingCluster {
 export async function attachOrClaim(
   data: string,
   context: CommandContext,
-): Promise<HeldCluster | ClusterClaim> {
+): Promise<RunningCluster | ClusterClaim> {
   const claimed = await claimCluster(data);
   if (claimed.kind === 'held') {
     return whenServing(data, claimed.clusterFile, context);
@@ -48,7 +48,7 @@ export async function attachOrClaim(
 export async function findRunningCluster(
   data: string,
   context: CommandContext,
-): Promise<HeldCluster | undefined> {
+): Promise<RunningCluster | undefined> {
   const clusterFile = await readLiveClusterFile(data);
   return clusterFile && whenServing(data, clusterFile, context);
 }
@@ -57,11 +57,11 @@ async function whenServing(
   data: string,
   held: ClusterFile,
   { signal, note }: CommandContext,
-): Promise<HeldCluster> {
+): Promise<RunningCluster> {
   if (held.serving === undefined) {
     note(`process ${held.pid} starts a cluster on this data directory: waiting for it`);
   }
-  const isDecided = async (): Promise<HeldCluster | 'gone' | undefined> => {
+  const isDecided = async (): Promise<RunningCluster | 'gone' | undefined> => {
     const now = await readLiveClusterFile(data);
     if (now === undefined) {
       return 'gone';
@@ -85,7 +85,7 @@ async function untilGone(
   processes: readonly ClusterProcess[],
   { signal, note }: CommandContext,
 ): Promise<void> {
-  const left = () => processes.filter(({ pid }) => isAlive(pid));
+  const left = () => processes.filter(({ pid }) => isProcessAlive(pid));
   const text = () =>
     left()
       .map(({ name, pid }) => `${name} (process ${pid})`)

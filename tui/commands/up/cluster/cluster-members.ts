@@ -7,10 +7,10 @@ import type { ServeSettings } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
 import { withoutPassword } from '../../storage/without-password.ts';
 import { serveArguments } from '../serve-command.ts';
-import { type ChildNode, startChild } from '../start-child.ts';
+import { type ChildNode, startChildNode } from '../start-child.ts';
 import type { ClusterSecret } from './plan-cluster.ts';
 
-export interface Member {
+export interface ClusterMember {
   readonly settings: ServeSettings;
   readonly node: ChildNode;
 }
@@ -34,14 +34,14 @@ export class ClusterMembers implements NodesHere {
   /** Resolves with the reason when the last node has exited. */
   readonly over: Promise<Error>;
   readonly #options: MembersOptions;
-  readonly #members: Map<string, Member>;
+  readonly #members: Map<string, ClusterMember>;
   readonly #starts = new Map<string, Promise<void>>();
   /** The processes that the user has ended. Their exits are not reported. */
   readonly #ended = new WeakSet<ChildNode>();
   readonly #stopping = new AbortController();
   readonly #end: (reason: Error) => void;
 
-  constructor(members: readonly Member[], options: MembersOptions) {
+  constructor(members: readonly ClusterMember[], options: MembersOptions) {
     this.#options = options;
     this.#members = new Map(members.map((member) => [member.settings.node, member]));
     this.commands = new Map(
@@ -115,7 +115,7 @@ export class ClusterMembers implements NodesHere {
     return nodes.map(({ pid }) => pid);
   }
 
-  async #startAgain({ node: ended, settings }: Member): Promise<void> {
+  async #startAgain({ node: ended, settings }: ClusterMember): Promise<void> {
     const { node: name } = settings;
     if (this.#ended.has(ended)) {
       await ended.ended;
@@ -127,7 +127,7 @@ export class ClusterMembers implements NodesHere {
       );
     }
     const again = atOldAddresses({ node: ended, settings });
-    const node = await startChild(again, {
+    const node = await startChildNode(again, {
       signal: this.#stopping.signal,
       spawned: (pid) => this.#options.spawned(name, pid),
     });
@@ -137,7 +137,7 @@ export class ClusterMembers implements NodesHere {
     await this.#options.serves(name, node.pid);
   }
 
-  #watch({ node, settings }: Member): void {
+  #watch({ node, settings }: ClusterMember): void {
     const { node: name } = settings;
     void node.ended.then(() => {
       if (this.#stopping.signal.aborted) {
@@ -163,7 +163,7 @@ export class ClusterMembers implements NodesHere {
  * The settings that restart a node at its old addresses. Only the default MQTT listener moves if
  * its port has been taken meanwhile.
  */
-function atOldAddresses({ settings, node: { addresses } }: Member): ServeSettings {
+function atOldAddresses({ settings, node: { addresses } }: ClusterMember): ServeSettings {
   const mayMove = settings.listen.some((address) => address.endsWith('?fallback'));
   return {
     ...settings,

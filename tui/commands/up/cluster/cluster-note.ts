@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
-import { isAlive, withFileLock } from '../../../client/internal.ts';
+import { isProcessAlive, withFileLock } from '../../../client/internal.ts';
 
 /** A process of a cluster on this machine. */
 export interface ClusterProcess {
@@ -101,9 +101,9 @@ export async function readLiveClusterFile(data: string): Promise<ClusterFile | u
  * Whether the local cluster that cluster.json describes is run by another live process. If the file
  * has our own process id, an earlier run had the same id, as happens in containers.
  */
-const isHeld = ({ pid }: ClusterFile): boolean => pid !== process.pid && isAlive(pid);
+const isHeld = ({ pid }: ClusterFile): boolean => pid !== process.pid && isProcessAlive(pid);
 
-export type Claimed =
+export type ClaimResult =
   | { readonly kind: 'held'; readonly clusterFile: ClusterFile }
   /**
    * This process now owns the cluster's data folder. `leftBehind` lists the children of a killed
@@ -119,7 +119,7 @@ export type Claimed =
  * Claims a local cluster's data directory for this process, unless a live process has it. This
  * keeps two ZooKeeper servers from using the same data.
  */
-export async function claimCluster(data: string): Promise<Claimed> {
+export async function claimCluster(data: string): Promise<ClaimResult> {
   await mkdir(data, { recursive: true, mode: 0o700 });
   return withFileLock(`${fileOf(data)}.lock`, claimMs, async () => {
     const before = await readClusterFile(data);

@@ -9,7 +9,7 @@ import {
   isExecutable,
   isOnPath,
   mayInstall,
-  thisDebian,
+  realDebianMachine,
 } from './install-debian-packages.ts';
 
 /** How to run a ZooKeeper server. */
@@ -57,7 +57,7 @@ export function provideZooKeeper(
 const thisMachine = (env: Env, note: (sentence: string) => void): Machine => ({
   canInstall: mayInstall(env),
   jar: '/usr/share/java/zookeeper.jar',
-  ...thisDebian(note),
+  ...realDebianMachine(note),
 });
 
 /**

@@ -30,7 +30,7 @@ export function mayInstall({
  * Gives access to this machine's real apt-get and service policy file. `say` gets the output of an
  * apt-get that failed.
  */
-export function thisDebian(say: (text: string) => void): DebianMachine {
+export function realDebianMachine(say: (text: string) => void): DebianMachine {
   return { policyFile: '/usr/sbin/policy-rc.d', aptGet: (args) => aptGet(args, say) };
 }
 

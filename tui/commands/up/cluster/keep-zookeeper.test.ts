@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
-import { keepZooKeeper, type LocalZooKeeper } from './start-zookeeper.ts';
+import { type LocalZooKeeper, superviseZooKeeper } from './start-zookeeper.ts';
 
 class Server implements LocalZooKeeper {
   readonly address = '127.0.0.1:2181';
@@ -29,7 +29,7 @@ function keep(startAgain?: () => Promise<LocalZooKeeper>) {
     servers.push(new Server());
     return servers.at(-1)!;
   };
-  const kept = keepZooKeeper(servers[0]!, {
+  const kept = superviseZooKeeper(servers[0]!, {
     startAgain: startAgain ?? next,
     report: (text) => void reported.push(text),
   });

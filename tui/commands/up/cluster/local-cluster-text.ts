@@ -16,7 +16,7 @@ const addressesText = ({ address, addresses = [address], mqtt }: ClusterNodeInfo
   addresses.filter((one) => one !== mqtt).join(', ');
 
 /** Describes the cluster's addresses and how to connect. */
-export function clusterText({
+export function localClusterText({
   coordinator,
   zookeeper,
   nodes,

@@ -6,7 +6,7 @@ import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts'
 import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { NodeLog } from '../node-log.ts';
-import { runWithParent } from './run-with-parent.ts';
+import { spawnDependentProcess } from './run-with-parent.ts';
 
 function withLog(body: (log: NodeLog) => Promise<void>): Promise<void> {
   return withTemporaryDirectory(async (directory) => {
@@ -17,7 +17,7 @@ function withLog(body: (log: NodeLog) => Promise<void>): Promise<void> {
 
 test('a program writes to the log until it is stopped', () =>
   withLog(async (log) => {
-    const program = await runWithParent(
+    const program = await spawnDependentProcess(
       ['sh', '-c', 'echo out; echo err >&2; exec sleep 1000'],
       log,
     );
@@ -31,7 +31,7 @@ test('a program writes to the log until it is stopped', () =>
 test('a program that ends by itself, or is not there, is known to have ended', () =>
   withLog(async (log) => {
     for (const command of [['true'], [join('/nowhere', 'java')]]) {
-      const program = await runWithParent(command, log);
+      const program = await spawnDependentProcess(command, log);
       await program.ended;
       assert.ok(program.hasEnded);
       await program.stop();
@@ -40,7 +40,7 @@ test('a program that ends by itself, or is not there, is known to have ended', (
 
 test('the signal that killed a program is reported', () =>
   withLog(async (log) => {
-    const program = await runWithParent(['sleep', '1000'], log);
+    const program = await spawnDependentProcess(['sleep', '1000'], log);
     process.kill(program.pid, 'SIGKILL');
     await program.ended;
     assert.is(program.endSignal, 'SIGKILL');

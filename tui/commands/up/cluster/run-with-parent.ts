@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { NodeLog } from '../node-log.ts';
 
 /** An external program that exits when this process does. */
-export interface FollowingChild {
+export interface DependentProcess {
   /** Process id of the program, not of its wrapper shell. */
   readonly pid: number;
   readonly hasEnded: boolean;
@@ -49,10 +49,10 @@ exit "$status"
  * Starts a program that exits with this process. It gets its own process group, so Ctrl-C at the
  * terminal does not reach it.
  */
-export async function runWithParent(
+export async function spawnDependentProcess(
   command: readonly string[],
   log: NodeLog,
-): Promise<FollowingChild> {
+): Promise<DependentProcess> {
   const shell = spawn('sh', ['-c', follow, 'sh', ...command], {
     stdio: ['pipe', 'pipe', log.descriptor],
     detached: true,

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
-import { contentOf } from '../../../client/internal.ts';
+import { readFileIfExists } from '../../../client/internal.ts';
 import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { writeCommand } from '../../../text/command-line.ts';
 import type { CommandContext } from '../../command.ts';
@@ -11,14 +11,14 @@ import { advertiseWarning } from '../../serve/certificate-hosts.ts';
 import { prepareStores } from '../../serve/cluster-stores.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { withoutPassword } from '../../storage/without-password.ts';
-import { rememberAddress, usualAddress, withRestAddress } from '../plan-node.ts';
-import { startChild } from '../start-child.ts';
-import { ClusterMembers, type Member } from './cluster-members.ts';
+import { lastUsedAddress, rememberAddress, withRestAddress } from '../plan-node.ts';
+import { startChildNode } from '../start-child.ts';
+import { type ClusterMember, ClusterMembers } from './cluster-members.ts';
 import type { ClusterClaim, ClusterNodeInfo, ServingCluster } from './cluster-note.ts';
 import { provideZooKeeper } from './find-zookeeper.ts';
 import { anyLocalAddress, failoverWarning } from './node-addresses.ts';
 import type { ClusterPlan, ClusterSecret } from './plan-cluster.ts';
-import { keepZooKeeper, type LocalZooKeeper, startZooKeeper } from './start-zookeeper.ts';
+import { type LocalZooKeeper, startZooKeeper, superviseZooKeeper } from './start-zookeeper.ts';
 
 /** Timeout for starting all nodes, long enough for a busy machine. */
 const startMs = 120_000;
@@ -66,7 +66,7 @@ export async function startCluster(options: StartClusterOptions): Promise<LocalC
     const members = await startNodes(settings, secret, options);
     const serving = describe(coordinator, members, zookeeper);
     await options.claim.serves(serving);
-    const kept = zookeeper && keepZooKeeper(zookeeper, startingAgain(zookeeper, options));
+    const kept = zookeeper && superviseZooKeeper(zookeeper, startingAgain(zookeeper, options));
     return keepAll(serving, { members, secret, zookeeper: kept }, options);
   } catch (error) {
     await zookeeper?.stop();
@@ -101,7 +101,7 @@ async function startOwnZooKeeper({
 function startingAgain(
   first: LocalZooKeeper,
   { claim, context, lost }: StartClusterOptions,
-): Parameters<typeof keepZooKeeper>[1] {
+): Parameters<typeof superviseZooKeeper>[1] {
   return {
     report: lost,
     async startAgain(signal) {
@@ -130,7 +130,7 @@ async function startNodes(
   all: readonly ServeSettings[],
   secret: ClusterSecret,
   { claim, context }: StartClusterOptions,
-): Promise<Member[]> {
+): Promise<ClusterMember[]> {
   const givingUp = new AbortController();
   const late = setTimeout(() => givingUp.abort(tooLate(all)), startMs);
   const signal = AbortSignal.any([context.signal, givingUp.signal]);
@@ -152,13 +152,13 @@ async function startNodes(
       said.add(line);
     }
   };
-  const starts = all.map(async (settings): Promise<Member> => {
+  const starts = all.map(async (settings): Promise<ClusterMember> => {
     const spawned = (pid: number) =>
       void claim.add(settings.node, pid).catch((error) => givingUp.abort(error));
     try {
       const anyPort = settings.listen[0] === anyLocalAddress;
-      const usual = anyPort ? await usualAddress(settings.data) : undefined;
-      const node = await startChild(
+      const usual = anyPort ? await lastUsedAddress(settings.data) : undefined;
+      const node = await startChildNode(
         usual === undefined ? settings : withRestAddress(settings, usual),
         {
           signal,
@@ -198,7 +198,7 @@ function tooLate(all: readonly ServeSettings[]): CommandError {
 
 function describe(
   coordinator: string,
-  members: readonly Member[],
+  members: readonly ClusterMember[],
   zookeeper?: LocalZooKeeper,
 ): ServingCluster {
   const nodes = members.map(
@@ -224,9 +224,9 @@ function describe(
 }
 
 interface Processes {
-  readonly members: readonly Member[];
+  readonly members: readonly ClusterMember[];
   readonly secret: ClusterSecret;
-  readonly zookeeper: ReturnType<typeof keepZooKeeper> | undefined;
+  readonly zookeeper: ReturnType<typeof superviseZooKeeper> | undefined;
 }
 
 function keepAll(
@@ -264,7 +264,7 @@ const secretBytes = 32;
 async function ensureClusterSecret(data: string): Promise<string> {
   const file = join(data, 'cluster.secret');
   // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
-  if ((await contentOf(file))?.trim()) {
+  if ((await readFileIfExists(file))?.trim()) {
     return file;
   }
   const draft = `${file}.${process.pid}`;

@@ -3,14 +3,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { CommandError } from '../../command-error.ts';
-import { keepRunning } from '../keep-running.ts';
+import { superviseProcess } from '../keep-running.ts';
 import { NodeLog } from '../node-log.ts';
 import { pollUntil } from '../poll-until.ts';
 import type { ZooKeeperProgram } from './find-zookeeper.ts';
-import { type FollowingChild, runWithParent } from './run-with-parent.ts';
+import { type DependentProcess, spawnDependentProcess } from './run-with-parent.ts';
 
 /** A ZooKeeper server for a local cluster. */
-export interface LocalZooKeeper extends FollowingChild {
+export interface LocalZooKeeper extends DependentProcess {
   /** The address of the local ZooKeeper server, as `127.0.0.1:PORT`. */
   readonly address: string;
   readonly data: string;
@@ -71,7 +71,7 @@ async function spawnZooKeeper({
   const config = join(data, 'zoo.cfg');
   mkdirSync(join(data, 'data'), { recursive: true, mode: 0o700 });
   writeFileSync(config, configuration(join(data, 'data'), port), { mode: 0o600 });
-  const process = await runWithParent(javaCommand(program, data, config), log);
+  const process = await spawnDependentProcess(javaCommand(program, data, config), log);
   log.close();
   await spawned(process.pid);
   // A killed process logs no reason, so its last lines would mislead.
@@ -175,8 +175,8 @@ interface ZooKeeperHooks {
 /**
  * Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders.
  */
-export function keepZooKeeper(first: LocalZooKeeper, { startAgain, report }: ZooKeeperHooks) {
-  return keepRunning(first, {
+export function superviseZooKeeper(first: LocalZooKeeper, { startAgain, report }: ZooKeeperHooks) {
+  return superviseProcess(first, {
     startAgain,
     hasEnded: (why) => report(`ZooKeeper is down and will restart; the nodes continue: ${why}`),
     servesAgain: ({ address }) => report(`ZooKeeper serves again at ${address}`),

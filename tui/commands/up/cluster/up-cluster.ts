@@ -6,14 +6,14 @@ import { countText } from '../../../text/numbers.ts';
 import type { CommandContext } from '../../command.ts';
 import { refuseOtherClusterStore } from '../../serve/cluster-stores.ts';
 import { logStartupText } from '../../serve/serving-text.ts';
-import { hasScreen } from '../../shell/shell.ts';
+import { canOpenScreen } from '../../shell/shell.ts';
 import type { ScreenFlags } from '../../ui/open-screen.ts';
 import { localContextFor, saveLocalContext } from '../local-context.ts';
 import { isNodeReady, readNodeFile } from '../local-node.ts';
 import { openLocalScreen } from '../up-on-screen.ts';
-import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
+import { attachOrClaim, type RunningCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
-import { type ClusterRow, clusterText } from './local-cluster-text.ts';
+import { type ClusterRow, localClusterText } from './local-cluster-text.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import { type LocalCluster, startCluster } from './start-cluster.ts';
 
@@ -35,13 +35,13 @@ export async function* upCluster(
   if (found instanceof ClusterClaim) {
     yield* upOwnCluster(plan, found, context, shown);
   } else {
-    yield* upAttached(found, plan, context, shown);
+    yield* attachToCluster(found, plan, context, shown);
   }
 }
 
 /** Attaches to a cluster that another process runs, and never stops it. */
-export async function* upAttached(
-  held: HeldCluster,
+export async function* attachToCluster(
+  held: RunningCluster,
   { data, store, names }: Pick<ClusterPlan, 'data' | 'store'> & Partial<Pick<ClusterPlan, 'names'>>,
   context: CommandContext,
   shown: ScreenFlags,
@@ -57,7 +57,7 @@ export async function* upAttached(
     );
   }
   const row = await saveContext({ ...held, data, attached: true }, context);
-  if (hasScreen(context.shell)) {
+  if (canOpenScreen(context.shell)) {
     await showScreen(row, { ...shown, nodeNote: `attached to ${nodesText(row)}` }, context);
   } else {
     yield* announced(row, context);
@@ -71,7 +71,7 @@ async function* upOwnCluster(
   shown: ScreenFlags,
 ): Rows {
   const { data } = plan;
-  const onScreen = hasScreen(context.shell);
+  const onScreen = canOpenScreen(context.shell);
   const losses: string[] = [];
   let cluster: LocalCluster | undefined;
   let isKept = false;
@@ -181,7 +181,7 @@ async function showScreen(
 }
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {
-  logStartupText(clusterText(row), context);
+  logStartupText(localClusterText(row), context);
   yield row;
 }
 

@@ -4,8 +4,8 @@ import { limits } from '../../../../proto/limits.ts';
 import { nameProblem } from '../../../../proto/text/pattern-rules.ts';
 import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/internal.ts';
-import { FieldError, type Values } from '../../../commands/verb.ts';
-import { type FoundBroker, type LoggedIn, verbs } from '../../../commands/verbs.ts';
+import { FieldError, type FormValues } from '../../../commands/verb.ts';
+import { commandForms, type FoundBroker, type LoggedIn } from '../../../commands/verbs.ts';
 import { markOfContext } from '../../../operations/saved-contexts.ts';
 import { asOwner } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
@@ -57,11 +57,14 @@ export function openLogin(
   target: FoundBroker['target'],
   { isNew = false, username = '' }: LoginForm = {},
 ): void {
-  const steps = isNew ? [verbs.register, verbs.login] : [verbs.login];
+  const steps = isNew ? [commandForms.register, commandForms.login] : [commandForms.login];
   /** The user that this form has created. After a failed login, Enter repeats only the login. */
   let registered: string | undefined;
 
-  const submit = async ({ repeated, ...values }: Values, signal: AbortSignal): Promise<void> => {
+  const submit = async (
+    { repeated, ...values }: FormValues,
+    signal: AbortSignal,
+  ): Promise<void> => {
     const problem = nameProblem(limits.usernamePattern, values.username!.trim());
     if (problem !== undefined) {
       throw new FieldError('username', problem);
@@ -72,10 +75,10 @@ export function openLogin(
     screen.activity.mustBeIdle();
 
     if (isNew && registered !== values.username) {
-      await verbs.register.prepare(values).run(undefined, { ...target, signal });
+      await commandForms.register.prepare(values).run(undefined, { ...target, signal });
       registered = values.username;
     }
-    const { rows, sentence } = await verbs.login
+    const { rows, sentence } = await commandForms.login
       .prepare(values)
       .run(undefined, { ...target, signal });
     signal.throwIfAborted();
@@ -91,7 +94,7 @@ export function openLogin(
   const repeat = formField('repeated', 'Repeat', 'The same password again', { kind: 'secret' });
   openForm(screen, {
     title: isNew ? `Register on ${target.context}` : `Log in to ${target.context}`,
-    fields: isNew ? [...verbs.register.fields, repeat] : verbs.login.fields,
+    fields: isNew ? [...commandForms.register.fields, repeat] : commandForms.login.fields,
     values: { username },
     submit,
   });

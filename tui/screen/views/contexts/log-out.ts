@@ -1,4 +1,4 @@
-import type { VerbOutcome } from '../../../commands/verb.ts';
+import type { CommandOutcome } from '../../../commands/verb.ts';
 import { writeCommand } from '../../../text/command-line.ts';
 import { errorText } from '../../broker-connection.ts';
 import { ask, declining } from '../../dialogs/question.ts';
@@ -67,7 +67,7 @@ async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
   leaving.connection.polls.stop();
   await screen.disconnect();
 
-  const onDone = ({ sentence }: VerbOutcome) => {
+  const onDone = ({ sentence }: CommandOutcome) => {
     const target = leaving.connection.loginTarget;
     const next = leaving.connect({ ...broker, target, hasNoLogin: true });
     next.activity.report('ok', sentence);

@@ -1,6 +1,6 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
-import type { VerbName } from '../../../commands/verbs.ts';
+import type { CommandFormName } from '../../../commands/verbs.ts';
 import { counted, shortDurationText } from '../../../text/numbers.ts';
 import { fillerLines, isFull, useText } from '../../../text/quota-text.ts';
 import { allPages } from '../../lists/all-pages.ts';
@@ -133,7 +133,7 @@ const ownedQueues = (screen: Screen, { username: owner }: User): Pane => ({
 function userActions(screen: Screen, { username, admin, disabled }: User, me: User): Action[] {
   const notAdmin = !me.admin && 'Only admins can do this.';
   const change = (
-    verb: VerbName,
+    verb: CommandFormName,
     label: string,
     refusal: string | false,
     more: Partial<VerbUse> = {},

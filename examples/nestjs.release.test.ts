@@ -10,8 +10,8 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
 import { slowly, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { withNode } from '../tui/client/test/with-node.ts';
-import { withBadDay } from './test/bad-day.ts';
-import { giveWorkerBadDay, leaseMs, onQueue } from './test/worker-day.ts';
+import { withFailureRig } from './test/bad-day.ts';
+import { leaseMs, onQueue, runWorkerFailures } from './test/worker-day.ts';
 
 const root = join(import.meta.dirname, '../..');
 const run = promisify(execFile);
@@ -120,16 +120,16 @@ test('the NestJS application reports on its jobs, loses none in a stop during a 
       assert.equal(await next.call('GET', 'endless'), { state: 'dropped' });
     });
 
-    await withBadDay(async (day) => {
-      await day.admin.queues.create({
+    await withFailureRig(async (rig) => {
+      await rig.admin.queues.create({
         name: 'reports',
         dedupUntil: 'end',
         leaseMs,
       });
-      await day.allow('reports', 'publish', 'consume');
-      await giveWorkerBadDay(day, {
-        ...onQueue(day, 'reports'),
-        start: () => day.start([process.execPath, join(directory, 'dist/main.js')], { PORT: '0' }),
+      await rig.allow('reports', 'publish', 'consume');
+      await runWorkerFailures(rig, {
+        ...onQueue(rig, 'reports'),
+        start: () => rig.start([process.execPath, join(directory, 'dist/main.js')], { PORT: '0' }),
         job: (ms) => ({ pages: 1 + ms / 100 }),
         status: 'SIGTERM',
       });

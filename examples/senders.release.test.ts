@@ -1,13 +1,13 @@
-// Gives each recipe that sends messages a bad day.
+// Takes each recipe that sends messages through failures.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
-import { type BadDay, type Command, example, withBadDay } from './test/bad-day.ts';
+import { type Command, example, type FailureRig, withFailureRig } from './test/bad-day.ts';
 
 /** Starts a recipe while the node is down, and waits for its end. */
-async function runThroughRestart(day: BadDay, command: Command) {
-  const recipe = await day.restart('SIGKILL', async () => {
-    const started = day.start(command);
+async function runThroughRestart(rig: FailureRig, command: Command) {
+  const recipe = await rig.restart('SIGKILL', async () => {
+    const started = rig.start(command);
     await started.says(/chasqui: /);
     return started;
   });
@@ -15,34 +15,34 @@ async function runThroughRestart(day: BadDay, command: Command) {
 }
 
 test('the producer waits for the node, and says which orders a full queue has refused', () =>
-  withBadDay(async (day) => {
-    await day.admin.queues.create({ name: 'orders', maxLength: 3 });
-    await day.allow('orders', 'publish');
+  withFailureRig(async (rig) => {
+    await rig.admin.queues.create({ name: 'orders', maxLength: 3 });
+    await rig.allow('orders', 'publish');
 
-    const { status, recipe } = await runThroughRestart(day, example('producer', 'orders', '5'));
+    const { status, recipe } = await runThroughRestart(rig, example('producer', 'orders', '5'));
     assert.is(status, 1);
     assert.is(recipe.count(/^order \d is message/), 3);
     assert.is(recipe.count(/^order \d is not confirmed: queue_full/), 2);
-    assert.is((await day.admin.queues.info('orders')).counts.accepted, 3);
+    assert.is((await rig.admin.queues.info('orders')).counts.accepted, 3);
   }));
 
 test('the publisher waits for the node, and says which events are refused', () =>
-  withBadDay(async (day) => {
-    await day.admin.topics.create({ name: 'orders' });
-    await day.admin.subscription('all').put({ filter: 'orders/#' });
-    await day.allow('orders/eu/#', 'publish');
+  withFailureRig(async (rig) => {
+    await rig.admin.topics.create({ name: 'orders' });
+    await rig.admin.subscription('all').put({ filter: 'orders/#' });
+    await rig.allow('orders/eu/#', 'publish');
 
-    const { status, recipe } = await runThroughRestart(day, example('publisher', 'orders', '4'));
+    const { status, recipe } = await runThroughRestart(rig, example('publisher', 'orders', '4'));
     assert.is(status, 1);
     assert.is(recipe.count(/^order [13] is not confirmed: forbidden/), 2);
     assert.is(recipe.lines.at(-1), '2 orders published');
-    assert.is((await day.admin.subscriptions.info('all')).counts.accepted, 4);
+    assert.is((await rig.admin.subscriptions.info('all')).counts.accepted, 4);
   }));
 
 test('the repair of dead letters waits for the node, keeps headers, and goes on after a refusal', () =>
-  withBadDay(async (day) => {
-    await day.admin.queues.create({ name: 'orders' });
-    const orders = day.admin.queue('orders');
+  withFailureRig(async (rig) => {
+    await rig.admin.queues.create({ name: 'orders' });
+    const orders = rig.admin.queue('orders');
     const headers = { customer: 'ana' };
     await orders.send([
       { payload: { amount: '1', note: 'x'.repeat(5_000) } },
@@ -51,10 +51,10 @@ test('the repair of dead letters waits for the node, keeps headers, and goes on 
     for (const message of await orders.receiveBatch({ max: 2 })) {
       await message.reject('no number');
     }
-    await day.admin.queues.update('orders', { maxBytes: 4_000 });
-    await day.allow('orders', 'admin', 'publish', 'consume');
+    await rig.admin.queues.update('orders', { maxBytes: 4_000 });
+    await rig.allow('orders', 'admin', 'publish', 'consume');
 
-    const { status, recipe } = await runThroughRestart(day, example('dead-letters', 'orders'));
+    const { status, recipe } = await runThroughRestart(rig, example('dead-letters', 'orders'));
     assert.is(status, 1);
     assert.is(recipe.count(/: not repaired: payload_too_large/), 1);
     const { messages } = await orders.browse();
@@ -66,12 +66,12 @@ test('the repair of dead letters waits for the node, keeps headers, and goes on 
   }));
 
 test('the device goes on after a stop and a crash of the node, and after a refused reading', () =>
-  withBadDay(async (day) => {
-    await day.allow('shop', 'admin', 'publish');
-    await using ana = await day.connect();
+  withFailureRig(async (rig) => {
+    await rig.allow('shop', 'admin', 'publish');
+    await using ana = await rig.connect();
     await ana.topics.create({ name: 'shop' });
-    await day.allow('shop/freezer', 'publish');
-    const device = day.start(example('device', day.addresses[1]), { DEVICE_TOKEN: day.token });
+    await rig.allow('shop/freezer', 'publish');
+    const device = rig.start(example('device', rig.addresses[1]), { DEVICE_TOKEN: rig.token });
     const untilReading = () => {
       const before = device.count(/^shop\/freezer/);
       return waitUntil('the device publishes', () => device.count(/^shop\/freezer/) > before);
@@ -79,13 +79,13 @@ test('the device goes on after a stop and a crash of the node, and after a refus
     await untilReading();
 
     for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-      await day.restart(signal);
+      await rig.restart(signal);
       await untilReading();
     }
 
-    await day.admin.users.update('ana', { maxBytes: 1 });
+    await rig.admin.users.update('ana', { maxBytes: 1 });
     await device.says(/refused a reading/);
-    await day.admin.users.update('ana', { maxBytes: 0 });
+    await rig.admin.users.update('ana', { maxBytes: 0 });
     await untilReading();
   }));
 

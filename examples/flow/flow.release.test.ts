@@ -7,7 +7,7 @@ import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withCluster } from '../../broker/test/rig/with-cluster.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
-import { withBadDay } from '../test/bad-day.ts';
+import { withFailureRig } from '../test/bad-day.ts';
 import { FlowApplication, sendAlbum } from '../test/flow-application.ts';
 
 /** Runs `body` on a closed broker, with the token of a user who is no admin. */
@@ -15,10 +15,10 @@ function withFlow(
   provider: NodeJS.ProcessEnv,
   body: (app: FlowApplication, chasqui: Chasqui) => Promise<void>,
 ): Promise<void> {
-  return withBadDay(async (day) => {
-    await day.allow('*', 'admin', 'publish', 'consume');
-    await using chasqui = await day.connect();
-    using app = new FlowApplication(day.addresses[0], day.token);
+  return withFailureRig(async (rig) => {
+    await rig.allow('*', 'admin', 'publish', 'consume');
+    await using chasqui = await rig.connect();
+    using app = new FlowApplication(rig.addresses[0], rig.token);
     await app.startProvider(provider);
     await body(app, chasqui);
   });

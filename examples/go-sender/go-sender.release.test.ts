@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
-import { withBadDay } from '../test/bad-day.ts';
+import { withFailureRig } from '../test/bad-day.ts';
 
 const test = testUnless(missingPackage('golang-go'));
 
@@ -19,34 +19,34 @@ async function build(directory: string): Promise<string> {
 test('the Go sender stores a message once through a crash, a lost response and a full queue', () =>
   withTemporaryDirectory(async (directory) => {
     const program = await build(directory);
-    await withBadDay(async (day) => {
-      await day.admin.queues.create({ name: 'jobs', maxLength: 3, maxBytes: 4_000 });
-      await day.allow('jobs', 'publish');
-      const jobs = day.admin.queue('jobs');
-      const send = (n: number, env = {}) => day.start([program, 'jobs', `job-${n}`, `${n}`], env);
+    await withFailureRig(async (rig) => {
+      await rig.admin.queues.create({ name: 'jobs', maxLength: 3, maxBytes: 4_000 });
+      await rig.allow('jobs', 'publish');
+      const jobs = rig.admin.queue('jobs');
+      const send = (n: number, env = {}) => rig.start([program, 'jobs', `job-${n}`, `${n}`], env);
 
-      const early = await day.restart('SIGKILL', async () => {
+      const early = await rig.restart('SIGKILL', async () => {
         const sender = send(1);
         await sender.says(/trying again/);
         return sender;
       });
       assert.is(await early.end(), 0);
 
-      await withProxy(day.addresses[0], async (proxy) => {
+      await withProxy(rig.addresses[0], async (proxy) => {
         proxy.once('cut');
         const withLostResponse = send(2, { CHASQUI_URL: proxy.address });
         assert.is(await withLostResponse.end(), 0);
         assert.match(withLostResponse.output, /trying again.*\nsent \d+-\d+\n$/);
       });
 
-      const tooLarge = day.start([program, 'jobs', 'large', `"${'x'.repeat(5_000)}"`]);
+      const tooLarge = rig.start([program, 'jobs', 'large', `"${'x'.repeat(5_000)}"`]);
       assert.is(await tooLarge.end(), 1);
       assert.match(tooLarge.output, /^.*payload_too_large.*\n$/);
 
       assert.is(await send(3).end(), 0);
       const waiting = send(4);
       await waiting.says(/queue_full/);
-      await day.admin.queues.update('jobs', { maxLength: 4 });
+      await rig.admin.queues.update('jobs', { maxLength: 4 });
       assert.is(await waiting.end(), 0);
       assert.equal(
         (await jobs.browse()).messages.map(({ payload }) => payload),

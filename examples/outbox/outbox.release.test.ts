@@ -8,32 +8,32 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../broker/test/rig/with-postgres.ts';
-import { type BadDay, example, withBadDay } from '../test/bad-day.ts';
+import { example, type FailureRig, withFailureRig } from '../test/bad-day.ts';
 
 const test = testUnless(missingPackage(...postgresPackages));
 const database = 'shop';
 
 /** Creates the table, and the queue `orders`, to which the relay may only publish. */
-async function createOutbox(day: BadDay, server: PostgresRig) {
+async function createOutbox(rig: FailureRig, server: PostgresRig) {
   await server.ask('postgres', `CREATE DATABASE ${database}`);
   await server.ask(database, readFileSync('examples/outbox/outbox.sql', 'utf8'));
-  await day.admin.queues.create({ name: 'orders' });
-  await day.allow('orders', 'publish');
+  await rig.admin.queues.create({ name: 'orders' });
+  await rig.allow('orders', 'publish');
   const ask = (sql: string) => server.ask(database, sql);
   const countRows = async (condition: string) =>
     (await ask(`SELECT 1 FROM outbox WHERE queue = 'orders' AND ${condition}`)).length;
 
   return {
-    day,
+    day: rig,
     server,
     ask,
     countRows,
     startRelay: (env = {}) =>
-      day.start(example('outbox', 'orders'), { DATABASE_URL: server.url(database), ...env }),
+      rig.start(example('outbox', 'orders'), { DATABASE_URL: server.url(database), ...env }),
     insert: (count: number) =>
       ask(`INSERT INTO outbox (queue, payload)
         SELECT 'orders', to_json(n) FROM generate_series(1, ${count}) n`),
-    accepted: async () => (await day.admin.queues.info('orders')).counts.accepted,
+    accepted: async () => (await rig.admin.queues.info('orders')).counts.accepted,
     untilRelayed: () =>
       waitUntil('no row waits', async () => (await countRows('refused IS NULL')) === 0),
   };
@@ -41,13 +41,13 @@ async function createOutbox(day: BadDay, server: PostgresRig) {
 
 const withOutbox = (body: (outbox: Awaited<ReturnType<typeof createOutbox>>) => Promise<void>) =>
   withPostgres(
-    (server) => withBadDay(async (day) => body(await createOutbox(day, server))),
+    (server) => withFailureRig(async (rig) => body(await createOutbox(rig, server))),
     hastyPostgres,
   );
 
 test('the relay sends each good row once, and sets each bad one aside with its reason', () =>
-  withOutbox(async ({ day, ask, insert, startRelay, untilRelayed, accepted }) => {
-    await day.admin.queues.update('orders', { maxBytes: 100_000 });
+  withOutbox(async ({ day: rig, ask, insert, startRelay, untilRelayed, accepted }) => {
+    await rig.admin.queues.update('orders', { maxBytes: 100_000 });
     await ask(`INSERT INTO outbox (queue, payload, key, headers) VALUES
       ('orders', '{"n": 12345678901234567890}', 'ana', '{"traceparent": "t"}'),
       ('orders', to_json(repeat('x', 200000)), NULL, NULL),
@@ -69,7 +69,7 @@ test('the relay sends each good row once, and sets each bad one aside with its r
       left.map(({ code }) => code),
       ['payload_too_large', 'payload_too_large', ...Array(3).fill('invalid_request'), null],
     );
-    const [first, ...others] = await day.admin.queue('orders').receiveBatch({ max: 251 });
+    const [first, ...others] = await rig.admin.queue('orders').receiveBatch({ max: 251 });
     assert.equal(
       [first!.text(), first!.key, first!.headers],
       ['{"n": 12345678901234567890}', 'ana', { traceparent: 't' }],
@@ -81,8 +81,8 @@ test('the relay sends each good row once, and sets each bad one aside with its r
   }));
 
 test('a full queue, a crash of the node and a wrong token set no row aside', () =>
-  withOutbox(async ({ day, insert, startRelay, untilRelayed, accepted, countRows }) => {
-    await day.admin.queues.update('orders', { maxLength: 5 });
+  withOutbox(async ({ day: rig, insert, startRelay, untilRelayed, accepted, countRows }) => {
+    await rig.admin.queues.update('orders', { maxLength: 5 });
     await insert(20);
     const refused = startRelay({ CHASQUI_TOKEN: 'wrong' });
     assert.is(await refused.end(), 1);
@@ -92,40 +92,42 @@ test('a full queue, a crash of the node and a wrong token set no row aside', () 
     await relay.says(/15 rows wait: queue_full/);
     assert.is(await countRows('true'), 15);
 
-    await day.restart('SIGKILL', () => relay.says(/rows wait: (?!queue_full)/));
-    await day.admin.queues.update('orders', { maxLength: 100 });
+    await rig.restart('SIGKILL', () => relay.says(/rows wait: (?!queue_full)/));
+    await rig.admin.queues.update('orders', { maxLength: 100 });
     await untilRelayed();
     assert.equal([await accepted(), await countRows('true')], [20, 0]);
   }));
 
 test('a crash between send and delete makes no duplicate, and the relay outlives its database', () =>
-  withOutbox(async ({ day, server, insert, startRelay, untilRelayed, accepted, countRows }) => {
-    await insert(20);
-    const locker = await server.openSession(database);
-    await locker.ask('BEGIN; LOCK TABLE outbox IN SHARE MODE');
-    const crashing = startRelay();
-    await waitUntil('the delete waits', () => server.waitingTransaction(database));
-    crashing.stop();
-    await crashing.end();
-    await server.cancelWaiting(database);
-    await waitUntil(
-      'the delete has ended',
-      async () => !(await server.waitingTransaction(database)),
-    );
-    await locker.end();
-    assert.equal([await accepted(), await countRows('true')], [20, 20]);
+  withOutbox(
+    async ({ day: rig, server, insert, startRelay, untilRelayed, accepted, countRows }) => {
+      await insert(20);
+      const locker = await server.openSession(database);
+      await locker.ask('BEGIN; LOCK TABLE outbox IN SHARE MODE');
+      const crashing = startRelay();
+      await waitUntil('the delete waits', () => server.waitingTransaction(database));
+      crashing.stop();
+      await crashing.end();
+      await server.cancelWaiting(database);
+      await waitUntil(
+        'the delete has ended',
+        async () => !(await server.waitingTransaction(database)),
+      );
+      await locker.end();
+      assert.equal([await accepted(), await countRows('true')], [20, 20]);
 
-    await day.restart('SIGKILL');
-    const relay = startRelay();
-    await untilRelayed();
-    assert.is(await accepted(), 20);
+      await rig.restart('SIGKILL');
+      const relay = startRelay();
+      await untilRelayed();
+      assert.is(await accepted(), 20);
 
-    await server.process.stop();
-    await relay.says(/the database has failed/);
-    await server.process.start();
-    await insert(1);
-    await untilRelayed();
-    assert.is(await accepted(), 21);
-  }));
+      await server.process.stop();
+      await relay.says(/the database has failed/);
+      await server.process.start();
+      await insert(1);
+      await untilRelayed();
+      assert.is(await accepted(), 21);
+    },
+  ));
 
 test.run();

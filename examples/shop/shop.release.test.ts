@@ -10,8 +10,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withBadDay } from '../test/bad-day.ts';
-import { giveWorkerBadDay, leaseMs, onQueue } from '../test/worker-day.ts';
+import { withFailureRig } from '../test/bad-day.ts';
+import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-day.ts';
 
 const WAREHOUSE_SECRET = `whsec_${'A'.repeat(32)}`;
 
@@ -120,21 +120,21 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
   ]);
 });
 
-test('the shop gets through a bad day', () =>
-  withBadDay(async (day) => {
+test('the shop survives failures', () =>
+  withFailureRig(async (rig) => {
     using services = await startServices();
-    await day.allow('*', 'admin', 'publish', 'consume');
+    await rig.allow('*', 'admin', 'publish', 'consume');
     // The shop declares its queues, so it would set a shorter lease back.
     const program = readFileSync('dist/examples/shop/shop.js', 'utf8').replace(
       "name: 'payments',",
       `$& leaseMs: ${leaseMs},`,
     );
     const env = { SERVICES_URL: services.url, WAREHOUSE_SECRET };
-    const shop = day.start([process.execPath, '--input-type=module', '-e', program], env);
-    await waitUntil('the shop has declared its queue', () => day.admin.queues.info('payments'));
+    const shop = rig.start([process.execPath, '--input-type=module', '-e', program], env);
+    await waitUntil('the shop has declared its queue', () => rig.admin.queues.info('payments'));
 
-    await giveWorkerBadDay(day, {
-      ...onQueue(day, 'payments'),
+    await runWorkerFailures(rig, {
+      ...onQueue(rig, 'payments'),
       start: () => shop,
       job: (ms) => ({ id: 1, account: 'ana', amount: 10, ms }),
       bad: { id: 2, account: 'ana', amount: 13 },

@@ -20,7 +20,7 @@ export const example = (name: string, ...args: string[]): Command => [
  * A closed broker on which recipes run as the user `ana`. She is no admin, and has only the
  * permissions that a test allows.
  */
-export class BadDay {
+export class FailureRig {
   readonly admin: Chasqui;
   readonly addresses: Addresses;
   readonly #node: NodeProcess;
@@ -81,7 +81,7 @@ export class BadDay {
 }
 
 /** Runs `body` with a closed broker. Prints the output of the recipes if `body` fails. */
-export async function withBadDay(body: (day: BadDay) => Promise<void>): Promise<void> {
+export async function withFailureRig(body: (rig: FailureRig) => Promise<void>): Promise<void> {
   const [rest, mqtt] = await freePorts(2);
   const listen: Addresses = [`http://127.0.0.1:${rest}`, `mqtt://127.0.0.1:${mqtt}`];
 
@@ -90,11 +90,11 @@ export async function withBadDay(body: (day: BadDay) => Promise<void>): Promise<
     await using admin = await connect(options);
     await admin.updateClusterSettings({ closed: true });
 
-    using day = new BadDay(node, listen, admin);
+    using rig = new FailureRig(node, listen, admin);
     try {
-      await body(day);
+      await body(rig);
     } catch (error) {
-      console.error(`the recipes said:\n${day.output}`);
+      console.error(`the recipes said:\n${rig.output}`);
       throw error;
     }
   });

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import type { BadDay } from './bad-day.ts';
+import type { FailureRig } from './bad-day.ts';
 import type { RunningExample } from './running-example.ts';
 
 /** The lease of a worker's queue. A worker that extends it may stall for over two seconds. */
@@ -11,7 +11,7 @@ export interface WorkerRecipe {
   /** Starts the worker. */
   start(): RunningExample;
   /** The queue or subscription. It must have the lease `leaseMs` before the worker starts. */
-  readonly group: ReturnType<BadDay['admin']['queue' | 'subscription']>;
+  readonly group: ReturnType<FailureRig['admin']['queue' | 'subscription']>;
   send(payload: unknown): Promise<{ id: string }>;
   /** Returns the payload of a job that takes this long. */
   job?(ms: number): unknown;
@@ -24,8 +24,8 @@ export interface WorkerRecipe {
 }
 
 /** Returns the fields of a recipe that works on a queue. */
-export function onQueue(day: BadDay, name: string): Pick<WorkerRecipe, 'group' | 'send'> {
-  const group = day.admin.queue(name);
+export function onQueue(rig: FailureRig, name: string): Pick<WorkerRecipe, 'group' | 'send'> {
+  const group = rig.admin.queue(name);
   return { group, send: (payload) => group.send({ payload }) };
 }
 
@@ -33,7 +33,10 @@ export function onQueue(day: BadDay, name: string): Pick<WorkerRecipe, 'group' |
  * Takes a worker through a message that it refuses, a job that outlasts its lease, a refused ack,
  * a stop and a crash of the node, and its own stop. Returns the ended worker.
  */
-export async function giveWorkerBadDay(day: BadDay, recipe: WorkerRecipe): Promise<RunningExample> {
+export async function runWorkerFailures(
+  rig: FailureRig,
+  recipe: WorkerRecipe,
+): Promise<RunningExample> {
   const { group, send, bad = 'hello', status = 0, givesBack = false } = recipe;
   const { job = (ms: number) => ({ order: 1, amount: 1, ms }) } = recipe;
   const worker = recipe.start();
@@ -75,9 +78,9 @@ export async function giveWorkerBadDay(day: BadDay, recipe: WorkerRecipe): Promi
   await send(job(0));
   await expectAck('after a refused ack');
 
-  await day.restart('SIGTERM');
+  await rig.restart('SIGTERM');
   await beginLongJob();
-  await day.restart('SIGKILL');
+  await rig.restart('SIGKILL');
   await expectAck('after a stop and a crash of the node');
 
   // A worker gives back a message whose job has not begun. An extension shows that it has.

@@ -16,7 +16,7 @@ import {
   flagKey,
   optionLabel,
   optionName,
-  typedText,
+  optionValueText,
   type ValuesByName,
 } from '../text/option-text.ts';
 import { isJson } from '../text/payload-text.ts';
@@ -87,8 +87,8 @@ export function flagsForUpdate(
 
 const formHints = (name: string, spec: OptionSpec): FormHints => ({
   label: optionLabel(name, spec),
-  hint: spec.formHint ?? optionHint(spec, (value) => typedText(spec, value)),
-  initial: typedText(spec, spec.default),
+  hint: spec.formHint ?? optionHint(spec, (value) => optionValueText(spec, value)),
+  initial: optionValueText(spec, spec.default),
   rare: !spec.everyday,
   group: spec.heading,
   ...(spec.shellOnly && { shellOnly: true }),
@@ -99,12 +99,15 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
 /** Formats a resource's options as text, to prefill a form in the terminal UI. */
 export function typedValues(table: OptionTable, values: ValuesByName): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(table).map(([name, spec]) => [flagKey(name), typedText(spec, values[name])]),
+    Object.entries(table).map(([name, spec]) => [
+      flagKey(name),
+      optionValueText(spec, values[name]),
+    ]),
   );
 }
 
 export function flagOf(spec: OptionSpec): Option<unknown> {
-  const help = optionHelp(spec, (value) => typedText(spec, value));
+  const help = optionHelp(spec, (value) => optionValueText(spec, value));
   switch (spec.type) {
     case 'duration': {
       const time = duration(help, spec);
@@ -210,7 +213,7 @@ export function optionColumns(
   return listed.map(([name, spec]) => ({
     title: optionLabel(name, spec).toUpperCase(),
     isOptional: true,
-    cell: ({ options }) => typedText(spec, options[name]),
+    cell: ({ options }) => optionValueText(spec, options[name]),
   }));
 }
 

@@ -1,6 +1,6 @@
 // Asks or warns when a change of options deletes messages.
 import type { UpdatePreview } from '../client/client.ts';
-import { hasCode } from '../operations/has-code.ts';
+import { hasErrorCode } from '../operations/has-code.ts';
 import type { CommandContext } from './command.ts';
 
 /** The answer on the screen that makes such a change. */
@@ -13,7 +13,7 @@ export async function lossQuestion(preview: Promise<UpdatePreview>): Promise<str
     return warning && `${warning} Change the options?`;
   } catch (error) {
     // An older node has no preview, and a new subscription has no messages.
-    if (hasCode(error, 'route_not_found') || hasCode(error, 'subscription_not_found')) {
+    if (hasErrorCode(error, 'route_not_found') || hasErrorCode(error, 'subscription_not_found')) {
       return undefined;
     }
     throw error;

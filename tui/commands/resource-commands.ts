@@ -5,9 +5,9 @@ import type { OptionTable } from '../../proto/option-spec.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/text/list-search.ts';
 import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
 import { retryIfResponseLost } from '../client/internal.ts';
-import { defined } from '../operations/defined.ts';
-import { hasCode } from '../operations/has-code.ts';
-import { pageByPage } from '../operations/page-by-page.ts';
+import { omitUndefined } from '../operations/defined.ts';
+import { hasErrorCode } from '../operations/has-code.ts';
+import { paginate } from '../operations/page-by-page.ts';
 import { optionSummary } from '../text/option-text.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, defineCommand, type RequiredPermission } from './command.ts';
@@ -147,7 +147,7 @@ export const create = ({ word, Word, create: { table, examples } }: ResourceKind
           created: true,
         };
       } catch (error) {
-        if (!options.ifNotExists || !hasCode(error, `${word}_exists`)) {
+        if (!options.ifNotExists || !hasErrorCode(error, `${word}_exists`)) {
           throw error;
         }
         return { ...(await calls.info(name, call)), created: false };
@@ -180,10 +180,10 @@ export const ls = (kind: ResourceKind) =>
     async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
       const calls = kind.calls(await context.client());
       const ask = withHiddenCount(context, kind.word, async (page) => {
-        const response = await calls.list({ ...defined(query), ...page }, context.call);
+        const response = await calls.list({ ...omitUndefined(query), ...page }, context.call);
         return { ...response, rows: (response as NamedValues)[`${kind.word}s`] as never[] };
       });
-      yield* pageByPage(count, 'rows', ask);
+      yield* paginate(count, 'rows', ask);
     },
   });
 
@@ -277,7 +277,7 @@ export const rm = (kind: ResourceKind) =>
         await warnRetainedPayloads(kind.word, context);
         return { name, deleted: true };
       } catch (error) {
-        if (ifExists && hasCode(error, `${kind.word}_not_found`)) {
+        if (ifExists && hasErrorCode(error, `${kind.word}_not_found`)) {
           return { name, deleted: false };
         }
         throw error;

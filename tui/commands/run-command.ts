@@ -1,5 +1,5 @@
 import type { Chasqui } from '../client/client.ts';
-import { aimCommands, type Target } from '../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../text/command-line.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, isHumanReadable, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
@@ -26,7 +26,7 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
   const interrupts = listenForInterrupts(shell);
   const note = (sentence: string): void => {
     if (!quiet) {
-      shell.writeError(`${safeText(aimCommands(sentence, target))}\n`);
+      shell.writeError(`${safeText(addConnectionFlags(sentence, target))}\n`);
     }
   };
   run.warnings?.forEach(note);
@@ -113,11 +113,11 @@ function resendAdvice({ command, options }: ParsedCommand): string | undefined {
 }
 
 /** The broker of a command: its connection, or else the files of the node that it works on. */
-function targetOfRun({ command, common, options }: ParsedCommand, shell: Shell): Target {
+function targetOfRun({ command, common, options }: ParsedCommand, shell: Shell): CommandTarget {
   if (command.client) {
     return connectionTargetOf({ common, shell });
   }
-  const { data, config } = options as Target;
+  const { data, config } = options as CommandTarget;
   return { data, config };
 }
 

@@ -3,7 +3,7 @@
 
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
-import { aimCommands, type Target, writeCommand } from '../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget, formatCommand } from '../text/command-line.ts';
 import { optionName } from '../text/option-text.ts';
 import {
   type AnyCommand,
@@ -162,7 +162,7 @@ export class CommandForm {
   prepare(
     values: FormValues,
     current: FormValues = {},
-    target: Target = {},
+    target: CommandTarget = {},
     flags: readonly string[] = [],
   ): PreparedCommand {
     const command = this.#command;
@@ -255,7 +255,7 @@ function fieldOf(name: string, input: CommandInput): CommandField {
 function parseForm(
   command: AnyCommand,
   given: ReadonlyMap<string, string>,
-  target: Target,
+  target: CommandTarget,
 ): ParsedForm & { shellText: string } {
   const parsed: ParsedForm = { args: {}, options: {} };
   const positional: string[] = [];
@@ -274,7 +274,7 @@ function parseForm(
     );
   }
   const stdin = parsed.args.payload === '-' ? 'printf - | ' : '';
-  return { ...parsed, shellText: stdin + writeCommand(target, command.name, positional, flags) };
+  return { ...parsed, shellText: stdin + formatCommand(target, command.name, positional, flags) };
 }
 
 function parseField(name: string, input: CommandInput, typed: string | undefined) {
@@ -340,7 +340,7 @@ async function runOnScreen(
   if (done.length > 0 && view.kind === 'text') {
     notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
   }
-  const sentence = aimCommands(notes.join(' '), connectionTargetOf(context));
+  const sentence = addConnectionFlags(notes.join(' '), connectionTargetOf(context));
   return { sentence, rows, complete: isFinished && refused === undefined };
 }
 

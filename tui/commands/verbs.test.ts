@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../client/client.ts';
 import { payloadBytes } from '../client/receive/payload-bytes.ts';
-import { listWindow, totals } from '../operations/lists-and-totals.ts';
+import { fetchListWindow, fetchTotals } from '../operations/lists-and-totals.ts';
 import { messageValues } from './groups/resend.ts';
 import { password, startCommandLine, withCommands } from './test/with-commands.ts';
 import type { FieldError, FormValues } from './verb.ts';
@@ -191,13 +191,13 @@ test('why prints commands that end the trouble, and lists carry the verdict', ()
     for (const line of ['create idle', 'create mail --max-length 1', 'send mail 1', 'pause mail']) {
       await run(`queue ${line}`);
     }
-    const { items, total } = await listWindow(client, 'queue', {
+    const { items, total } = await fetchListWindow(client, 'queue', {
       sort: 'trouble',
       limit: 1,
       seconds: 120,
     });
     assert.equal([total, items[0]!.why[0]!.cause, items[0]!.traffic!.in.length], [2, 'full', 120]);
-    assert.is((await totals(client, 60)).traffic!.out.length, 60);
+    assert.is((await fetchTotals(client, 60)).traffic!.out.length, 60);
     assert.match(
       (await run('queue ls --why --search is:paused', { terminal: { stdout: true } })).out,
       /WHY\nmail .* full\n$/,

@@ -7,24 +7,24 @@ import type {
   CallOptions,
   Chasqui,
 } from '../client/client.ts';
-import { counted } from '../text/numbers.ts';
+import { commaCountText } from '../text/numbers.ts';
 import { causesIn } from './cluster-findings.ts';
-import { type ClusterReport, clusterReport } from './cluster-report.ts';
+import { type ClusterReport, fetchClusterReport } from './cluster-report.ts';
 
 /**
  * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off or waits, so
- * this asks each silent node directly.
+ * this asks each unresponsive node directly.
  */
-export async function brokerCauses(
+export async function fetchBrokerCauses(
   client: Chasqui,
   query: BrokerCausesQuery = {},
   call: CallOptions = {},
 ): Promise<BrokerCauses> {
   // The client also learns the other nodes here, in case its first node is cut off.
-  const report = await clusterReport(client, call);
-  const response = await client.why(queryFor(report, query), call);
+  const report = await fetchClusterReport(client, call);
+  const response = await client.why(narrowQuery(report, query), call);
 
-  const all = withCauses(response.causes, causesUnknownToNode(report));
+  const all = withReportCauses(response.causes, causesUnknownToNode(report));
   if (query.cause !== undefined) {
     return { ...response, causes: all.filter(({ id }) => id === query.cause) };
   }
@@ -33,7 +33,7 @@ export async function brokerCauses(
 }
 
 /** Narrows a query to the causes that the report's node can list. */
-export function queryFor(report: ClusterReport, query: BrokerCausesQuery): BrokerCausesQuery {
+export function narrowQuery(report: ClusterReport, query: BrokerCausesQuery): BrokerCausesQuery {
   const isCutOff = report.nodes.some(({ name, cutOff }) => name === report.node && cutOff);
   return isCutOff ? { ...query, nodesOnly: true } : query;
 }
@@ -49,7 +49,7 @@ export function causesUnknownToNode(report: ClusterReport): FoundCause[] {
  * Completes a node's list with the causes in the client's report. The report knows the absent nodes
  * that respond to the client, and the rows that an older node lacks.
  */
-export function withCauses(
+export function withReportCauses(
   listed: readonly BrokerCause[],
   own: readonly FoundCause[],
 ): BrokerCause[] {
@@ -79,14 +79,14 @@ export function withCauses(
  * subscription.
  */
 export function totalsText({ queues, subscriptions, messages, estimated }: BrokerCause): string {
-  const amount = messages && `${estimated ? 'about ' : ''}${counted(messages, 'message')}`;
+  const amount = messages && `${estimated ? 'about ' : ''}${commaCountText(messages, 'message')}`;
   return [groupsText(queues, subscriptions), amount].filter(Boolean).join(', ');
 }
 
 export function groupsText(queues: number, subscriptions: number): string {
   const parts = [
-    queues && counted(queues, 'queue'),
-    subscriptions && counted(subscriptions, 'subscription'),
+    queues && commaCountText(queues, 'queue'),
+    subscriptions && commaCountText(subscriptions, 'subscription'),
   ];
   return parts.filter(Boolean).join(' and ');
 }

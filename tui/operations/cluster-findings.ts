@@ -12,7 +12,7 @@ import {
 import { healthProblemRows } from '../../proto/diagnosis/sick-nodes.ts';
 import type { Cluster } from '../client/client.ts';
 
-export interface Finding {
+export interface ClusterFinding {
   /** The `kind` of the cause in `chasqui why`. */
   readonly cause: string;
   readonly kind: 'node' | 'link' | 'waiting' | 'partitions' | 'coordinator' | 'zones' | 'token';
@@ -26,7 +26,7 @@ export interface Finding {
 }
 
 /** The `kind` of each cause's finding, unless it is `node`. */
-const kinds: Readonly<Record<string, Finding['kind']>> = {
+const kinds: Readonly<Record<string, ClusterFinding['kind']>> = {
   node_cut_off: 'link',
   link_broken: 'link',
   no_leader: 'partitions',
@@ -49,7 +49,7 @@ export function causesIn(cluster: Cluster): readonly FoundCause[] {
   return causes;
 }
 
-export function findingOf(found: FoundCause): Finding {
+export function findingOf(found: FoundCause): ClusterFinding {
   const { row, facts, nodes } = found;
   const { title, details = [], advice, severity } = describeCause(found, true);
   return {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../client/client.ts';
-import { compareViews } from './cluster-report.ts';
+import { mergeClusterViews } from './cluster-report.ts';
 
 const names = ['n1', 'n2', 'n3'];
 
@@ -45,15 +45,15 @@ function viewOf(
 }
 
 const textsOf = (...views: Cluster[]) =>
-  compareViews(views[0]!, views).findings!.map(({ text }) => text);
+  mergeClusterViews(views[0]!, views).findings!.map(({ text }) => text);
 const shortsOf = (...views: Cluster[]) =>
-  compareViews(views[0]!, views).findings!.map(({ short }) => short);
+  mergeClusterViews(views[0]!, views).findings!.map(({ short }) => short);
 const withoutN1 = { silent: ['n1'], leaders: ['n2', 'n3', 'n2'] };
 const alone = viewOf('n1', { silent: ['n2', 'n3'] });
 
 test('a healthy cluster has no finding, a dead node is one, and the first view is shown', () => {
   assert.equal(textsOf(...names.map((name) => viewOf(name))), []);
-  const report = compareViews(viewOf('n3', withoutN1), [
+  const report = mergeClusterViews(viewOf('n3', withoutN1), [
     viewOf('n2', withoutN1),
     viewOf('n3', withoutN1),
   ]);
@@ -63,7 +63,7 @@ test('a healthy cluster has no finding, a dead node is one, and the first view i
 test('a node that is cut off is named, whichever node is asked first', () => {
   const views = [alone, viewOf('n2', withoutN1), viewOf('n3', withoutN1)];
   for (const first of views) {
-    const { node, nodes, findings } = compareViews(first, views);
+    const { node, nodes, findings } = mergeClusterViews(first, views);
     assert.is.not(node, 'n1');
     assert.equal(
       findings!.map(({ kind, short }) => [short, kind]),
@@ -92,7 +92,7 @@ test('a view that nobody confirms is doubted, unless the silent nodes have annou
 
 test('a node that responds is not called stopped, although a peer remembers its stop', () => {
   const outdated = viewOf('n2', { ...withoutN1, reports: { n1: { stopped: true } } });
-  assert.is(compareViews(outdated, [alone]).nodes[0]!.stopped, false);
+  assert.is(mergeClusterViews(outdated, [alone]).nodes[0]!.stopped, false);
 });
 
 test('one broken link is shown from the node that reaches both ends', () => {
@@ -101,7 +101,7 @@ test('one broken link is shown from the node that reaches both ends', () => {
     viewOf('n1', { silent: ['n2'], leaders }),
     viewOf('n2', { silent: ['n1'], leaders }),
   ];
-  const report = compareViews(views[0]!, [...views, viewOf('n3', { leaders })]);
+  const report = mergeClusterViews(views[0]!, [...views, viewOf('n3', { leaders })]);
   assert.equal(
     [report.node, report.findings!.map(({ short }) => short)],
     ['n3', ['n1/n2 broken link']],
@@ -144,7 +144,7 @@ test('a node that waits to join is neither stopped nor down, and its own reason 
     silent: ['n1'],
     reports: { n1: { address: 'http://one', stopped: true } },
   });
-  const { nodes, findings } = compareViews(
+  const { nodes, findings } = mergeClusterViews(
     view,
     [],
     [{ url: 'http://one', reason: 'No cluster.' }],
@@ -172,7 +172,7 @@ test('a node that keeps stalling is the only finding, during a stall and directl
     ...viewOf('n1', { silent: ['n2', 'n3'], reports: lostPeers }),
     coordinatorReachable: false,
   };
-  const report = compareViews(after, [viewOf('n2', during), viewOf('n3', during)]);
+  const report = mergeClusterViews(after, [viewOf('n2', during), viewOf('n3', during)]);
   assert.equal([report.node, report.nodes[0]!.cutOff], ['n2', undefined]);
   assert.equal(
     report.findings!.map(({ text }) => text),

@@ -1,6 +1,6 @@
 import { flappingNodes } from '../../proto/diagnosis/node-problems.ts';
 import type { CallOptions, Chasqui, Cluster } from '../client/client.ts';
-import { causesIn, type Finding, findingOf } from './cluster-findings.ts';
+import { type ClusterFinding, causesIn, findingOf } from './cluster-findings.ts';
 
 export type ReportedNode = Cluster['nodes'][number] & {
   /** The node's own words for why it has not joined the cluster, although it runs. */
@@ -13,7 +13,7 @@ export type ReportedNode = Cluster['nodes'][number] & {
  */
 export interface ClusterReport extends Cluster {
   readonly nodes: ReportedNode[];
-  readonly findings?: readonly Finding[];
+  readonly findings?: readonly ClusterFinding[];
 }
 
 /**
@@ -26,20 +26,20 @@ const otherViewsMs = 2_500;
  * Reads the status of the cluster. If it shows any trouble between nodes, asks all other nodes for
  * theirs too.
  */
-export async function clusterReport(
+export async function fetchClusterReport(
   client: Chasqui,
   call: CallOptions = {},
 ): Promise<ClusterReport> {
   const first = await client.cluster(call);
   if (isWhole(first)) {
-    return compareViews(first, []);
+    return mergeClusterViews(first, []);
   }
   const briefly = { ...call, timeoutMs: otherViewsMs };
   const [others, waiting] = await Promise.all([
     client.clusterViews(briefly),
     client.waitingNodes(briefly),
   ]);
-  return compareViews(first, others, waiting);
+  return mergeClusterViews(first, others, waiting);
 }
 
 /**
@@ -58,7 +58,7 @@ function isWhole({ coordinator, coordinatorReachable, nodes }: Cluster): boolean
  * its first one. The cluster receives nothing from a node that waits, so only the client can tell
  * it from one that is stopped or down.
  */
-export function compareViews(
+export function mergeClusterViews(
   first: Cluster,
   later: readonly Cluster[],
   waiting: readonly { url: string; reason: string }[] = [],

@@ -4,11 +4,11 @@
 import type { MissingComparison } from '../../proto/diagnosis/cause-row.ts';
 import { withoutComparison } from '../../proto/diagnosis/missing-comparison.ts';
 import type { CallOptions, Chasqui, Reason, WhyOptions } from '../client/client.ts';
-import { hasCode } from './has-code.ts';
+import { hasErrorCode } from './has-code.ts';
 
 /** The state of a comparison whose call has failed with this error. */
-export const missingAfter = (error: unknown): MissingComparison =>
-  hasCode(error, 'timed_out') ? 'timed_out' : 'failed';
+export const comparisonStateAfter = (error: unknown): MissingComparison =>
+  hasErrorCode(error, 'timed_out') ? 'timed_out' : 'failed';
 
 type Groups = Pick<Chasqui['queues'], 'why' | 'incidents'>;
 
@@ -16,7 +16,7 @@ type Groups = Pick<Chasqui['queues'], 'why' | 'incidents'>;
  * Fetches the compared verdict. If that takes too long, it takes the comparison from the record of
  * the present incident. Without a record, it fetches the plain verdict, and marks it.
  */
-export async function comparedVerdict(
+export async function fetchComparedVerdict(
   groups: Groups,
   name: string,
   { recorded, ...call }: Omit<WhyOptions, 'compare'>,
@@ -24,13 +24,13 @@ export async function comparedVerdict(
   try {
     return await groups.why(name, { ...call, compare: true, recorded });
   } catch (error) {
-    if (!hasCode(error, 'timed_out')) {
+    if (!hasErrorCode(error, 'timed_out')) {
       throw error;
     }
   }
 
   if (!recorded && (await hasRecord(groups, name, call))) {
-    return comparedVerdict(groups, name, { ...call, recorded: true });
+    return fetchComparedVerdict(groups, name, { ...call, recorded: true });
   }
   const reasons = await groups.why(name, call);
   return reasons.map((reason) => withoutComparison(reason, 'timed_out'));

@@ -14,10 +14,10 @@ import type {
   Chasqui,
   CurrentIncident,
 } from '../client/client.ts';
-import { counted } from '../text/numbers.ts';
-import { causesUnknownToNode, queryFor, withCauses } from './broker-causes.ts';
-import { type ClusterReport, clusterReport } from './cluster-report.ts';
-import { hasCode } from './has-code.ts';
+import { commaCountText } from '../text/numbers.ts';
+import { causesUnknownToNode, narrowQuery, withReportCauses } from './broker-causes.ts';
+import { type ClusterReport, fetchClusterReport } from './cluster-report.ts';
+import { hasErrorCode } from './has-code.ts';
 
 export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
   readonly incidents: CurrentIncident[];
@@ -28,14 +28,18 @@ const olderNodeMs = 60_000;
 const refusedAt = new WeakMap<Chasqui, number>();
 
 /** Lists the incidents, the worst first. A caller with a recent report saves a request. */
-export async function currentIncidents(
+export async function fetchCurrentIncidents(
   client: Chasqui,
   limit: number,
   call: CallOptions,
   recentReport?: ClusterReport,
 ): Promise<CurrentIncidents> {
-  const report = recentReport ?? (await clusterReport(client, call));
-  const { causes, incidents, ...response } = await ask(client, queryFor(report, { limit }), call);
+  const report = recentReport ?? (await fetchClusterReport(client, call));
+  const { causes, incidents, ...response } = await ask(
+    client,
+    narrowQuery(report, { limit }),
+    call,
+  );
 
   const all = withNodeCauses(incidents ?? incidentsOf(causes), causesUnknownToNode(report));
   const unlisted = response.total - (incidents ?? causes).length;
@@ -51,7 +55,7 @@ async function ask(client: Chasqui, query: BrokerCausesQuery, call: CallOptions)
   try {
     return await client.why({ ...query, byIncident: true }, call);
   } catch (error) {
-    if (!hasCode(error, 'invalid_request')) {
+    if (!hasErrorCode(error, 'invalid_request')) {
       throw error;
     }
     refusedAt.set(client, performance.now());
@@ -59,7 +63,7 @@ async function ask(client: Chasqui, query: BrokerCausesQuery, call: CallOptions)
   }
 }
 
-export const isOfNode = ({ causes }: CurrentIncident): boolean =>
+export const isNodeIncident = ({ causes }: CurrentIncident): boolean =>
   nodeRowOf(causes[0]!.kind) !== undefined;
 
 /** Completes a node's incidents with the causes in the client's report. */
@@ -67,14 +71,14 @@ export function withNodeCauses(
   listed: readonly CurrentIncident[],
   own: readonly FoundCause[],
 ): CurrentIncident[] {
-  const known = new Map(listed.filter(isOfNode).map((one) => [one.causes[0]!.id, one]));
+  const known = new Map(listed.filter(isNodeIncident).map((one) => [one.causes[0]!.id, one]));
   const knownCauses = Array.from(known.values(), ({ causes }) => causes[0]!);
 
-  const ofNodes = withCauses(knownCauses, own).flatMap((cause) => {
+  const ofNodes = withReportCauses(knownCauses, own).flatMap((cause) => {
     const incident = known.get(cause.id);
     return incident ? { ...incident, title: cause.title, causes: [cause] } : incidentsOf([cause]);
   });
-  return [...ofNodes, ...listed.filter((one) => !isOfNode(one))].sort(byHarm);
+  return [...ofNodes, ...listed.filter((one) => !isNodeIncident(one))].sort(byHarm);
 }
 
 /** The causes of an incident that affect one group. Each lists that group first. */
@@ -109,8 +113,8 @@ export function scopeText(incident: CurrentIncident): string {
     return joined;
   }
   const counts = [
-    queues && counted(queues, 'queue'),
-    subscriptions && counted(subscriptions, 'sub'),
+    queues && commaCountText(queues, 'queue'),
+    subscriptions && commaCountText(subscriptions, 'sub'),
   ];
   return counts.filter(Boolean).join(', ');
 }

@@ -2,7 +2,7 @@
  * Removes the fields that are `undefined`. The request types allow a missing field but not an
  * undefined one.
  */
-export function defined<T extends Record<string, unknown>>(
+export function omitUndefined<T extends Record<string, unknown>>(
   fields: T,
 ): { [K in keyof T]?: Exclude<T[K], undefined> } {
   return Object.fromEntries(

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
-import { examine } from './examine-group.ts';
+import { findCauseInGroup } from './examine-group.ts';
 
 const error = { id: 'e', kind: 'error' } as BrokerCause;
 
@@ -14,7 +14,7 @@ function reasonOf(cause: string, count: number): Reason {
 /** The sentences about a queue whose list of causes has counted 15 dead letters. */
 function sentencesOf(...verdict: Reason[]): string[] {
   const listed = { kind: 'queue', name: 'q', retrying: 0, dead: 15 } as AffectedGroup;
-  const { group, findings } = examine(error, listed, verdict)!;
+  const { group, findings } = findCauseInGroup(error, listed, verdict)!;
   return [group.sentence, ...findings];
 }
 

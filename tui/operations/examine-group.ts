@@ -21,7 +21,7 @@ import { sumOf } from '../../proto/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
 
 /** The part of a cause that lies in one queue or subscription, according to its verdict. */
-export interface Examined {
+export interface GroupFindings {
   readonly group: AffectedGroup;
   /** The lines below the group's sentence. */
   readonly findings: readonly string[];
@@ -42,11 +42,11 @@ export const adviceOfBroker = ({ kind, facts }: BrokerCause): Advice | undefined
   (nodeRowOf(kind) ?? clientRowOf(kind))?.advise(facts);
 
 /** Finds a cause in the verdict of one of its groups. Undefined if the verdict does not have it. */
-export function examine(
+export function findCauseInGroup(
   cause: BrokerCause,
   group: AffectedGroup,
   reasons: readonly Reason[],
-): Examined | undefined {
+): GroupFindings | undefined {
   if (cause.kind === 'error') {
     return examineError(cause.id, group, reasons);
   }
@@ -69,7 +69,7 @@ function examineError(
   id: string,
   group: AffectedGroup,
   reasons: readonly Reason[],
-): Examined | undefined {
+): GroupFindings | undefined {
   const found = reasons.flatMap((reason) => {
     const failure = reason.causes?.find((each) => each.id === id);
     return failure ? [{ reason, failure }] : [];
@@ -115,16 +115,16 @@ function withState(failure: FailureCause, { cause }: Reason): FailureCause {
 }
 
 /** The part of an error in a group whose comparison is missing. Undefined if it is not missing. */
-function uncompared(group: AffectedGroup, reasons: readonly Reason[]): Examined | undefined {
+function uncompared(group: AffectedGroup, reasons: readonly Reason[]): GroupFindings | undefined {
   const reason = reasons.find(({ cause }) => cause === group.problem);
   const sentence = reason && missingComparisonText(reason);
   return sentence ? { group, findings: [sentence], advice: [] } : undefined;
 }
 
 /** Replaces some of a cause's groups, by their index, and corrects its totals. */
-export function withExamined(
+export function withGroupFindings(
   cause: BrokerCause,
-  examined: readonly (Examined | undefined)[],
+  examined: readonly (GroupFindings | undefined)[],
 ): BrokerCause {
   const affected = cause.affected.map((group, index) => examined[index]?.group ?? group);
   const corrected = { ...cause, affected };

@@ -8,10 +8,10 @@ import {
   termsOf,
 } from '../../proto/text/search-term.ts';
 import { type PayloadJson, payloadBytes } from '../client/internal.ts';
-import { type PageRequest, pageByPage } from './page-by-page.ts';
+import { type PageRequest, paginate } from './page-by-page.ts';
 
 /** Fetches a page of the messages that were searched, with another search or with none. */
-export type AskPage = (
+export type FetchSearchPage = (
   request: PageRequest & { readonly search?: string },
 ) => Promise<{ readonly messages: readonly PayloadJson[]; readonly cursor?: string | undefined }>;
 
@@ -22,7 +22,10 @@ const fieldsShownMax = 8;
  * no message has the field. It searches again for each field that the terms name, so it can take as
  * long as several searches.
  */
-export async function explainNoMatch(search: string, ask: AskPage): Promise<string | undefined> {
+export async function explainNoMatch(
+  search: string,
+  ask: FetchSearchPage,
+): Promise<string | undefined> {
   const sample = await firstMessage(ask);
   if (sample === undefined) {
     return undefined;
@@ -49,8 +52,8 @@ export async function explainNoMatch(search: string, ask: AskPage): Promise<stri
 const isAboutPayload = ({ field }: ParsedTerm): boolean =>
   field === undefined || jsonPathOf(field) !== undefined;
 
-async function firstMessage(ask: AskPage): Promise<PayloadJson | undefined> {
-  for await (const message of pageByPage(1, 'messages', ask)) {
+async function firstMessage(ask: FetchSearchPage): Promise<PayloadJson | undefined> {
+  for await (const message of paginate(1, 'messages', ask)) {
     return message;
   }
   return undefined;

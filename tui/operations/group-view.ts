@@ -1,8 +1,8 @@
 import type { Queue, Subscription } from '../client/client.ts';
 
 /** A queue or a subscription, as a node describes it. */
-export type GroupView = Queue | Subscription;
+export type GroupDescription = Queue | Subscription;
 
 /** Counts the messages that are not settled yet. */
-export const waitingIn = ({ counts }: GroupView): number =>
+export const unsettledCount = ({ counts }: GroupDescription): number =>
   counts.ready + counts.leased + counts.scheduled;

@@ -1,11 +1,11 @@
-// A negated term with a typo excludes nothing, and its search then selects too much. So the verbs
-// that change messages name such terms first.
+// A negated term with a typo excludes nothing, and its search then selects too much. So the
+// commands that change messages name such terms first.
 import { type ParsedTerm, termsOf, withoutNegation } from '../../proto/text/search-term.ts';
 import type { CallOptions, Matches } from '../client/client.ts';
 import { type GroupMessages, matchPages } from '../client/internal.ts';
-import { hasCode } from './has-code.ts';
+import { hasErrorCode } from './has-code.ts';
 
-/** The messages of a queue or subscription that a verb selects by a search. */
+/** The messages of a queue or subscription that a command selects by a search. */
 export interface SearchedGroup extends Pick<Matches, 'state'> {
   readonly name: string;
   readonly search?: string | undefined;
@@ -18,7 +18,7 @@ type Count = (terms: readonly string[], enough?: number) => Promise<number>;
  * Names the negated terms that exclude none of the messages which the terms without `!` select.
  * Undefined if there is no such term. It searches once for each negated term, until its first find.
  */
-export async function idleTermsText(
+export async function ineffectiveTermsText(
   messages: GroupMessages,
   { name, state, search = '' }: SearchedGroup,
   call: CallOptions,
@@ -35,23 +35,23 @@ export async function idleTermsText(
     return found;
   };
 
-  const idle = await idleTerms(termsOf(search), count).catch((error: unknown) => {
-    // The verb itself reports a wrong search, with the right position.
-    if (hasCode(error, 'invalid_search')) {
+  const ineffective = await ineffectiveTerms(termsOf(search), count).catch((error: unknown) => {
+    // The command itself reports a wrong search, with the right position.
+    if (hasErrorCode(error, 'invalid_search')) {
       return [];
     }
     throw error;
   });
 
-  if (idle.length === 0) {
+  if (ineffective.length === 0) {
     return undefined;
   }
-  return idle.length === 1
-    ? `The term ${idle[0]} excludes no message.`
-    : `The terms ${idle.join(' and ')} exclude no message.`;
+  return ineffective.length === 1
+    ? `The term ${ineffective[0]} excludes no message.`
+    : `The terms ${ineffective.join(' and ')} exclude no message.`;
 }
 
-async function idleTerms(terms: readonly ParsedTerm[], count: Count): Promise<string[]> {
+async function ineffectiveTerms(terms: readonly ParsedTerm[], count: Count): Promise<string[]> {
   if (terms.some(({ value }) => value === undefined)) {
     return [];
   }
@@ -69,11 +69,11 @@ async function idleTerms(terms: readonly ParsedTerm[], count: Count): Promise<st
     return (await count([...selecting, term.text], selected)) < selected;
   };
 
-  const idle = new Set<string>();
+  const ineffective = new Set<string>();
   for (const term of terms.filter(({ isInverse }) => isInverse)) {
     if (!(await excludesAny(term))) {
-      idle.add(term.text);
+      ineffective.add(term.text);
     }
   }
-  return [...idle];
+  return [...ineffective];
 }

@@ -4,7 +4,7 @@ import { withTotals } from '../../proto/diagnosis/affected-groups.ts';
 import { incidentGroupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
 import type { FailureCause } from '../../proto/diagnosis/failure-causes.ts';
 import type { AffectedGroup, Reason } from '../client/client.ts';
-import { reportOn } from './incident-report.ts';
+import { buildIncidentReport } from './incident-report.ts';
 
 const error = { id: 'e1', kind: 'error', title: 'bad amount', advice: 'Fix it.', facts: {} };
 
@@ -40,7 +40,7 @@ function compared(count: number, sentence: string, more: Partial<FailureCause> =
 
 function report(groups: AffectedGroup[], verdict: Reason[]) {
   const [incident] = incidentsOf([withTotals(error, groups)]);
-  const { fact, culprits, advice, evidence } = reportOn(
+  const { fact, culprits, advice, evidence } = buildIncidentReport(
     incident!,
     incidentGroupsOf(incident!)[0],
     verdict,

@@ -19,7 +19,7 @@ import {
   splitFirstSentence,
 } from '../../proto/diagnosis/words.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
-import { counted, thousandsText } from '../text/numbers.ts';
+import { commaCountText, thousandsText } from '../text/numbers.ts';
 import { groupsText } from './broker-causes.ts';
 import { causesInGroup } from './current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from './examine-group.ts';
@@ -58,7 +58,7 @@ interface CauseReport {
 }
 
 /** Reports on an incident in one of its groups. `verdict` is that group's, with its comparison. */
-export function reportOn(
+export function buildIncidentReport(
   incident: CurrentIncident,
   group: AffectedGroup | undefined,
   verdict: readonly Reason[],
@@ -224,7 +224,7 @@ const causeSentence = ({ kind, title, affected: [own] }: BrokerCause): string =>
   kind === 'error' ? `Failing: ${title}. ${own!.sentence}` : own!.sentence;
 
 const messageTotals = ({ messages }: BrokerCause): string =>
-  messages ? `${counted(messages, 'message')} in all.` : '';
+  messages ? `${commaCountText(messages, 'message')} in all.` : '';
 
 /** The messages of an error in each state. */
 function errorTotals(cause: BrokerCause): string {

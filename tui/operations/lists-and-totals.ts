@@ -17,11 +17,11 @@ import type {
   Traffic,
 } from '../client/client.ts';
 import type { HiddenCount } from '../text/hidden-text.ts';
-import { defined } from './defined.ts';
-import { type GroupView, waitingIn } from './group-view.ts';
-import { hasCode } from './has-code.ts';
+import { omitUndefined } from './defined.ts';
+import { type GroupDescription, unsettledCount } from './group-view.ts';
+import { hasErrorCode } from './has-code.ts';
 
-export interface Listed {
+export interface ListedByNoun {
   readonly queue: Queue & { readonly why: Reason[] };
   readonly sub: Subscription & { readonly why: Reason[] };
   readonly topic: Topic;
@@ -68,16 +68,16 @@ const plurals = { queue: 'queues', sub: 'subscriptions', topic: 'topics' } as co
  * Fetches a searched and sorted page of queues, topics or subscriptions. Rejects with
  * `invalid_search`.
  */
-export async function listWindow<Noun extends keyof Listed>(
+export async function fetchListWindow<Noun extends keyof ListedByNoun>(
   client: Chasqui,
   noun: Noun,
   { at = 'first', search = '', ...query }: WindowQuery,
   call: CallOptions = {},
-): Promise<ListWindow<Listed[Noun]>> {
+): Promise<ListWindow<ListedByNoun[Noun]>> {
   const plural = plurals[noun];
-  const list = async (fields: Record<string, unknown>): Promise<ListWindow<Listed[Noun]>> => {
+  const list = async (fields: Record<string, unknown>): Promise<ListWindow<ListedByNoun[Noun]>> => {
     const page = await client[plural].list(
-      { ...(typeof at === 'string' ? { part: at } : at), ...defined(fields) },
+      { ...(typeof at === 'string' ? { part: at } : at), ...omitUndefined(fields) },
       call,
     );
     return windowOf(page[plural as never], page);
@@ -86,13 +86,13 @@ export async function listWindow<Noun extends keyof Listed>(
     const page = await list({ ...query, search });
     return { ...page, items: page.items.map(withChartedRates) };
   } catch (error) {
-    if (!hasCode(error, 'invalid_request')) {
+    if (!hasErrorCode(error, 'invalid_request')) {
       throw error;
     }
   }
   // Releases before 0.5.0 cannot sort by severity.
   if (query.sort === 'severity') {
-    return await listWindow(client, noun, { ...query, at, search, sort: 'trouble' }, call);
+    return await fetchListWindow(client, noun, { ...query, at, search, sort: 'trouble' }, call);
   }
   // An older node searches for one word. Further terms are applied here, to one large page.
   const { words, states, matches, hasStates } = parseListSearch(search);
@@ -114,14 +114,14 @@ export async function listWindow<Noun extends keyof Listed>(
     if (noun === 'topic') {
       return [item];
     }
-    const health = healthFromCounts(item as GroupView);
+    const health = healthFromCounts(item as GroupDescription);
     return hasStates(health) ? [{ ...item, why: verdictOf(health, false) }] : [];
   });
   return isSimple ? { ...page, items } : { ...page, items, start: 0, total: items.length };
 }
 
 /** Fetches the totals of the broker, its traffic in the last `seconds`, and the node's time. */
-export async function totals(
+export async function fetchTotals(
   client: Chasqui,
   seconds: number,
   call: CallOptions = {},
@@ -129,7 +129,7 @@ export async function totals(
   const { node, at } = await client
     .stats({ scope: 'names', seconds }, call)
     .catch((error: unknown) => {
-      if (!hasCode(error, 'invalid_request')) {
+      if (!hasErrorCode(error, 'invalid_request')) {
         throw error;
       }
       return client.stats({ scope: 'names' }, call);
@@ -159,12 +159,12 @@ function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Ite
  * Estimates the facts for diagnosing a stuck queue or subscription from its counts, for nodes too
  * old to report them.
  */
-export function healthFromCounts(view: GroupView): GroupHealth {
+export function healthFromCounts(view: GroupDescription): GroupHealth {
   // Limits apply to each partition.
   const shares = 'partitions' in view ? view.partitions.length : 1;
   const full = reachedSizeLimitOf(
     view.options,
-    Math.ceil(waitingIn(view) / shares),
+    Math.ceil(unsettledCount(view) / shares),
     Math.ceil(view.bytes / shares),
   );
   const now = Date.now();

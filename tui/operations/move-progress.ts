@@ -4,13 +4,13 @@ import { isStalled, remainingBytesOf } from '../../proto/catch-up.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { listText } from '../../proto/text/list-words.ts';
 import type { Cluster } from '../client/client.ts';
-import { bytesText, counted, shortDurationText, thousandsText } from '../text/numbers.ts';
+import { bytesText, commaCountText, shortDurationText, thousandsText } from '../text/numbers.ts';
 
 type Partition = Cluster['partitions'][number];
 type Replica = Partition['replicas'][number];
 
 /** An open move of a partition. */
-export interface Move {
+export interface PartitionMove {
   readonly partition: number;
   /** The nodes that give up their replica. Empty if the move only adds replicas. */
   readonly from: readonly string[];
@@ -20,7 +20,7 @@ export interface Move {
   readonly awaited: readonly Replica[];
 }
 
-export function moveOf({ partition, replicas, target }: Partition): Move | undefined {
+export function moveOf({ partition, replicas, target }: Partition): PartitionMove | undefined {
   if (target === undefined) {
     return undefined;
   }
@@ -33,11 +33,11 @@ export function moveOf({ partition, replicas, target }: Partition): Move | undef
   return { partition, from, to, awaited };
 }
 
-export const movesOf = ({ partitions }: Cluster): Move[] =>
+export const movesOf = ({ partitions }: Cluster): PartitionMove[] =>
   partitions.flatMap((partition) => moveOf(partition) ?? []);
 
 /** Formats the nodes of a move: `from n1 to n4`. */
-export const routeText = ({ from, to }: Move): string =>
+export const moveNodesText = ({ from, to }: PartitionMove): string =>
   `${from.length > 0 ? `from ${listText(from)} ` : ''}to ${listText(to)}`;
 
 /** The replicas that catch up outside a move, for each running node that has any. */
@@ -54,7 +54,7 @@ export function laggingReplicas({ nodes, partitions }: Cluster): Map<string, Rep
  * Formats the progress of one replica: `12 MiB of 80 MiB left`. An older leader counts only
  * entries. Empty if the replica is in sync, or nothing is known.
  */
-export function progressText(replica: Replica): string {
+export function replicaProgressText(replica: Replica): string {
   if (replica.catchUp?.stopped === 'diverged') {
     return 'diverged';
   }
@@ -80,7 +80,7 @@ export function remainingText(replicas: readonly Replica[]): string {
 }
 
 /** Formats the data that some moves have left, or names the nodes without which they cannot go on. */
-export function moveProgressText({ nodes }: Cluster, moves: readonly Move[]): string {
+export function moveProgressText({ nodes }: Cluster, moves: readonly PartitionMove[]): string {
   const awaited = moves.flatMap((move) => move.awaited);
   const absent = nodes
     .filter(({ name, live }) => !live && awaited.some(({ node }) => node === name))
@@ -113,5 +113,5 @@ export function keptReplicasText({ nodes }: Cluster): string | undefined {
 
   const count = sumOf(keepers, ({ movedReplicas = 0 }) => movedReplicas);
   const perNode = keepers.map(({ name, movedReplicas }) => `${movedReplicas} on ${name}`);
-  return `${counted(count, 'moved replica')} not deleted yet: ${listText(perNode)}`;
+  return `${commaCountText(count, 'moved replica')} not deleted yet: ${listText(perNode)}`;
 }

@@ -11,7 +11,7 @@ export type PageOf<Field extends string> = Record<Field, readonly unknown[]> & {
 };
 
 /** Yields up to `count` items of a paginated listing. Returns whether there are more. */
-export async function* pageByPage<Field extends string, Page extends PageOf<Field>>(
+export async function* paginate<Field extends string, Page extends PageOf<Field>>(
   count: number,
   field: Field,
   ask: (request: PageRequest) => Promise<Page>,

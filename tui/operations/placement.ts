@@ -28,8 +28,9 @@ export type ReplicaSyncState =
 /** The states in which a node's replica neither counts nor catches up. */
 export const missingStates = ['down', 'stopped', 'paused', 'diverged'] as const;
 
-export const isMissing = (state: ReplicaSyncState): state is (typeof missingStates)[number] =>
-  missingStates.some((missing) => missing === state);
+export const isReplicaMissing = (
+  state: ReplicaSyncState,
+): state is (typeof missingStates)[number] => missingStates.some((missing) => missing === state);
 
 export function replicaSyncState(
   { leader, replicas, target }: Partition,

@@ -7,7 +7,7 @@ const timeoutMs = 10_000;
  * Reads the result of an acked message. Undefined if it has none, or the node cannot or may not
  * show it.
  */
-export async function resultOf(
+export async function fetchResult(
   { messages }: Chasqui,
   { id, groups }: Pick<MessageStatus, 'id' | 'groups'>,
   call: CallOptions,

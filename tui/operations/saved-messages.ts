@@ -50,7 +50,7 @@ const pick = (from: object, names: readonly string[]): Fields =>
   Object.fromEntries(Object.entries(from).filter(([name]) => names.includes(name)));
 
 /** Encodes a message as one line, with its line feed. The line is safe to print in a terminal. */
-export function savedLine(message: Content): string {
+export function encodeSavedLine(message: Content): string {
   const fields = safeJson(pick(message, [...originFields, ...sentFields]));
   return `${fields.slice(0, -1)},${payloadField(message)}}\n`;
 }

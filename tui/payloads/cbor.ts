@@ -2,7 +2,7 @@ import type { Tag } from 'cbor2';
 import { decodingLimits } from './decoding-limits.ts';
 import { cbor } from './libraries.ts';
 import { FloatSizes } from './short-floats.ts';
-import { Entries, writeJson } from './write-json.ts';
+import { MapEntries, writeJson } from './write-json.ts';
 
 const tags = { dateText: 0, epochSeconds: 1, bignum: 2, negativeBignum: 3, selfDescribed: 55799 };
 /** The size of the longest bignum that is written in decimal. */
@@ -11,13 +11,13 @@ const bignumBytesMax = 128;
 const floatBits: Readonly<Record<number, 32 | 64>> = { 250: 32, 251: 64 };
 
 /** Decodes one CBOR value to JSON text. */
-export function cborJson(bytes: Buffer): string {
+export function cborToJson(bytes: Buffer): string {
   const value = cbor().decode(bytes, {
     // The library's own tag decoders build objects such as regular expressions.
     ignoreGlobalTags: true,
     // The library counts an array as two levels. `writeJson` applies the exact limit.
     maxDepth: 3 * decodingLimits.depth,
-    createObject: (pairs) => new Entries(pairs),
+    createObject: (pairs) => new MapEntries(pairs),
   });
   return writeJson(value, simplified, floatSizesIn(bytes));
 }
@@ -45,7 +45,9 @@ function simplified(value: unknown): unknown {
   if (value.tag === tags.selfDescribed || value.tag === tags.dateText) {
     return simplified(value.contents);
   }
-  return timeOf(value) ?? bignumOf(value) ?? new Entries([[`tag(${value.tag})`, value.contents]]);
+  return (
+    timeOf(value) ?? bignumOf(value) ?? new MapEntries([[`tag(${value.tag})`, value.contents]])
+  );
 }
 
 /** The time in a tag. Null for another tag, or for a time that no date can hold. */

@@ -5,8 +5,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { DecodingChoice } from './decode-payload.ts';
 import { decodedText } from './decoded-text.ts';
-import { decodingLimits, reasonOf, reasons, withinTime } from './decoding-limits.ts';
-import { msgpackJson } from './msgpack.ts';
+import {
+  decodingLimits,
+  failureReasonOf,
+  failureReasons,
+  runWithTimeLimit,
+} from './decoding-limits.ts';
+import { msgpackToJson } from './msgpack.ts';
 import { ProtoSchema } from './proto-schema.ts';
 import { orderProto, samples } from './test/samples.ts';
 
@@ -103,7 +108,7 @@ test('CBOR may have maps and strings of indefinite length', () => {
 
 test('the check of lengths accepts any valid MessagePack', () => {
   const isKept = (value: unknown) =>
-    msgpackJson(Buffer.from(encode(value))) === JSON.stringify(value);
+    msgpackToJson(Buffer.from(encode(value))) === JSON.stringify(value);
   fc.assert(fc.property(fc.jsonValue({ maxDepth: 4 }), isKept));
   for (const length of [40, 300, 70_000]) {
     assert.ok(isKept(['x'.repeat(length), Array(length).fill(-length), length]));
@@ -145,22 +150,22 @@ test('a damaged payload shows as bytes, with the reason', () => {
   const whole = { msgpack: samples.msgpackOdd, cbor: samples.cborOdd, gzip: samples.gzipJson };
   for (const [type, bytes] of Object.entries(whole)) {
     for (let length = 1; length < bytes.length; length++) {
-      assert.match(shown(bytes.subarray(0, length), type), `${reasons.cutShort}] hex:`);
+      assert.match(shown(bytes.subarray(0, length), type), `${failureReasons.cutShort}] hex:`);
     }
-    assert.match(shown(Buffer.concat([bytes, hex('00')]), type), reasons.wrongSize);
+    assert.match(shown(Buffer.concat([bytes, hex('00')]), type), failureReasons.wrongSize);
   }
-  assert.match(shown(samples.order.subarray(0, -1), 'protobuf'), reasons.cutShort);
-  assert.match(shown(hex('a1ff'), 'msgpack'), reasons.invalidString);
-  assert.match(shown(hex('61ff'), 'cbor'), reasons.invalidString);
+  assert.match(shown(samples.order.subarray(0, -1), 'protobuf'), failureReasons.cutShort);
+  assert.match(shown(hex('a1ff'), 'msgpack'), failureReasons.invalidString);
+  assert.match(shown(hex('61ff'), 'cbor'), failureReasons.invalidString);
 });
 
 test('decoding stops at the limits of size and depth', () => {
-  assert.match(shown(gzipSync(Buffer.alloc(decodingLimits.bytes + 1))), reasons.tooLarge);
-  assert.match(shown(hex('dcffff'.repeat(100)), 'msgpack'), reasons.tooDeep);
-  assert.match(shown(hex('81'.repeat(5_000)), 'cbor'), reasons.tooDeep);
-  assert.match(shown(hex('0b'.repeat(5_000)), 'protobuf'), reasons.tooDeep);
+  assert.match(shown(gzipSync(Buffer.alloc(decodingLimits.bytes + 1))), failureReasons.tooLarge);
+  assert.match(shown(hex('dcffff'.repeat(100)), 'msgpack'), failureReasons.tooDeep);
+  assert.match(shown(hex('81'.repeat(5_000)), 'cbor'), failureReasons.tooDeep);
+  assert.match(shown(hex('0b'.repeat(5_000)), 'protobuf'), failureReasons.tooDeep);
   // Each map that is a key doubles the backslashes of the one inside it.
-  assert.match(shown(hex('a1'.repeat(40) + '00'.repeat(41)), 'cbor'), reasons.tooLarge);
+  assert.match(shown(hex('a1'.repeat(40) + '00'.repeat(41)), 'cbor'), failureReasons.tooLarge);
 });
 
 test('endless work is interrupted at the time limit', () => {
@@ -170,8 +175,8 @@ test('endless work is interrupted at the time limit', () => {
     }
   };
   assert.throws(
-    () => withinTime(endless, 1),
-    (error: unknown) => reasonOf(error) === reasons.tooSlow,
+    () => runWithTimeLimit(endless, 1),
+    (error: unknown) => failureReasonOf(error) === failureReasons.tooSlow,
   );
 });
 

@@ -1,6 +1,6 @@
 // Decodes compressed and binary payloads for display. The message or the user names the format.
 // No decoder is tried on its own: many byte strings are valid in several formats.
-import { cborJson } from './cbor.ts';
+import { cborToJson } from './cbor.ts';
 import {
   type BinaryFormat,
   compressionOf,
@@ -9,14 +9,14 @@ import {
   formatNames,
   type TypedPayload,
 } from './declared-format.ts';
-import { reasonOf, withinTime } from './decoding-limits.ts';
+import { failureReasonOf, runWithTimeLimit } from './decoding-limits.ts';
 import { gunzip } from './gzip.ts';
 import { cbor, msgpack, protobuf, protojson } from './libraries.ts';
-import { msgpackJson } from './msgpack.ts';
+import { msgpackToJson } from './msgpack.ts';
 import { isJsonDocument } from './plain-format.ts';
 import { type ProtoSchema, typeName } from './proto-schema.ts';
-import { namedFields } from './protobuf-named.ts';
-import { numberedFields } from './protobuf-numbered.ts';
+import { decodeWithSchema } from './protobuf-named.ts';
+import { decodeWithoutSchema } from './protobuf-numbered.ts';
 import { writeJson } from './write-json.ts';
 
 /** The user's choice for payloads that do not state their own format or message type. */
@@ -27,7 +27,7 @@ export interface DecodingChoice {
 }
 
 /** The result of decoding. It has either `content` or `failure`. */
-export interface Decoded {
+export interface DecodedPayload {
   /** The formats, the outer one first: `gzip+CBOR`. */
   readonly label: string;
   /** The Protobuf message type, or a remark that there is none. */
@@ -55,7 +55,10 @@ export function isEncoded(payload: TypedPayload, choice: DecodingChoice): boolea
 }
 
 /** Decodes a payload. Undefined if there is nothing to decode. */
-export function decodePayload(payload: TypedPayload, choice: DecodingChoice): Decoded | undefined {
+export function decodePayload(
+  payload: TypedPayload,
+  choice: DecodingChoice,
+): DecodedPayload | undefined {
   if (!isEncoded(payload, choice)) {
     return undefined;
   }
@@ -74,7 +77,7 @@ export function decodePayload(payload: TypedPayload, choice: DecodingChoice): De
 }
 
 /** Describes a decoding: `gzip+Protobuf shop.Order`, or `cannot decode CBOR: it ends too early`. */
-export function decodingText({ label, detail, failure }: Decoded): string {
+export function decodingText({ label, detail, failure }: DecodedPayload): string {
   const format = detail === undefined ? label : `${label} ${detail}`;
   return failure === undefined ? format : `cannot decode ${format}: ${failure}`;
 }
@@ -87,12 +90,12 @@ function formatOf(payload: TypedPayload, { format }: DecodingChoice): BinaryForm
   return format === undefined || isJsonDocument(payload.bytes) ? undefined : format;
 }
 
-function decodeGzip(payload: TypedPayload, choice: DecodingChoice): Decoded {
+function decodeGzip(payload: TypedPayload, choice: DecodingChoice): DecodedPayload {
   let bytes: Buffer;
   try {
     bytes = gunzip(payload.bytes);
   } catch (error) {
-    return { label: 'gzip', failure: reasonOf(error) };
+    return { label: 'gzip', failure: failureReasonOf(error) };
   }
 
   const inner = decodeFormat({ ...payload, bytes }, choice);
@@ -101,7 +104,7 @@ function decodeGzip(payload: TypedPayload, choice: DecodingChoice): Decoded {
     : { ...inner, label: `gzip+${inner.label}` };
 }
 
-function decodeFormat(payload: TypedPayload, choice: DecodingChoice): Decoded | undefined {
+function decodeFormat(payload: TypedPayload, choice: DecodingChoice): DecodedPayload | undefined {
   const format = formatOf(payload, choice);
   if (format === undefined) {
     return undefined;
@@ -111,22 +114,22 @@ function decodeFormat(payload: TypedPayload, choice: DecodingChoice): Decoded | 
   const label = formatNames[format];
   const { detail, json } = decoders[format](payload, choice);
   try {
-    const text = bytes.length <= quickBytesMax ? json(bytes) : withinTime(() => json(bytes));
+    const text = bytes.length <= quickBytesMax ? json(bytes) : runWithTimeLimit(() => json(bytes));
     return { label, detail, content: { bytes: Buffer.from(text), isJson: true } };
   } catch (error) {
-    return { label, detail, failure: reasonOf(error) };
+    return { label, detail, failure: failureReasonOf(error) };
   }
 }
 
 const decoders: Record<BinaryFormat, (payload: TypedPayload, choice: DecodingChoice) => Decoder> = {
   msgpack() {
     msgpack();
-    return { json: msgpackJson };
+    return { json: msgpackToJson };
   },
 
   cbor() {
     cbor();
-    return { json: cborJson };
+    return { json: cborToJson };
   },
 
   protobuf(payload, { schema, messageType }) {
@@ -136,11 +139,11 @@ const decoders: Record<BinaryFormat, (payload: TypedPayload, choice: DecodingCho
     const name = declaredMessageType(payload) ?? messageType;
     const type = schema?.find(name);
     if (type !== undefined) {
-      return { detail: typeName(type), json: (bytes) => writeJson(namedFields(type, bytes)) };
+      return { detail: typeName(type), json: (bytes) => writeJson(decodeWithSchema(type, bytes)) };
     }
 
     const why = name === undefined ? 'no message type is chosen' : `the .proto lacks ${name}`;
     const detail = schema === undefined ? 'by field number' : `by field number, as ${why}`;
-    return { detail, json: (bytes) => writeJson(numberedFields(bytes)) };
+    return { detail, json: (bytes) => writeJson(decodeWithoutSchema(bytes)) };
   },
 };

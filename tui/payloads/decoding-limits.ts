@@ -11,7 +11,7 @@ export const decodingLimits = {
 } as const;
 
 /** The reasons for not decoding a payload that several formats share. */
-export const reasons = {
+export const failureReasons = {
   tooLarge: `it expands to more than ${bytesText(decodingLimits.bytes)}`,
   tooDeep: `it has more than ${decodingLimits.depth} levels`,
   tooSlow: `it takes longer than ${durationText(decodingLimits.ms)}`,
@@ -21,22 +21,25 @@ export const reasons = {
 } as const;
 
 /** Runs synchronous work, and interrupts it with an error at the time limit. */
-export function withinTime<T>(work: () => T, ms: number = decodingLimits.ms): T {
+export function runWithTimeLimit<T>(work: () => T, ms: number = decodingLimits.ms): T {
   return runInNewContext('work()', { work }, { timeout: ms });
 }
 
 /** Our reason for each code or text of a library's error. */
 const knownErrors: readonly (readonly [RegExp, string])[] = [
-  [/ERR_BUFFER_TOO_LARGE/, reasons.tooLarge],
-  [/ERR_SCRIPT_EXECUTION_TIMEOUT/, reasons.tooSlow],
-  [/ERR_ENCODING_INVALID_ENCODED_DATA/, reasons.invalidString],
-  [/max(imum)? (nesting )?depth/i, reasons.tooDeep],
-  [/unexpected end|index out of range|outside the bounds|invalid NaN size/i, reasons.cutShort],
-  [/extra data/i, reasons.wrongSize],
+  [/ERR_BUFFER_TOO_LARGE/, failureReasons.tooLarge],
+  [/ERR_SCRIPT_EXECUTION_TIMEOUT/, failureReasons.tooSlow],
+  [/ERR_ENCODING_INVALID_ENCODED_DATA/, failureReasons.invalidString],
+  [/max(imum)? (nesting )?depth/i, failureReasons.tooDeep],
+  [
+    /unexpected end|index out of range|outside the bounds|invalid NaN size/i,
+    failureReasons.cutShort,
+  ],
+  [/extra data/i, failureReasons.wrongSize],
 ];
 
 /** Says why a decoder has failed. */
-export function reasonOf(error: unknown): string {
+export function failureReasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   return knownErrors.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1] ?? message;
 }

@@ -1,5 +1,5 @@
 import type { Gunzip } from 'node:zlib';
-import { decodingLimits, reasons } from './decoding-limits.ts';
+import { decodingLimits, failureReasons } from './decoding-limits.ts';
 
 /** Decompresses gzip. It stops at the size limit, so a compression bomb takes no more than that. */
 export function gunzip(bytes: Buffer): Buffer {
@@ -8,7 +8,7 @@ export function gunzip(bytes: Buffer): Buffer {
   const { buffer, engine } = result as { buffer: Buffer; engine: Gunzip };
 
   if (engine.bytesWritten < bytes.length) {
-    throw new Error(reasons.wrongSize);
+    throw new Error(failureReasons.wrongSize);
   }
   return buffer;
 }

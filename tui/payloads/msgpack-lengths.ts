@@ -1,7 +1,7 @@
 // Checks the lengths in MessagePack before the library reads it. The library allocates each array
 // by its stated length and has no depth limit, so a few damaged kilobytes could take all memory.
 import { isUtf8 } from 'node:buffer';
-import { decodingLimits, reasons } from './decoding-limits.ts';
+import { decodingLimits, failureReasons } from './decoding-limits.ts';
 
 type Kind = 'bytes' | 'string' | 'extension' | 'array' | 'map';
 
@@ -39,13 +39,13 @@ type OnScalar = (at: number) => void;
 /** Throws unless the bytes are exactly one complete value within the depth limit. */
 export function checkLengths(bytes: Buffer, onScalar: OnScalar): void {
   if (endOfValue(bytes, 0, 0, onScalar) < bytes.length) {
-    throw new Error(reasons.wrongSize);
+    throw new Error(failureReasons.wrongSize);
   }
 }
 
 function endOfValue(bytes: Buffer, at: number, depth: number, onScalar: OnScalar): number {
   if (depth > decodingLimits.depth) {
-    throw new Error(reasons.tooDeep);
+    throw new Error(failureReasons.tooDeep);
   }
   const { kind, length, lengthBytes = 0 } = headAt(bytes, at);
   const start = at + 1 + lengthBytes;
@@ -62,7 +62,7 @@ function endOfValue(bytes: Buffer, at: number, depth: number, onScalar: OnScalar
   const end = start + length + (kind === 'extension' ? 1 : 0);
   mustReach(bytes, end);
   if (kind === 'string' && !isUtf8(bytes.subarray(start, end))) {
-    throw new Error(reasons.invalidString);
+    throw new Error(failureReasons.invalidString);
   }
   onScalar(at);
   return end;
@@ -89,6 +89,6 @@ function headAt(bytes: Buffer, at: number): Head {
 
 function mustReach(bytes: Buffer, end: number): void {
   if (end > bytes.length) {
-    throw new Error(reasons.cutShort);
+    throw new Error(failureReasons.cutShort);
   }
 }

@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../proto/bytes.ts';
 import { msgpack } from './libraries.ts';
 import { checkLengths } from './msgpack-lengths.ts';
 import { FloatSizes } from './short-floats.ts';
-import { Entries, writeJson } from './write-json.ts';
+import { MapEntries, writeJson } from './write-json.ts';
 
 /** Reads a string key with a space before it, because the library refuses the key `__proto__`. */
 const paddedKeys = {
@@ -14,7 +14,7 @@ const paddedKeys = {
 const firstBytes = { float32: 0xca, float64: 0xcb };
 
 /** Decodes one MessagePack value to JSON text. */
-export function msgpackJson(bytes: Buffer): string {
+export function msgpackToJson(bytes: Buffer): string {
   const floats = new FloatSizes();
   checkLengths(bytes, (at) => {
     if (bytes[at] === firstBytes.float32) {
@@ -41,10 +41,12 @@ function simplified(value: unknown, keys: readonly unknown[]): unknown {
     return value.toJSON() ?? String(value);
   }
   if (value instanceof msgpack().ExtData) {
-    return new Entries([[`ext(${value.type})`, value.data]]);
+    return new MapEntries([[`ext(${value.type})`, value.data]]);
   }
   if (value?.constructor === Object) {
-    return new Entries(Object.entries(value).map(([index, item]) => [keys[Number(index)], item]));
+    return new MapEntries(
+      Object.entries(value).map(([index, item]) => [keys[Number(index)], item]),
+    );
   }
   return value;
 }

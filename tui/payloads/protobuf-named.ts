@@ -2,16 +2,16 @@
 // rows would not share their columns, and a wrong message type would hide data.
 import type { Field, Type } from 'protobufjs';
 import { protobuf, protojson } from './libraries.ts';
-import { numberedFields } from './protobuf-numbered.ts';
-import { exactReader } from './protobuf-reader.ts';
+import { decodeWithoutSchema } from './protobuf-numbered.ts';
+import { createExactReader } from './protobuf-reader.ts';
 import { shortestFloat } from './short-floats.ts';
-import { Entries } from './write-json.ts';
+import { MapEntries } from './write-json.ts';
 
 type Message = Readonly<Record<string, unknown>> & { readonly $unknowns?: readonly Uint8Array[] };
 
 /** Decodes a message to a value for `writeJson`. */
-export function namedFields(type: Type, bytes: Uint8Array): unknown {
-  return messageValue(type, type.decode(exactReader(bytes)) as unknown as Message);
+export function decodeWithSchema(type: Type, bytes: Uint8Array): unknown {
+  return messageValue(type, type.decode(createExactReader(bytes)) as unknown as Message);
 }
 
 function messageValue(type: Type, message: Message): unknown {
@@ -20,18 +20,18 @@ function messageValue(type: Type, message: Message): unknown {
     return timeValue(type, message);
   }
   if (wellKnown === 'Any') {
-    return new Entries(anyPairs(type, message));
+    return new MapEntries(anyPairs(type, message));
   }
   if (/^(Struct|(List|Double|Float|U?Int\d+|Bool|String|Bytes)?Value)$/.test(wellKnown)) {
     // Each of these types wraps one value.
     const [only] = pairsOf(type, message);
     return only?.[1] ?? null;
   }
-  return new Entries(pairsOf(type, message));
+  return new MapEntries(pairsOf(type, message));
 }
 
 /** The fields of a message. They are produced on demand, so the size limit can stop them. */
-function* pairsOf(type: Type, message: Message): Entries['pairs'] {
+function* pairsOf(type: Type, message: Message): MapEntries['pairs'] {
   for (const field of type.fieldsArray) {
     const isMessage = field.resolvedType instanceof protobuf().Type;
     if (Object.hasOwn(message, field.name)) {
@@ -41,14 +41,14 @@ function* pairsOf(type: Type, message: Message): Entries['pairs'] {
     }
   }
   if (message.$unknowns !== undefined) {
-    yield* numberedFields(Buffer.concat(message.$unknowns)).pairs;
+    yield* decodeWithoutSchema(Buffer.concat(message.$unknowns)).pairs;
   }
 }
 
 function fieldValue(field: Field, value: unknown): unknown {
   if (field.map) {
     const pairs = Object.entries(value as object);
-    return new Entries(pairs.map(([key, item]) => [key, singleValue(field, item)]));
+    return new MapEntries(pairs.map(([key, item]) => [key, singleValue(field, item)]));
   }
   return field.repeated
     ? (value as unknown[]).map((item) => singleValue(field, item))
@@ -79,17 +79,20 @@ function timeValue(type: Type, message: Message): unknown {
   try {
     return protojson().toJson(type, { seconds: Number(message.seconds), nanos: message.nanos });
   } catch {
-    return new Entries(pairsOf(type, message));
+    return new MapEntries(pairsOf(type, message));
   }
 }
 
 /** The type and the content of an `Any`. A type that the schema lacks gets field numbers. */
-function* anyPairs({ root }: Type, message: Message): Entries['pairs'] {
+function* anyPairs({ root }: Type, message: Message): MapEntries['pairs'] {
   const { Type } = protobuf();
   const url = String(message.type_url);
   const bytes = Buffer.from(message.value as Uint8Array);
   const type = root.lookup(`.${url.split('/').at(-1)}`);
 
   yield ['@type', url];
-  yield ['value', type instanceof Type ? namedFields(type, bytes) : numberedFields(bytes)];
+  yield [
+    'value',
+    type instanceof Type ? decodeWithSchema(type, bytes) : decodeWithoutSchema(bytes),
+  ];
 }

@@ -1,19 +1,20 @@
 // Reads Protobuf without a schema. The bytes have only the number and the wire type of each field.
 import type { Reader } from 'protobufjs';
 import { utf8Of } from '../text/payload-text.ts';
-import { decodingLimits, reasons } from './decoding-limits.ts';
-import { exactReader, readFixed64, readVarint } from './protobuf-reader.ts';
-import { Entries } from './write-json.ts';
+import { decodingLimits, failureReasons } from './decoding-limits.ts';
+import { createExactReader, readFixed64, readVarint } from './protobuf-reader.ts';
+import { MapEntries } from './write-json.ts';
 
 const wireTypes = { varint: 0, fixed64: 1, delimited: 2, groupStart: 3, groupEnd: 4, fixed32: 5 };
 
 /** The fields of a message by their numbers. A number that repeats has a list. */
-export const numberedFields = (bytes: Uint8Array): Entries => readFields(exactReader(bytes), 0);
+export const decodeWithoutSchema = (bytes: Uint8Array): MapEntries =>
+  readFields(createExactReader(bytes), 0);
 
 /** Reads fields up to the end of the bytes, or of the group with the number `group`. */
-function readFields(reader: Reader, depth: number, group?: number): Entries {
+function readFields(reader: Reader, depth: number, group?: number): MapEntries {
   if (depth === decodingLimits.depth) {
-    throw new Error(reasons.tooDeep);
+    throw new Error(failureReasons.tooDeep);
   }
 
   const fields = new Map<number, unknown[]>();
@@ -32,7 +33,7 @@ function readFields(reader: Reader, depth: number, group?: number): Entries {
     fields.set(number, values);
   }
 
-  return new Entries(
+  return new MapEntries(
     Array.from(fields, ([number, values]) => [number, values.length === 1 ? values[0] : values]),
   );
 }
@@ -61,7 +62,7 @@ function delimitedValue(bytes: Uint8Array, depth: number): unknown {
     return text;
   }
   try {
-    return readFields(exactReader(bytes), depth + 1);
+    return readFields(createExactReader(bytes), depth + 1);
   } catch {
     return text === undefined || /[^\P{Cc}\t\n\r]/u.test(text) ? bytes : text;
   }

@@ -28,7 +28,7 @@ const fromZigzag = (value: bigint): bigint => (value >> 1n) ^ -(value & 1n);
  * Creates a reader that keeps unknown fields, and returns 64-bit integers as bigints. The library's
  * own methods follow a global setting, with which a node in the same process makes them round.
  */
-export function exactReader(bytes: Uint8Array): Reader {
+export function createExactReader(bytes: Uint8Array): Reader {
   const reader: Reader = protobuf().Reader.create(bytes);
   return Object.assign(reader, {
     discardUnknown: false,

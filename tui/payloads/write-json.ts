@@ -1,18 +1,18 @@
 // Writes decoded values as JSON text. `JSON.stringify` would lose long integers, NaN, bytes and
 // keys that are no strings, and has no limits.
-import { decodingLimits, reasons } from './decoding-limits.ts';
+import { decodingLimits, failureReasons } from './decoding-limits.ts';
 import type { FloatSizes } from './short-floats.ts';
 
 /** The entries of a map in their order. A key may be any value, and may repeat. */
-export class Entries {
+export class MapEntries {
   readonly pairs: Iterable<readonly [key: unknown, value: unknown, ...unknown[]]>;
 
-  constructor(pairs: Entries['pairs']) {
+  constructor(pairs: MapEntries['pairs']) {
     this.pairs = pairs;
   }
 }
 
-/** Replaces a value of a library's own class with a scalar, bytes, an array or `Entries`. */
+/** Replaces a value of a library's own class with a scalar, bytes, an array or `MapEntries`. */
 type Simplify = (value: unknown) => unknown;
 
 /** The JSON text of a value. Throws as soon as it is too large or too deep. */
@@ -26,11 +26,11 @@ export function writeJson(
     if (typeof simple === 'number' && floats) {
       return scalarJson(floats.shorten(simple));
     }
-    if (!Array.isArray(simple) && !(simple instanceof Entries)) {
+    if (!Array.isArray(simple) && !(simple instanceof MapEntries)) {
       return withinSize(scalarJson(simple));
     }
     if (depth === decodingLimits.depth) {
-      throw new Error(reasons.tooDeep);
+      throw new Error(failureReasons.tooDeep);
     }
 
     const inner = (item: unknown) => write(item, depth + 1);
@@ -54,7 +54,7 @@ function joined<Item>(items: Iterable<Item>, write: (item: Item) => string): str
 
 function withinSize(json: string): string {
   if (json.length > decodingLimits.bytes) {
-    throw new Error(reasons.tooLarge);
+    throw new Error(failureReasons.tooLarge);
   }
   return json;
 }

@@ -10,7 +10,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { drawSvg } from './draw-svg.ts';
 import { readCells } from './read-cells.ts';
-import { frameMs, main, recordStory } from './story.ts';
+import { frameMs, main, recordDemo } from './story.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -42,7 +42,7 @@ function still(): string {
 const title = isStill
   ? 'chasqui'
   : 'chasqui: a flood, a failing currency and an unhealthy worker are named and repaired, and a node dies';
-const frames = isStill ? [still()] : await recordStory();
+const frames = isStill ? [still()] : await recordDemo();
 writeFileSync(file, drawSvg(frames.map(readCells), { title, isLight, frameMs }));
 const { size: bytes } = statSync(file);
 console.log(`wrote ${file}, ${Math.round(bytes / 1_000)} kB`);

@@ -1,5 +1,5 @@
-// The story of the README's picture. It follows the demo, makes its three repairs, and then kills a
-// node.
+// The script of the README's picture. It follows the demo, makes its three repairs, and then kills
+// a node.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ const patienceMs = 180_000;
  * Runs the demo on a new local cluster, and returns real frames with a caption each. The waits
  * between scenes are cut.
  */
-export async function recordStory(): Promise<string[]> {
+export async function recordDemo(): Promise<string[]> {
   const directory = mkdtempSync(join(tmpdir(), 'chasqui-picture-'));
   process.env.CHASQUI_CONFIG_DIR = directory;
   const command = `"${process.execPath}" "${main}" up --nodes 3 --mqtt-port 0 --data "${directory}/data"; echo exit code $?; cat`;

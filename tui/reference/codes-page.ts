@@ -12,7 +12,7 @@ const opening = page(
   'This page lists the [errors](#errors) that a client can get, the [events](#events) that a node reports, and the [metrics](#metrics) that it serves. It is generated from the code. [Troubleshooting](troubleshooting.md) says what to do about a problem.',
 );
 
-export const codesPage = (): string =>
+export const errorCodesPage = (): string =>
   [opening, errorsSection(), eventsSection(), metricsSection()].join('\n');
 
 function errorsSection(): string {

@@ -10,7 +10,7 @@ import {
 import { scheduleOptions } from '../../proto/schedule-options.ts';
 import { flagName, flagOf } from '../commands/option-flags.ts';
 import { optionFlags } from '../commands/parse-arguments.ts';
-import { flagKey, typedText } from '../text/option-text.ts';
+import { flagKey, optionValueText } from '../text/option-text.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 /** The tables of options, by the heading of their section. */
@@ -61,6 +61,6 @@ function valuesOf(spec: OptionSpec): string {
     return `up to ${spec.max ?? limits.headersMax}`;
   }
   return 'max' in spec
-    ? `${typedText(spec, spec.min)} to ${typedText(spec, spec.max)}`
+    ? `${optionValueText(spec, spec.min)} to ${optionValueText(spec, spec.max)}`
     : flagOf(spec).choices!.join(', ');
 }

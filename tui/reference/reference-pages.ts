@@ -4,7 +4,7 @@ import { keyGroups } from '../screen/keys.ts';
 import { keyLabel } from '../screen/terminal/input.ts';
 import { fieldKeys } from '../screen/terminal/text-field.ts';
 import { causesSection } from './causes-section.ts';
-import { codesPage } from './codes-page.ts';
+import { errorCodesPage } from './codes-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { code, page, prose, table } from './markdown.ts';
 import { optionsSection } from './options-section.ts';
@@ -26,7 +26,7 @@ function withSection(file: string, section: string): string {
 /** The pages that are made from the tables of the program, by file. */
 export const referencePages: Readonly<Record<string, () => string | Promise<string>>> = {
   'access.md': () => withSection('access.md', permissionsSection()),
-  'codes.md': codesPage,
+  'codes.md': errorCodesPage,
   'commands.md': async () => [await commandsPage(), optionsSection(), settingsSection()].join('\n'),
   'keys.md': () => withSection('keys.md', keysSection()),
   'rules/why.md': () => withSection('rules/why.md', causesSection()),

@@ -1,21 +1,21 @@
-import { counted } from '../text/numbers.ts';
+import { commaCountText } from '../text/numbers.ts';
 import { isLoggedOut } from './broker-connection.ts';
 import { demoOf } from './demo.ts';
 import { incidentsAction } from './diagnosis/past-incidents.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
-import { openLog } from './dialogs/log.ts';
-import { ask } from './dialogs/question.ts';
-import { leasesOf } from './messages/leases.ts';
-import type { Action, Page } from './page.ts';
+import { openActivityLog } from './dialogs/log.ts';
+import { askQuestion } from './dialogs/question.ts';
+import { heldLeasesOf } from './messages/leases.ts';
+import type { Page, ScreenAction } from './page.ts';
 import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
 import { suspend } from './terminal/external-programs.ts';
 import { logOutAction } from './views/contexts/log-out.ts';
 import { openFlow } from './views/flow/flow.ts';
-import { spanAction } from './views/queues/chart-pane.ts';
+import { periodAction } from './views/queues/chart-pane.ts';
 
 /** All actions of a page, the most specific first. A key runs the first one that is not refused. */
-export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {
+export function pageActions(screen: Screen, page: Page = screen.page): ScreenAction[] {
   if (page.hidesViews) {
     const pane = screen.focused(page)?.actions?.() ?? [];
     const basic = basicActions(screen, page).map((action) => ({ ...action, isInstant: true }));
@@ -25,7 +25,7 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
   const job = page.isDialog ? undefined : screen.activity.running;
   const { activity } = screen;
   const inFooter = activity.undoable !== undefined && screen.focused(page)?.edit === undefined;
-  const undo: Action = { key: 'undo', label: 'undo', inFooter, run: () => activity.undo() };
+  const undo: ScreenAction = { key: 'undo', label: 'undo', inFooter, run: () => activity.undo() };
   const common = [
     undo,
     ...paneActions(screen, page),
@@ -52,7 +52,11 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
 }
 
 /** Refuses the actions that would ignore the marks of a pane on the page. */
-function guardedByMarks(screen: Screen, page: Page, actions: readonly Action[]): readonly Action[] {
+function guardedByMarks(
+  screen: Screen,
+  page: Page,
+  actions: readonly ScreenAction[],
+): readonly ScreenAction[] {
   const focused = screen.focused(page);
   let guarded = actions;
   for (const pane of screen.focusable(page)) {
@@ -61,7 +65,7 @@ function guardedByMarks(screen: Screen, page: Page, actions: readonly Action[]):
   return guarded;
 }
 
-function terminalActions({ terminal }: Screen): Action[] {
+function terminalActions({ terminal }: Screen): ScreenAction[] {
   return [
     // Leaving the alternate screen and returning to it draws everything again.
     { key: 'redraw', label: 'redraw', isInstant: true, run: () => terminal.lend(async () => {}) },
@@ -70,12 +74,12 @@ function terminalActions({ terminal }: Screen): Action[] {
 }
 
 /** The actions on the message received last, on the keys that the page leaves free. */
-function settlingActions(screen: Screen, own: readonly Action[]): Action[] {
-  const isFree = ({ key }: Action) => !own.some((action) => action.key === key);
-  return screen.keep(leasesOf).actionsOnNewest().filter(isFree);
+function settlingActions(screen: Screen, own: readonly ScreenAction[]): ScreenAction[] {
+  const isFree = ({ key }: ScreenAction) => !own.some((action) => action.key === key);
+  return screen.keep(heldLeasesOf).actionsOnNewest().filter(isFree);
 }
 
-function paneActions(screen: Screen, page: Page): Action[] {
+function paneActions(screen: Screen, page: Page): ScreenAction[] {
   const panes = screen.focusable(page);
   const index = panes.indexOf(screen.focused(page)!);
   const go = (by: number) => () => screen.focus(panes.at((index + by) % panes.length)!);
@@ -83,7 +87,7 @@ function paneActions(screen: Screen, page: Page): Action[] {
   const zoom = (): void => {
     screen.zoomed = isZoomed ? undefined : page;
   };
-  const actions: (Action | false)[] = [
+  const actions: (ScreenAction | false)[] = [
     isZoomed && { key: 'back', label: 'shrink pane', inFooter: true, run: zoom },
     index > 0 && { key: 'back', label: 'back', inFooter: true, run: go(-index) },
     page !== screen.pages[0] && {
@@ -104,16 +108,16 @@ function paneActions(screen: Screen, page: Page): Action[] {
   return actions.filter((action) => action !== false);
 }
 
-function globalActions(screen: Screen, page: Page): Action[] {
+function globalActions(screen: Screen, page: Page): ScreenAction[] {
   const { connection, views } = screen;
-  const here = () => actionsHere(screen, page);
+  const here = () => pageActions(screen, page);
   return [
     ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
     { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
     { key: 'flow', label: 'map', name: 'map', run: () => openFlow(screen) },
     incidentsAction(screen),
-    { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
-    spanAction(screen),
+    { key: 'log', label: 'your commands', name: 'log', run: () => openActivityLog(screen) },
+    periodAction(screen),
     {
       key: 'demo',
       label: 'demo traffic',
@@ -128,8 +132,8 @@ function globalActions(screen: Screen, page: Page): Action[] {
 }
 
 /** The actions that need no login. */
-function basicActions(screen: Screen, page: Page): Action[] {
-  const help = () => openHelp(screen, () => actionsHere(screen, page));
+function basicActions(screen: Screen, page: Page): ScreenAction[] {
+  const help = () => openHelp(screen, () => pageActions(screen, page));
   return [
     { key: 'help', label: 'all keys', name: 'help', inFooter: true, run: help },
     { key: 'quit', label: 'quit', inFooter: true, run: (signal) => quit(screen, signal) },
@@ -155,7 +159,7 @@ async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
     return terminal.quit('quit');
   }
   const broker = isShown ? 'this broker' : `the broker ${options.contextName}`;
-  const who = programs === 'unknown' ? 'Programs may' : counted(programs, 'program');
+  const who = programs === 'unknown' ? 'Programs may' : commaCountText(programs, 'program');
   const text = `${who} ${programs === 1 ? 'uses' : 'use'} ${broker}.`;
   if (isTooSmall(screen.size)) {
     throw new Error(`${text} Ctrl-C stops it.`);
@@ -165,7 +169,7 @@ async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
     note: 'The command that stops it is printed when the screen closes.',
     run: () => terminal.quit('keep'),
   };
-  ask(screen, {
+  askQuestion(screen, {
     title: 'Quit',
     text,
     answers: [

@@ -1,5 +1,5 @@
 import type { FormValues } from '../commands/verb.ts';
-import { aimCommands, type Target } from '../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../text/command-line.ts';
 
 /** The sign and the style of each kind of status message. */
 export const toneSigns = {
@@ -8,11 +8,11 @@ export const toneSigns = {
   note: ['•', 'warn'],
   busy: ['…', 'muted'],
 } as const;
-export type Tone = keyof typeof toneSigns;
+export type StatusTone = keyof typeof toneSigns;
 
 /** A message in the status line or the log. */
 export interface StatusMessage {
-  readonly tone: Tone;
+  readonly tone: StatusTone;
   readonly text: string;
   /** The shell command that does the same. */
   readonly command?: string | undefined;
@@ -29,8 +29,8 @@ export interface LogEntry extends StatusMessage {
 export interface BackgroundJob {
   readonly command: string;
   readonly stop: AbortController;
-  /** The verb that the job runs, and its values. */
-  runs?: { readonly verb: string; readonly values: FormValues };
+  /** The command that the job runs, and its values. */
+  runs?: { readonly command: string; readonly values: FormValues };
   /** The end of the time for undo. Undefined once the job has started. */
   dueAt: number | undefined;
   /** Set for a job of many steps, which Esc can stop. */
@@ -50,7 +50,7 @@ const logMax = 500;
 const jobsMax = 20;
 
 /** The user's actions: the last feedback, the log, and the jobs that still run or can be undone. */
-export class Activity {
+export class UserActivity {
   /** The newest entry comes first. */
   log: readonly LogEntry[] = [];
   jobs: readonly BackgroundJob[] = [];
@@ -59,9 +59,9 @@ export class Activity {
   #deletedAt: number | undefined;
   readonly #onChange: () => void;
   readonly #steadyNow: () => number;
-  readonly #target: () => Target;
+  readonly #target: () => CommandTarget;
 
-  constructor(onChange: () => void, steadyNow: () => number, target: () => Target) {
+  constructor(onChange: () => void, steadyNow: () => number, target: () => CommandTarget) {
     this.#target = target;
     this.#onChange = onChange;
     this.#steadyNow = steadyNow;
@@ -87,8 +87,12 @@ export class Activity {
    * Shows the feedback on the user's action in the status line. Feedback with a command also goes
    * into the log.
    */
-  report(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
-    const said = tone === 'error' ? aimCommands(text, this.#target()) : text;
+  report(
+    tone: StatusTone,
+    text: string,
+    more: Pick<StatusMessage, 'command' | 'requestId'> = {},
+  ): void {
+    const said = tone === 'error' ? addConnectionFlags(text, this.#target()) : text;
     this.#feedback = { report: { tone, text: said, ...more }, at: this.#steadyNow() };
     if (more.command !== undefined) {
       this.record(this.#feedback.report);
@@ -97,7 +101,7 @@ export class Activity {
   }
 
   /** Reports something that the user did not ask for. It never replaces feedback. */
-  notify(text: string, tone: Tone = 'note'): void {
+  notify(text: string, tone: StatusTone = 'note'): void {
     this.#notice = { report: { tone, text }, at: this.#steadyNow() };
     this.#onChange();
   }

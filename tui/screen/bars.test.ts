@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../client/client.ts';
-import { plainText } from './terminal/components/picture-text.tsx';
+import { renderPlainText } from './terminal/components/picture-text.tsx';
 import { createShop } from './test/shop.ts';
 import { clickableText, TestScreen, withScreen } from './test/with-screen.ts';
 
@@ -98,7 +98,7 @@ test('Ink draws only ASCII where it must, and keeps the borders in place beside 
   withScreen({ view: 'queues' }, async (ui, client) => {
     await client.queues.create({ name: 'orders', description: 'año 世界 नमस्ते น้ำ 🚀' });
     await ui.until(/año/);
-    const rows = plainText(ui.frame.picture, { colors: 16, isAscii: true }).split('\n');
+    const rows = renderPlainText(ui.frame.picture, { colors: 16, isAscii: true }).split('\n');
     assert.not.match(rows.join(''), /[^ -~]/);
     assert.equal(new Set(rows.slice(2, -2).map(({ length }) => length)), new Set([120]));
     assert.is(

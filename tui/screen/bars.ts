@@ -1,16 +1,21 @@
 // The four fixed rows of the screen: the top line, the tabs, the status line and the footer.
 import { describeError } from '../commands/print/describe-error.ts';
-import { counted, shortDurationText, shortText, thousandsText } from '../text/numbers.ts';
-import { actionsHere } from './actions.ts';
+import {
+  commaCountText,
+  shortDurationText,
+  shortNumberText,
+  thousandsText,
+} from '../text/numbers.ts';
+import { pageActions } from './actions.ts';
 import { type BackgroundJob, type StatusMessage, toneSigns } from './activity.ts';
 import { type BrokerConnection, errorText, isLoggedOut } from './broker-connection.ts';
 import { demoOf } from './demo.ts';
-import { keysOf, type Meaning } from './keys.ts';
+import { type KeyMeaning, keysOf } from './keys.ts';
 import type { Screen, ScreenView } from './screen.ts';
 import { clamp } from './terminal/box.ts';
-import { inAndOut, rateLine } from './terminal/charts.ts';
+import { inAndOutSeries, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input.ts';
-import { clickable, fitLine, type Line, lineWidth, span, spread } from './terminal/line.ts';
+import { clickable, fitLine, justify, type Line, lineWidth, span } from './terminal/line.ts';
 import { truncateName, truncateText, wrapWords } from './terminal/text-width.ts';
 
 /**
@@ -35,7 +40,7 @@ export function topLine(screen: Screen): Line {
   ];
   const { value: totals, error } = connection.totals();
   const series =
-    totals === undefined || error !== undefined ? [] : inAndOut(totals, totals.traffic);
+    totals === undefined || error !== undefined ? [] : inAndOutSeries(totals, totals.traffic);
   const health = healthLine(connection);
   const short = [...context, ...health];
   const address = client.answeringNode.replace(/^http:\/\//, '');
@@ -113,7 +118,7 @@ export function tabsLine(screen: Screen): Line {
   const fits = (line: Line) => lineWidth(line) <= size.width;
   const tabs = (format?: (count: number) => string) =>
     views.map((view, index) => tab(screen, view, index, format));
-  const whole = [thousandsText, shortText, undefined]
+  const whole = [thousandsText, shortNumberText, undefined]
     .map((format) => tabs(format).flat())
     .find(fits);
   if (whole !== undefined) {
@@ -175,7 +180,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   const { error } = connection.totals();
   const isOutageShown = error !== undefined && !isLoggedOut(error) && !screen.hidesViews;
   const job = activity.undoable ?? activity.running;
-  const typed = waiting ? ` ${counted(waiting, 'key')} typed ahead.` : '';
+  const typed = waiting ? ` ${commaCountText(waiting, 'key')} typed ahead.` : '';
   const reports: (StatusMessage | undefined | false)[] = [
     waiting !== undefined && { tone: 'busy', text: `Waiting for the node.${typed} Esc cancels.` },
     activity.undoable === undefined || activity.feedback?.tone !== 'ok'
@@ -203,7 +208,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
     .map((text, row) => [span(` ${row === 0 ? sign : ' '} ${text}`, token)]);
   return [
     ...lines.slice(0, -1),
-    spread(lines.at(-1)!, [span(report.command?.slice(0, width) ?? '', 'muted')], width - 1),
+    justify(lines.at(-1)!, [span(report.command?.slice(0, width) ?? '', 'muted')], width - 1),
   ];
 }
 
@@ -221,9 +226,9 @@ function jobText({ command, dueAt, progress }: BackgroundJob): string {
 }
 
 /** The keys that end the footer and always fit. */
-const lastKeys: readonly Meaning[] = ['undo', 'back', 'help', 'quit'];
+const lastKeys: readonly KeyMeaning[] = ['undo', 'back', 'help', 'quit'];
 /** The keys that most lists have. They come after the page's keys. */
-const commonKeys: readonly Meaning[] = ['feed', 'search', 'palette', 'copy', ...lastKeys];
+const commonKeys: readonly KeyMeaning[] = ['feed', 'search', 'palette', 'copy', ...lastKeys];
 const footerKeysMax = 8;
 /** The columns that a label leaves to its own key and to the last keys. */
 const besideLabel = 36;
@@ -231,12 +236,12 @@ const besideLabel = 36;
 /** The most useful keys that work now: at most eight, and as many as fit. */
 export function footerLine(screen: Screen, press: (key: string) => void): Line {
   const { width } = screen.size;
-  const working = actionsHere(screen).filter(
+  const working = pageActions(screen).filter(
     (action) => action.key !== undefined && screen.refusalOf(action) === undefined,
   );
   // A received message comes first, because its lease runs out.
-  const footerKeys: readonly Meaning[] = ['ack', ...(screen.page.footerKeys ?? [])];
-  const rank = (key: Meaning) =>
+  const footerKeys: readonly KeyMeaning[] = ['ack', ...(screen.page.footerKeys ?? [])];
+  const rank = (key: KeyMeaning) =>
     footerKeys.includes(key)
       ? footerKeys.indexOf(key)
       : footerKeys.length + 1 + commonKeys.indexOf(key);

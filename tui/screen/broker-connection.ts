@@ -3,24 +3,24 @@ import { trafficSecondsMax } from '../../proto/text/list-search.ts';
 import type { Chasqui } from '../client/client.ts';
 import { ChasquiError, type ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
-import { type ClusterReport, clusterReport } from '../operations/cluster-report.ts';
-import { totals } from '../operations/lists-and-totals.ts';
-import { aimCommands, type Target } from '../text/command-line.ts';
-import { Polls, type Reading } from './polls.ts';
+import { type ClusterReport, fetchClusterReport } from '../operations/cluster-report.ts';
+import { fetchTotals } from '../operations/lists-and-totals.ts';
+import { addConnectionFlags, type CommandTarget } from '../text/command-line.ts';
+import { type PollResult, Polls } from './polls.ts';
 
 /** A broker that the screen can show. */
-export interface Broker {
+export interface BrokerTarget {
   readonly client: Chasqui;
   readonly contextName: string;
   /** The options with which the screen was opened, such as --url and --ca. */
-  readonly target?: Target | undefined;
+  readonly target?: CommandTarget | undefined;
   /** Whether the client has no login. It is then never called, and the welcome checks `target`. */
   readonly hasNoLogin?: boolean | undefined;
   readonly mark?: ContextMark | undefined;
   /** Logs in as the admin of a node on this machine, without a password. */
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
   /** The nodes of a local cluster that was started with the screen. */
-  readonly nodesHere?: NodesHere | undefined;
+  readonly localNodes?: LocalNodes | undefined;
   /** The `mqtt://` address of a node on this machine, for the demo's devices. */
   readonly mqttAddress?: string | undefined;
   /** Closes the client, if the screen opened it. */
@@ -30,11 +30,11 @@ export interface Broker {
 /** The longest wait for a broker to take back leases and demo queues. */
 const leaveMs = 5_000;
 
-const noLogin: Reading<never> = { value: undefined, error: new ChasquiError('unauthenticated') };
+const noLogin: PollResult<never> = { value: undefined, error: new ChasquiError('unauthenticated') };
 
 /** The screen's link to one broker, for one login. */
 export class BrokerConnection {
-  readonly broker: Broker;
+  readonly broker: BrokerTarget;
   readonly polls: Polls;
   /** Work to do before the connection closes, such as releasing leases. */
   readonly onLeave = new Set<() => Promise<unknown>>();
@@ -43,26 +43,26 @@ export class BrokerConnection {
   respondedAt: number | undefined;
   #clockOffsetMs = 0;
 
-  constructor(broker: Broker, onResponse: (wasAwaited: boolean) => void) {
+  constructor(broker: BrokerTarget, onResponse: (wasAwaited: boolean) => void) {
     this.broker = broker;
     this.mark = broker.mark ?? {};
     this.polls = new Polls(onResponse);
   }
 
   /** The options that lead a command to this broker, whichever context is the current one. */
-  get target(): Target {
+  get target(): CommandTarget {
     const { client, target = {} } = this.broker;
     return client.context === undefined ? target : { context: client.context, ca: target.ca };
   }
 
   /** The target of a login. A token without a URL is used at the addresses of a context. */
-  get loginTarget(): Target {
+  get loginTarget(): CommandTarget {
     const { contextName, hasNoLogin } = this.broker;
     return hasNoLogin || this.target.url ? this.target : { ...this.target, context: contextName };
   }
 
   /** The broker with its current mark, for the screen of the next login. */
-  get markedBroker(): Broker {
+  get markedBroker(): BrokerTarget {
     return { ...this.broker, mark: this.mark };
   }
 
@@ -96,8 +96,8 @@ export class BrokerConnection {
       return noLogin;
     }
     return this.polls.read('totals', async ({ signal }) => {
-      const { at, ...node } = await asOwner(
-        () => totals(client, trafficSecondsMax, { signal, timeoutMs: 4_000 }),
+      const { at, ...node } = await callAsOwner(
+        () => fetchTotals(client, trafficSecondsMax, { signal, timeoutMs: 4_000 }),
         logInAsOwner,
       );
       if (node.inPerSecond + node.outPerSecond > 0) {
@@ -112,10 +112,10 @@ export class BrokerConnection {
   /** The status of the cluster, from the node that sees most of it. */
   cluster() {
     return this.polls.read('cluster', async (call): Promise<ClusterReport> => {
-      const report = await clusterReport(this.broker.client, call);
+      const report = await fetchClusterReport(this.broker.client, call);
       const findings = report.findings?.map((finding) => ({
         ...finding,
-        text: aimCommands(finding.text, this.target),
+        text: addConnectionFlags(finding.text, this.target),
       }));
       return findings === undefined ? report : { ...report, findings };
     });
@@ -136,9 +136,9 @@ export class BrokerConnection {
 /**
  * Makes a call. If the session has ended, logs in as the owner of the local node and calls again.
  */
-export async function asOwner<T>(
+export async function callAsOwner<T>(
   call: () => Promise<T>,
-  logIn: Broker['logInAsOwner'],
+  logIn: BrokerTarget['logInAsOwner'],
 ): Promise<T> {
   try {
     return await call();
@@ -165,7 +165,7 @@ export function errorText(error: unknown): string {
 }
 
 /** The nodes of a local cluster that starts and stops with the terminal UI. */
-export interface NodesHere {
+export interface LocalNodes {
   /** The shell command that starts each node, by node name. */
   readonly commands: ReadonlyMap<string, string>;
   /** Restarts a node at its old address. Resolves when it is ready. */

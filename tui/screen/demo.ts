@@ -1,15 +1,15 @@
 import { createDemoResources, removeDemoResources } from '../operations/demo/demo-resources.ts';
 import type { DemoLine } from '../operations/demo/demo-story.ts';
-import { runTraffic } from '../operations/demo/demo-traffic.ts';
-import { writeCommand } from '../text/command-line.ts';
+import { runDemoTraffic } from '../operations/demo/demo-traffic.ts';
+import { formatCommand } from '../text/command-line.ts';
 import { errorText } from './broker-connection.ts';
 import { readIncidents } from './diagnosis/current-incidents.ts';
-import { repairsOf } from './diagnosis/incident-actions.ts';
+import { incidentRepairs } from './diagnosis/incident-actions.ts';
 import { IncidentList } from './diagnosis/incident-list.ts';
 import { askIfProtected } from './dialogs/question.ts';
 import { keysOf } from './keys.ts';
 import type { Screen } from './screen.ts';
-import { type Line, lineWidth, span, spread } from './terminal/line.ts';
+import { justify, type Line, lineWidth, span } from './terminal/line.ts';
 import { wrapWords } from './terminal/text-width.ts';
 
 export const demoOf = (screen: Screen): Demo => new Demo(screen);
@@ -34,13 +34,13 @@ class Demo {
     const change = {
       label: 'Start the demo',
       text,
-      note: writeCommand(this.#screen.connection.target, 'demo'),
+      note: formatCommand(this.#screen.connection.target, 'demo'),
       run: () => this.#start(),
     };
     return askIfProtected(this.#screen, change, signal);
   }
 
-  /** The story's latest line, with the key that helps. Undefined while no demo runs. */
+  /** The scenario's latest line, with the key that helps. Undefined while no demo runs. */
   lines(width: number): Line[] | undefined {
     if (this.#line === undefined) {
       return undefined;
@@ -58,7 +58,10 @@ class Demo {
     const lines = rows.map(
       (row, index): Line => [index === 0 ? label : span(' '.repeat(label.text.length)), ...row],
     );
-    return [...lines.slice(0, -1), spread(lines.at(-1)!, [span('T stops it', 'muted')], width - 1)];
+    return [
+      ...lines.slice(0, -1),
+      justify(lines.at(-1)!, [span('T stops it', 'muted')], width - 1),
+    ];
   }
 
   /**
@@ -73,7 +76,7 @@ class Demo {
       const isListed = Boolean(readIncidents(screen).value?.incidents.length);
       return isListed ? [span('Press '), span('0', 'key'), span(', then '), own, span('.')] : [];
     }
-    const offered = pane.selected ? repairsOf(screen, pane.selected) : [];
+    const offered = pane.selected ? incidentRepairs(screen, pane.selected) : [];
     return offered.some((action) => action.key === key && !action.refusal)
       ? [own, span(` ${effect}.`)]
       : [];
@@ -88,7 +91,7 @@ class Demo {
       this.#line = line;
       screen.redraw();
     };
-    const ended = runTraffic(client, controller.signal, {
+    const ended = runDemoTraffic(client, controller.signal, {
       mqttAddress: connection.broker.mqttAddress,
       onScenarioLine,
     })
@@ -107,7 +110,7 @@ class Demo {
         connection.polls.refresh();
       });
     this.#running = { controller, ended };
-    const command = writeCommand(connection.target, 'demo');
+    const command = formatCommand(connection.target, 'demo');
     activity.record({ tone: 'ok', text: 'Started the demo.', command });
     connection.polls.refresh();
   }

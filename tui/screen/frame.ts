@@ -1,4 +1,4 @@
-import { actionsHere } from './actions.ts';
+import { pageActions } from './actions.ts';
 import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
 import { keysOf } from './keys.ts';
 import type { Page } from './page.ts';
@@ -42,7 +42,7 @@ export interface Picture {
   readonly footer: readonly Line[];
 }
 
-export interface Frame {
+export interface ScreenFrame {
   readonly picture: Picture;
   /**
    * The picture as rows of spans, to find the span that a click hits. Ink draws everything that
@@ -69,7 +69,7 @@ interface InputState {
 }
 
 /** Collects the content of the bars and of the visible panes. */
-export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputState): Frame {
+export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputState): ScreenFrame {
   const { size, pages } = screen;
   if (isTooSmall(size)) {
     return tooSmallFrame(screen);
@@ -119,7 +119,7 @@ function withWorkingKeys(screen: Screen, page: Page, box: Box): Box {
     return box;
   }
 
-  const working = actionsHere(screen, page)
+  const working = pageActions(screen, page)
     .filter((action) => screen.refusalOf(action) === undefined)
     .flatMap(({ key }) => keysOf(key).map(keyLabel));
   const isWrong = ([first]: Line) => first?.teaches && !working.includes(first.teaches);
@@ -151,7 +151,12 @@ function dimmed({ title, foot = [], lines }: Box): Box {
   return { title: dim(title), foot: dim(foot), lines: lines.map(dim) };
 }
 
-function frameOf(picture: Picture, moment: string, spoken: () => string, isLoading = false): Frame {
+function frameOf(
+  picture: Picture,
+  moment: string,
+  spoken: () => string,
+  isLoading = false,
+): ScreenFrame {
   let rows: Line[] | undefined;
   return {
     picture,
@@ -178,7 +183,7 @@ function rowsOf({ size: { width, height }, header, panes, footer }: Picture): Li
   return [...rows.slice(0, height - footer.length), ...footer.map((line) => fitLine(line, width))];
 }
 
-function tooSmallFrame({ size, activity }: Screen): Frame {
+function tooSmallFrame({ size, activity }: Screen): ScreenFrame {
   const { width, height } = size;
   const text = `chasqui\ntoo small: ${width}×${height}\nneeds ${smallestSize.width}×${smallestSize.height}\n${activity.feedback?.text ?? 'q quits'}`;
   return frameOf(

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shownNames, views as viewNames } from '../commands/ui/views.ts';
-import { actionsHere } from './actions.ts';
+import { pageActions } from './actions.ts';
 import { keysOf, keyTable, noEffectText } from './keys.ts';
 import { createShop } from './test/shop.ts';
 import { keyEvents, withScreen } from './test/with-screen.ts';
@@ -49,7 +49,7 @@ test('at 80×24 the help shows every working key of a page, in at most four word
       '@',
     ]) {
       await ui.press(location);
-      const actions = actionsHere(ui.screen).filter(
+      const actions = pageActions(ui.screen).filter(
         (action) => typeof action.key === 'string' && !ui.screen.refusalOf(action),
       );
       const help = await ui.press('?');
@@ -77,7 +77,7 @@ test('a key without effect says so, and where it works', () =>
       await ui.press('в'),
       'в does nothing here. The keys are the letters a to z: switch your keyboard',
     );
-    const working = actionsHere(ui.screen).map(({ key }) => key);
+    const working = pageActions(ui.screen).map(({ key }) => key);
     for (const [meaning, { keys }] of Object.entries(keyTable)) {
       if (![...working, 'back', 'interrupt'].includes(meaning)) {
         assert.match(noEffectText(keys[0], false), 'It works', meaning);

@@ -143,9 +143,9 @@ export const keyTable = {
 };
 
 /** A meaning from the table of keys, or the number of a tab. */
-export type Meaning = keyof typeof keyTable | number;
+export type KeyMeaning = keyof typeof keyTable | number;
 
-export function keysOf(meaning: Meaning | undefined): readonly string[] {
+export function keysOf(meaning: KeyMeaning | undefined): readonly string[] {
   if (meaning === undefined) {
     return [];
   }
@@ -153,7 +153,7 @@ export function keysOf(meaning: Meaning | undefined): readonly string[] {
 }
 
 /** The locations in which keys work, for a key that is pressed elsewhere. */
-const keysByLocation: Readonly<Record<string, readonly Meaning[]>> = {
+const keysByLocation: Readonly<Record<string, readonly KeyMeaning[]>> = {
   'in a list': ['open', 'search', 'copy'],
   'in a list or a text': ['down', 'up', 'pageDown', 'pageUp', 'first', 'last'],
   'where there are tabs or columns to choose': ['left', 'right'],

@@ -3,7 +3,7 @@ import { ContextStore } from '../client/internal.ts';
 import { type ListedContext, listContexts } from '../operations/saved-contexts.ts';
 import type { Screen } from './screen.ts';
 
-export const loginWatchOf = (screen: Screen): LoginWatch => new LoginWatch(screen);
+export const loginWatcherOf = (screen: Screen): LoginWatcher => new LoginWatcher(screen);
 
 const nobody = '';
 
@@ -15,7 +15,7 @@ const loginOf = ({ loggedIn, username, nodes }: ListedContext): string =>
  * Notices that a screen's login has changed from outside: its session has ended, or a shell has
  * logged in or out in its context.
  */
-class LoginWatch {
+class LoginWatcher {
   readonly #screen: Screen;
   // Each field keeps the first value that was known.
   #wasLoggedOut: boolean | undefined;
@@ -71,6 +71,6 @@ class LoginWatch {
       () => ({ hasNoLogin: true }),
     );
     const next = this.#screen.connect({ ...markedBroker, ...opened });
-    next.keep(loginWatchOf).#savedLogin = loginOf(saved);
+    next.keep(loginWatcherOf).#savedLogin = loginOf(saved);
   }
 }

@@ -1,5 +1,5 @@
 import { sumOf } from '../../proto/sum.ts';
-import type { Meaning } from './keys.ts';
+import type { KeyMeaning } from './keys.ts';
 import type { Area, Box, Size } from './terminal/box.ts';
 import type { TextEdit } from './terminal/text-field.ts';
 
@@ -7,8 +7,8 @@ import type { TextEdit } from './terminal/text-field.ts';
  * Something that the user can do now. Keys, the footer, the help and `:` are all derived from
  * actions.
  */
-export interface Action {
-  readonly key?: Meaning | undefined;
+export interface ScreenAction {
+  readonly key?: KeyMeaning | undefined;
   /** The text in the footer and the help: at most four words, in lower case. */
   readonly label: string;
   /** The name under which `:` finds the action, such as `queue purge`. The default is the label. */
@@ -37,7 +37,7 @@ export interface Action {
 /** A rule of one pane that applies to all actions of its page. */
 export interface ActionGuard {
   /** Returns the action, or a refused one in its place. `hasFocus` is about the rule's pane. */
-  guard(action: Action, hasFocus: boolean): Action;
+  guard(action: ScreenAction, hasFocus: boolean): ScreenAction;
 }
 
 /**
@@ -48,7 +48,7 @@ export interface Pane {
   /** Returns the content for the space inside the border. */
   draw(size: Size, isFocused: boolean): Box;
   /** The actions while the pane has the focus. A pane without this method never gets the focus. */
-  actions?(): readonly Action[];
+  actions?(): readonly ScreenAction[];
   /** Receives typed and pasted text. In a pane with this method, letters do not run actions. */
   edit?(edit: TextEdit): void;
   isLoading?(): boolean;
@@ -67,14 +67,14 @@ export interface Pane {
 export const reactionMs = 1_000;
 
 /** A pane and its position. An area of one row has no border. */
-export type Placed = readonly [Pane, Area];
+export type PlacedPane = readonly [Pane, Area];
 
 /** An arrangement of panes: a view, or something that is opened over a view. */
 export interface Page {
   /** Places the panes. The first one that has actions starts with the focus. */
-  layout(area: Area): readonly Placed[];
+  layout(area: Area): readonly PlacedPane[];
   /** The actions that work in all panes of the page. */
-  actions?(): readonly Action[];
+  actions?(): readonly ScreenAction[];
   /**
    * Chooses the pane with the focus, for a page whose panes come and go. `current` is undefined
    * when the page has just been opened.
@@ -84,9 +84,9 @@ export interface Page {
    * Ties the focus to its pane, because the user clicks or runs an action there. Returns false if
    * the action may be meant for the pane that had the focus before.
    */
-  holdFocus?(action: Action | undefined): boolean;
+  holdFocus?(action: ScreenAction | undefined): boolean;
   /** The keys that start the footer whenever they work, in this order. */
-  readonly footerKeys?: readonly Meaning[];
+  readonly footerKeys?: readonly KeyMeaning[];
   /**
    * Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a
    * dialog.
@@ -112,25 +112,25 @@ export interface Page {
 export const pageOf = (pane: Pane): Page => ({ layout: (area) => [[pane, area]] });
 
 /** Puts each pane into the area with the same index. */
-export const place = (panes: readonly Pane[], areas: readonly Area[]): Placed[] =>
+export const placePanes = (panes: readonly Pane[], areas: readonly Area[]): PlacedPane[] =>
   panes.map((pane, index) => [pane, areas[index]!]);
 
 /**
  * Cuts panes that lie side by side to the `needed` rows, if that leaves enough rows for another
  * pane below them.
  */
-export function withSpare(
-  panes: readonly Placed[],
+export function withSpareRows(
+  panes: readonly PlacedPane[],
   needed: number,
   spare: Pane | undefined,
   rowsMin = 10,
-): Placed[] {
+): PlacedPane[] {
   const { left, top, height } = panes[0]![1];
   if (spare === undefined || height - needed < rowsMin) {
     return [...panes];
   }
   const width = sumOf(panes, ([, area]) => area.width);
-  const cut = panes.map(([pane, area]): Placed => [pane, { ...area, height: needed }]);
+  const cut = panes.map(([pane, area]): PlacedPane => [pane, { ...area, height: needed }]);
   return [...cut, [spare, { left, top: top + needed, width, height: height - needed }]];
 }
 
@@ -142,7 +142,7 @@ export function moveActions(
   pageRows: number,
   move: (by: number) => void,
   isInstant = (_by: number) => true,
-): Action[] {
+): ScreenAction[] {
   const moves = [
     ['down', 'down', 1],
     ['up', 'up', -1],

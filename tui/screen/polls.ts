@@ -2,7 +2,7 @@
  * The latest response to a repeated request. After an error, `value` is still the last good
  * response.
  */
-export interface Reading<T> {
+export interface PollResult<T> {
   readonly value: T | undefined;
   readonly error?: unknown;
   /** Whether the first response, or the first one since a refresh, is still missing. */
@@ -39,7 +39,7 @@ export interface PollOptions {
 interface Poll {
   fetch: PollFetch<unknown>;
   options: PollOptions;
-  reading: Reading<unknown>;
+  reading: PollResult<unknown>;
   isUsed: boolean;
   fetchedVersion?: string | undefined;
   request?: AbortController;
@@ -76,7 +76,7 @@ export class Polls {
    * Returns the latest response. `key` must contain everything that makes the request a different
    * one.
    */
-  read<T>(key: string, fetch: PollFetch<T>, options: PollOptions = {}): Reading<T> {
+  read<T>(key: string, fetch: PollFetch<T>, options: PollOptions = {}): PollResult<T> {
     let poll = this.#polls.get(key);
     if (poll === undefined) {
       poll = { fetch, options, reading: { value: undefined, isLoading: true }, isUsed: true };
@@ -84,7 +84,7 @@ export class Polls {
       this.#schedule(poll, options.delayMs ?? 0);
     }
     Object.assign(poll, { fetch, options, isUsed: true });
-    return poll.reading as Reading<T>;
+    return poll.reading as PollResult<T>;
   }
 
   /** Whether nothing has happened for a while, so that polls and frames come less often. */
@@ -106,7 +106,7 @@ export class Polls {
 
   isLoading(keyPrefix = ''): boolean {
     return [...this.#polls].some(
-      ([key, { reading }]) => reading.isLoading && key.startsWith(keyPrefix),
+      ([key, { reading: polled }]) => polled.isLoading && key.startsWith(keyPrefix),
     );
   }
 
@@ -161,17 +161,17 @@ export class Polls {
       poll.request = new AbortController();
       const { signal } = poll.request;
       const timeoutMs = isSlow ? timeouts.slowMs : timeouts.usualMs;
-      const reading = await poll.fetch({ signal, timeoutMs }).then(
+      const polled = await poll.fetch({ signal, timeoutMs }).then(
         (response) => ({ value: response, isUnasked: !isLoading }),
         (failure: unknown) => ({ value, error: failure }),
       );
       if (signal.aborted) {
         return;
       }
-      if ('error' in reading) {
+      if ('error' in polled) {
         this.wake();
       }
-      poll.reading = reading;
+      poll.reading = polled;
       poll.fetchedVersion = version;
     }
     const everyMs = this.isResting ? Math.max(wantedMs, restingEveryMs) : wantedMs;

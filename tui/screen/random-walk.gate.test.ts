@@ -6,7 +6,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { seededRandom } from '../client/test/dice.ts';
 import { withNode } from '../client/test/with-node.ts';
-import { actionsHere } from './actions.ts';
+import { pageActions } from './actions.ts';
 import type { DrawnPane } from './frame.ts';
 import { keysOf, keyTable } from './keys.ts';
 import { keyLabel } from './terminal/input.ts';
@@ -68,7 +68,7 @@ class Walk {
   /** The keys that `?` shows as working. */
   get #helpKeys(): string[] {
     const { screen } = this.#ui;
-    const working = actionsHere(screen).filter((action) => !screen.refusalOf(action));
+    const working = pageActions(screen).filter((action) => !screen.refusalOf(action));
     return working.flatMap(({ key }) => keysOf(key).slice(0, 1));
   }
 

@@ -15,30 +15,34 @@ import {
   parseDuration,
   previewDeletion,
 } from '../commands/verbs.ts';
-import { defined } from '../operations/defined.ts';
-import { aimCommands } from '../text/command-line.ts';
+import { omitUndefined } from '../operations/defined.ts';
+import { addConnectionFlags } from '../text/command-line.ts';
 import { optionName } from '../text/option-text.ts';
 import type { BackgroundJob } from './activity.ts';
 import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
-import type { PathField } from './dialogs/path-field.ts';
-import { PayloadRecall, payloadHistory, rememberPayload } from './dialogs/payload-history.ts';
+import type { TopicPathField } from './dialogs/path-field.ts';
 import {
-  ask,
+  PayloadHistoryCursor,
+  payloadHistory,
+  rememberPayload,
+} from './dialogs/payload-history.ts';
+import {
   askIfProtected,
+  askQuestion,
+  cancelChoice,
   commandWidthMax,
-  declining,
   protectedText,
 } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import { refuseWhileSaving, unsavedWarning } from './messages/last-save.ts';
-import type { Action } from './page.ts';
-import type { PollCall, Reading } from './polls.ts';
+import type { ScreenAction } from './page.ts';
+import type { PollCall, PollResult } from './polls.ts';
 import type { Screen } from './screen.ts';
 import { truncateText } from './terminal/text-width.ts';
 
-/** The form in which a verb asks for its values. */
-export interface VerbForm {
+/** The form in which a command asks for its values. */
+export interface CommandFormOptions {
   readonly title?: string;
   readonly text?: string | undefined;
   /** Suggested values, which the user can change. */
@@ -47,14 +51,14 @@ export interface VerbForm {
   readonly fields?: readonly string[];
   readonly focus?: string | undefined;
   /** Replaces the field of an address or filter, to keep it within one topic. */
-  readonly path?: PathField;
+  readonly path?: TopicPathField;
 }
 
-/** A use of one of the command line's verbs. */
-export interface VerbUse {
-  readonly verb: CommandFormName;
-  readonly key?: Action['key'];
-  /** The verb's label in the footer and among the answers of its question. */
+/** A use of one of the CLI's commands. */
+export interface CommandUse {
+  readonly command: CommandFormName;
+  readonly key?: ScreenAction['key'];
+  /** The command's label in the footer and among the answers of its question. */
   readonly label: string;
   /**
    * The values that the selection supplies. A form does not show their fields. Everything that a
@@ -62,10 +66,10 @@ export interface VerbUse {
    */
   readonly values?: FormValues;
   /** Asks for the other values first. */
-  readonly form?: VerbForm;
-  /** Further answers to the verb's question, such as purging instead of deleting. */
-  readonly alternatives?: readonly VerbUse[];
-  /** Skips the verb's question. */
+  readonly form?: CommandFormOptions;
+  /** Further answers to the command's question, such as purging instead of deleting. */
+  readonly alternatives?: readonly CommandUse[];
+  /** Skips the command's question. */
   readonly isConfirmed?: boolean;
   /** Runs in the background, with a progress bar. */
   readonly isJob?: boolean;
@@ -77,9 +81,17 @@ export interface VerbUse {
   onDone?(outcome: CommandOutcome, values: FormValues): unknown;
 }
 
-/** An action that runs a verb. `:` finds it under the verb's name. */
-export function verbAction(screen: Screen, use: VerbUse & Omit<Action, 'run'>): Action {
-  return { name: use.verb, changes: true, ...use, run: (signal) => runVerb(screen, use, signal) };
+/** An action that runs a command. `:` finds it under the command's name. */
+export function commandAction(
+  screen: Screen,
+  use: CommandUse & Omit<ScreenAction, 'run'>,
+): ScreenAction {
+  return {
+    name: use.command,
+    changes: true,
+    ...use,
+    run: (signal) => runCommandForm(screen, use, signal),
+  };
 }
 
 /**
@@ -88,49 +100,55 @@ export function verbAction(screen: Screen, use: VerbUse & Omit<Action, 'run'>): 
  */
 export function optionActions(
   screen: Screen,
-  action: Action & Partial<VerbUse>,
+  action: ScreenAction & Partial<CommandUse>,
   word: string,
-): Action[] {
-  const { verb, form } = action;
-  return (verb && form ? fieldsOf({ ...action, verb }) : []).flatMap(({ name, hint, isOption }) => {
-    const flag = `--${optionName(name)}`;
-    const use = { ...action, verb: verb!, key: undefined, form: { ...form, focus: name } };
-    return isOption && flag.includes(word)
-      ? { ...verbAction(screen, use), name: `${verb} ${flag}`, label: hint }
-      : [];
-  });
+): ScreenAction[] {
+  const { command, form } = action;
+  return (command && form ? fieldsOf({ ...action, command }) : []).flatMap(
+    ({ name, hint, isOption }) => {
+      const flag = `--${optionName(name)}`;
+      const use = { ...action, command: command!, key: undefined, form: { ...form, focus: name } };
+      return isOption && flag.includes(word)
+        ? { ...commandAction(screen, use), name: `${command} ${flag}`, label: hint }
+        : [];
+    },
+  );
 }
 
-const fieldsOf = ({ verb, form, values = {} }: VerbUse): CommandField[] =>
-  commandForms[verb].fields
+const fieldsOf = ({ command, form, values = {} }: CommandUse): CommandField[] =>
+  commandForms[command].fields
     .filter(({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true))
     .map((field) => (field.name === form?.path?.name ? form.path : field));
 
-const sendsPayload = ({ verb }: VerbUse): boolean =>
-  verb === 'queue send' || verb === 'topic publish';
+const sendsPayload = ({ command }: CommandUse): boolean =>
+  command === 'queue send' || command === 'topic publish';
 
 /**
  * Takes a command through its steps: permission, form, question, time for undo, call and feedback.
  */
-export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
-  const verb = commandForms[use.verb];
+export async function runCommandForm(
+  screen: Screen,
+  use: CommandUse,
+  signal: AbortSignal,
+): Promise<void> {
+  const commandForm = commandForms[use.command];
   const { form, values: given = {} } = use;
   const { target } = screen.connection;
   const path = form?.path;
   const known = { ...form?.values, ...given, ...(path && { [path.name]: path.topic }) };
-  refuseConflict(screen, use.verb, known);
-  const refusal = await verb.refusal(screen.client, known);
+  refuseConflict(screen, use.command, known);
+  const refusal = await commandForm.refusal(screen.client, known);
   if (refusal !== undefined) {
     throw new Error(refusal);
   }
   if (form === undefined) {
     return await confirm(
       screen,
-      { use, values: given, call: verb.prepare(given, {}, target) },
+      { use, values: given, call: commandForm.prepare(given, {}, target) },
       signal,
     );
   }
-  const current = await verb.current(screen.client, given);
+  const current = await commandForm.current(screen.client, given);
   signal.throwIfAborted();
   const fields = fieldsOf(use);
   const prepare = ({ repeated: _, ...typed }: FormValues): Prepared => {
@@ -144,20 +162,24 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
       use,
       values,
       secret,
-      call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current, target),
+      call: commandForm.prepare(
+        secret ? { ...values, webhookSecret: secret } : values,
+        current,
+        target,
+      ),
     };
   };
   const keepsDraft = fields.some(({ name }) => name === 'payload');
   openForm(screen, {
-    title: form.title ?? verb.summary,
-    text: form.text ?? verb.formText,
+    title: form.title ?? commandForm.summary,
+    text: form.text ?? commandForm.formText,
     focus: form.focus,
     fields: fields.flatMap((field) =>
       field.name === 'password' ? [field, repeatedPassword] : [field],
     ),
     values: { ...current, ...known, ...(path && { [path.name]: path.initial }) },
     keepsDraft,
-    recall: sendsPayload(use) ? new PayloadRecall(screen.keep(payloadHistory)) : undefined,
+    recall: sendsPayload(use) ? new PayloadHistoryCursor(screen.keep(payloadHistory)) : undefined,
     command: (typed) => prepare(typed).call.shellText,
     preview: 'cron' in current ? (typed) => nextRuns(screen, typed, current) : undefined,
     submit: (typed, submitted) => {
@@ -168,7 +190,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
         screen,
         {
           ...prepare(typed),
-          reopenForm: keepsDraft || verb.lossAnswer ? screen.bookmark() : undefined,
+          reopenForm: keepsDraft || commandForm.lossAnswer ? screen.bookmark() : undefined,
         },
         submitted,
       );
@@ -177,15 +199,15 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
 }
 
 /**
- * Throws if the verb would delete messages that a job is saving or redriving, or send ones that a
- * job is about to delete.
+ * Throws if the command would delete messages that a job is saving or redriving, or send ones that
+ * a job is about to delete.
  */
-function refuseConflict(screen: Screen, verb: CommandFormName, { name, id }: FormValues): void {
-  if (commandForms[verb].destroys) {
+function refuseConflict(screen: Screen, command: CommandFormName, { name, id }: FormValues): void {
+  if (commandForms[command].destroys) {
     refuseWhileSaving(screen);
   }
 
-  const [noun] = verb.split(' ');
+  const [noun] = command.split(' ');
   const deletes = (each: string) => [`${noun} delete`, `${noun} purge`].includes(each);
   const sends = (each: string) => [`${noun} redrive`, `${noun} resend`].includes(each);
   const idsIn = (text = '') => new Set(text.match(/\S+/g));
@@ -195,14 +217,14 @@ function refuseConflict(screen: Screen, verb: CommandFormName, { name, id }: For
     }
     const ours = idsIn(id);
     const theirs = idsIn(runs.values.id);
-    // A verb without ids acts on all messages.
+    // A command without ids acts on all messages.
     if (ours.size > 0 && theirs.size > 0 && ![...ours].some((each) => theirs.has(each))) {
       continue;
     }
-    if (deletes(verb) && sends(runs.verb)) {
+    if (deletes(command) && sends(runs.command)) {
       throw new Error('A redrive is running. Wait for it, or stop it with Esc.');
     }
-    if (sends(verb) && deletes(runs.verb)) {
+    if (sends(command) && deletes(runs.command)) {
       throw new Error(`A deletion in ${name} is under way. Wait for it, or undo it with u.`);
     }
   }
@@ -213,7 +235,7 @@ const repeatedPassword: CommandField = formField('repeated', 'Repeat', 'The same
 });
 
 interface Prepared {
-  readonly use: VerbUse;
+  readonly use: CommandUse;
   readonly values: FormValues;
   readonly call: PreparedCommand;
   /** The secret that the form has made for a new webhook. */
@@ -223,16 +245,16 @@ interface Prepared {
 }
 
 /**
- * Whether a verb changes the broker's data. The others explain something, or change contexts and
+ * Whether a command changes the broker's data. The others explain something, or change contexts and
  * sessions.
  */
-const changesBroker = (verb: CommandFormName): boolean =>
-  !/^context | explain$|^log(in|out)$/.test(verb);
+const changesBroker = (command: CommandFormName): boolean =>
+  !/^context | explain$|^log(in|out)$/.test(command);
 
-const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): boolean =>
-  isProtected ?? (commandForms[verb].destroys && connection.mark.protected === true);
+const needsName = ({ connection }: Screen, { isProtected, command }: CommandUse): boolean =>
+  isProtected ?? (commandForms[command].destroys && connection.mark.protected === true);
 
-/** The verb's question, after a warning if it deletes messages that the user has not saved. */
+/** The command's question, after a warning if it deletes messages that the user has not saved. */
 async function questionOf(
   screen: Screen,
   { use, values, call }: Prepared,
@@ -240,19 +262,20 @@ async function questionOf(
 ): Promise<string | undefined> {
   // The question fixes the matches to delete, so the warning must count them after it.
   const question = await call.question(screen.client);
-  const warning = question && (await unsavedWarning(screen, use.verb, values, signal));
+  const warning = question && (await unsavedWarning(screen, use.command, values, signal));
   return warning ? `${warning}\n${question}` : question;
 }
 
-/** Asks the verb's question, if it has one, and goes on with the chosen answer. */
+/** Asks the command's question, if it has one, and goes on with the chosen answer. */
 async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
-  const { alternatives = [], isConfirmed, key, label, verb } = prepared.use;
+  const { alternatives = [], isConfirmed, key, label, command } = prepared.use;
   const { reopenForm } = prepared;
-  const first = verb === 'topic rm' ? await withSubscriptions(screen, prepared, signal) : prepared;
+  const first =
+    command === 'topic rm' ? await withSubscriptions(screen, prepared, signal) : prepared;
   const others = alternatives.map((use) => ({
     use,
     values: use.values ?? {},
-    call: commandForms[use.verb].prepare(use.values ?? {}, {}, screen.connection.target),
+    call: commandForms[use.command].prepare(use.values ?? {}, {}, screen.connection.target),
   }));
   const choices = [first, ...others];
   const questions = isConfirmed
@@ -276,7 +299,7 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
       text: `Run this command?\n${truncateText(first.call.shellText, commandWidthMax)}`,
       run,
     };
-    const mayAsk = changesBroker(verb) && !needsName(screen, first.use);
+    const mayAsk = changesBroker(command) && !needsName(screen, first.use);
     if (mayAsk) {
       await askIfProtected(screen, change, signal, reopenForm);
     } else {
@@ -285,16 +308,16 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
     return;
   }
 
-  const deletes = key === 'delete' || commandForms[verb].destroys || verb.endsWith(' rm');
-  const { lossAnswer } = commandForms[verb];
+  const deletes = key === 'delete' || commandForms[command].destroys || command.endsWith(' rm');
+  const { lossAnswer } = commandForms[command];
   const isRisky =
     deletes ||
     lossAnswer !== undefined ||
     key === 'resend' ||
     screen.connection.mark.protected === true;
-  const keep = isRisky ? [declining(screen, deletes ? 'Keep' : 'Cancel', reopenForm)] : [];
+  const keep = isRisky ? [cancelChoice(screen, deletes ? 'Keep' : 'Cancel', reopenForm)] : [];
   const all = [...keep, ...answers.map((one) => ({ ...one, label: lossAnswer ?? one.label }))];
-  ask(screen, {
+  askQuestion(screen, {
     title: capitalized(label),
     text: questions[0],
     answers: all,
@@ -303,7 +326,7 @@ async function confirm(screen: Screen, prepared: Prepared, signal: AbortSignal):
   });
 }
 
-/** Makes the user type the name first, if the verb is protected. */
+/** Makes the user type the name first, if the command is protected. */
 async function guard(
   screen: Screen,
   prepared: Prepared,
@@ -314,7 +337,7 @@ async function guard(
   if (!needsName(screen, use)) {
     return await start(screen, prepared, signal);
   }
-  const name = values[commandForms[use.verb].fields[0]!.name];
+  const name = values[commandForms[use.command].fields[0]!.name];
   openForm(screen, {
     title: capitalized(use.label),
     text: `${question} ${use.isProtected ? '' : protectedText}`.trim(),
@@ -332,8 +355,8 @@ async function guard(
 async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): Promise<void> {
   const { activity, options } = screen;
   const { use, values, call } = prepared;
-  const { destroys } = commandForms[use.verb];
-  refuseConflict(screen, use.verb, values);
+  const { destroys } = commandForms[use.command];
+  refuseConflict(screen, use.command, values);
   if (!destroys && !use.isJob) {
     return await execute(screen, prepared, signal);
   }
@@ -355,7 +378,7 @@ async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): P
       }
     },
   );
-  started.runs = { verb: use.verb, values };
+  started.runs = { command: use.command, values };
 }
 
 async function execute(
@@ -382,7 +405,7 @@ async function execute(
       const report = describeError(error);
       activity.record({
         tone: 'error',
-        text: aimCommands(report.message, connection.target),
+        text: addConnectionFlags(report.message, connection.target),
         command,
         requestId: report.requestId,
       });
@@ -390,7 +413,7 @@ async function execute(
     })
     // Further actions wait for the fresh rows, so none can act on a row that this call removed.
     .finally(() => connection.polls.refresh());
-  const isLocal = use.verb.startsWith('context ');
+  const isLocal = use.command.startsWith('context ');
   activity.report(outcome.complete ? 'ok' : 'note', outcome.sentence, {
     command,
     requestId: isLocal ? undefined : requestId,
@@ -415,7 +438,9 @@ async function withSubscriptions(
   if (!preview?.isInUse) {
     return prepared;
   }
-  const call = commandForms[use.verb].prepare(values, {}, connection.target, ['withSubscriptions']);
+  const call = commandForms[use.command].prepare(values, {}, connection.target, [
+    'withSubscriptions',
+  ]);
   return { ...prepared, call };
 }
 
@@ -423,7 +448,7 @@ async function withSubscriptions(
  * Asks the node for the next runs of the schedule in a form, and formats them in the schedule's
  * time zone.
  */
-function nextRuns(screen: Screen, typed: FormValues, before: FormValues): Reading<string> {
+function nextRuns(screen: Screen, typed: FormValues, before: FormValues): PollResult<string> {
   // A new interval replaces the old cron expression with its zone, and the other way round.
   const isReplaced = (name: string, by: string) =>
     typed[name] === before[name] && typed[by] && typed[by] !== before[by];
@@ -436,7 +461,11 @@ function nextRuns(screen: Screen, typed: FormValues, before: FormValues): Readin
     return { value: 'Fill in Cron or Every to see the next runs.' };
   }
   const fetch = async (call: PollCall) => {
-    const timing = defined({ cron, timezone, everyMs: every ? parseDuration(every) : undefined });
+    const timing = omitUndefined({
+      cron,
+      timezone,
+      everyMs: every ? parseDuration(every) : undefined,
+    });
     const { nextTimes } = await screen.client.schedules.times(timing, call);
     const timeZone = timezone ?? 'UTC';
     const hasSeconds = nextTimes.some((instant) => !instant.endsWith(':00.000Z'));

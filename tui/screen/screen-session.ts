@@ -1,10 +1,10 @@
-import { actionsHere } from './actions.ts';
-import type { Tone } from './activity.ts';
+import { pageActions } from './actions.ts';
+import type { StatusTone } from './activity.ts';
 import { errorText } from './broker-connection.ts';
-import { drawFrame, type Frame } from './frame.ts';
+import { drawFrame, type ScreenFrame } from './frame.ts';
 import { keysOf, noEffectText } from './keys.ts';
-import { loginWatchOf } from './login-watch.ts';
-import type { Action, Page } from './page.ts';
+import { loginWatcherOf } from './login-watch.ts';
+import type { Page, ScreenAction } from './page.ts';
 import {
   Screen,
   type ScreenHost,
@@ -14,10 +14,10 @@ import {
 } from './screen.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
 import {
-  type Input,
   type KeyEvent,
   keyLabel,
   type MouseEvent,
+  type TerminalInput,
   undoEscape,
 } from './terminal/input.ts';
 import { sliceLine } from './terminal/line.ts';
@@ -32,7 +32,7 @@ const patienceMs = 500;
 const frameMs = 250;
 const typedAheadMax = 10_000;
 /** The keys that act on no row. After them, the cursor still follows the worst trouble. */
-const keysWithoutCursor: readonly Action['key'][] = [
+const keysWithoutCursor: readonly ScreenAction['key'][] = [
   'refresh',
   'demo',
   'help',
@@ -44,7 +44,7 @@ const keysWithoutCursor: readonly Action['key'][] = [
   'suspend',
 ];
 
-const usesCursor = ({ key, ignoresCursor }: Action): boolean =>
+const usesCursor = ({ key, ignoresCursor }: ScreenAction): boolean =>
   !ignoresCursor && typeof key !== 'number' && !keysWithoutCursor.includes(key);
 
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
@@ -53,17 +53,17 @@ export class ScreenSession {
   screen: Screen;
   /** Resolves when the screens of earlier logins have given everything back. */
   #earlierLeft: Promise<unknown> = Promise.resolve();
-  readonly #onFrame: (frame: Frame) => void;
+  readonly #onFrame: (frame: ScreenFrame) => void;
   readonly #clock = setInterval(
     () => this.screen.connection.polls.isResting || this.#redraw(),
     1_000,
   );
-  #frame: Frame | undefined;
+  #frame: ScreenFrame | undefined;
   #drawnPage: Page | undefined;
   #drawnAt = 0;
   #timer: NodeJS.Timeout | undefined;
   /** Input that waits for the node. Each key acts on the result of the one before. */
-  #typedAhead: Input[] = [];
+  #typedAhead: TerminalInput[] = [];
   /** Aborts the action that is running. */
   #running: AbortController | undefined;
   #waitingSince: number | undefined;
@@ -77,7 +77,7 @@ export class ScreenSession {
     views: readonly ScreenView[],
     options: ScreenOptions,
     terminal: Terminal,
-    onFrame: (frame: Frame) => void,
+    onFrame: (frame: ScreenFrame) => void,
   ) {
     const quit: Terminal['quit'] = (reason) => {
       this.#isOver = true;
@@ -107,7 +107,7 @@ export class ScreenSession {
     return this.#waitingSince === undefined && !this.screen.connection.polls.isLoading();
   }
 
-  input(inputs: readonly Input[]): void {
+  input(inputs: readonly TerminalInput[]): void {
     if (this.#isOver) {
       return;
     }
@@ -182,7 +182,7 @@ export class ScreenSession {
   /** Replaces the screen if its login has changed from outside. */
   #followLogin(): void {
     const { screen } = this;
-    const replace = screen.keep(loginWatchOf).check();
+    const replace = screen.keep(loginWatcherOf).check();
     // A running action may be the user's own login or logout.
     if (replace === undefined || this.#running !== undefined || this.#isOver) {
       return;
@@ -223,7 +223,7 @@ export class ScreenSession {
   }
 
   /** Returns false if the input must wait for data. */
-  #handle(input: Input): boolean {
+  #handle(input: TerminalInput): boolean {
     const { screen } = this;
     if (
       isTooSmall(screen.size) &&
@@ -265,7 +265,7 @@ export class ScreenSession {
     if (isUnseen && (key.text !== '' || key.name === 'tab')) {
       return true;
     }
-    const matching = actionsHere(screen).filter((each) => keysOf(each.key).includes(key.name));
+    const matching = pageActions(screen).filter((each) => keysOf(each.key).includes(key.name));
     const action = matching.find((each) => screen.refusalOf(each) === undefined) ?? matching[0];
     if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) {
       return false;
@@ -302,7 +302,7 @@ export class ScreenSession {
     }
   }
 
-  #run(action: Action): void {
+  #run(action: ScreenAction): void {
     const running = new AbortController();
     const refusal = this.screen.refusalOf(action);
     if (refusal !== undefined) {
@@ -330,7 +330,7 @@ export class ScreenSession {
    * Ties the focus and the cursor to their positions. Returns false if one of them has only just
    * jumped there.
    */
-  #hold(action?: Action): boolean {
+  #hold(action?: ScreenAction): boolean {
     const { screen } = this;
     const wasRowSeen = screen.focused()?.holdCursor?.() ?? true;
     return (screen.page.holdFocus?.(action) ?? true) && wasRowSeen;
@@ -349,7 +349,7 @@ export class ScreenSession {
   }
 
   /** Shows an error, and drops the keys that were typed in expectation of success. */
-  #fail(sentence: string, tone: Tone = 'error'): void {
+  #fail(sentence: string, tone: StatusTone = 'error'): void {
     const text =
       `${sentence} ${this.#typedAhead.length > 0 ? 'Keys typed since were dropped.' : ''}`.trim();
     this.#typedAhead = [];
@@ -382,7 +382,7 @@ export class ScreenSession {
 }
 
 /** Names the new target of a key, after the cursor has moved by itself. */
-function jumpText(screen: Screen, { key }: Action): string {
+function jumpText(screen: Screen, { key }: ScreenAction): string {
   const name = truncateText(screen.focused()?.selectedName?.() ?? 'another row', screen.size.width);
   const [pressed] = keysOf(key).map(keyLabel);
   const again = pressed === undefined ? 'Run the command again' : `Press ${pressed} again`;
@@ -391,7 +391,7 @@ function jumpText(screen: Screen, { key }: Action): string {
 
 /** Runs the checks that each frame needs, which also keeps their polls alive. */
 function watch(screen: Screen): void {
-  screen.keep(loginWatchOf).check();
+  screen.keep(loginWatcherOf).check();
   welcomeIfLoggedOut(screen);
   if (screen.connection.isLoggedOut) {
     screen.terminal.setTitle('chasqui');

@@ -1,10 +1,10 @@
 import type { Chasqui, Stats } from '../client/client.ts';
-import { hasCode } from '../operations/has-code.ts';
+import { hasErrorCode } from '../operations/has-code.ts';
 import type { ProtoSchema } from '../payloads/proto-schema.ts';
-import { Activity } from './activity.ts';
-import { type Broker, BrokerConnection, errorText } from './broker-connection.ts';
-import type { Action, Page, Pane, Placed } from './page.ts';
-import type { PollFetch, PollOptions, Reading } from './polls.ts';
+import { UserActivity } from './activity.ts';
+import { BrokerConnection, type BrokerTarget, errorText } from './broker-connection.ts';
+import type { Page, Pane, PlacedPane, ScreenAction } from './page.ts';
+import type { PollFetch, PollOptions, PollResult } from './polls.ts';
 import type { Area, Size } from './terminal/box.ts';
 import type { CopyResult } from './terminal/clipboard.ts';
 
@@ -24,7 +24,7 @@ export interface ScreenView {
    * The entries that `:` offers in every view for the text typed so far. Their polls have keys that
    * start with `palette`.
    */
-  commands?(screen: Screen, typed: string): readonly Action[];
+  commands?(screen: Screen, typed: string): readonly ScreenAction[];
 }
 
 /** The things that only a real terminal can do. */
@@ -39,7 +39,7 @@ export interface Terminal {
   quit(reason: 'quit' | 'keep'): void;
 }
 
-export interface ScreenOptions extends Broker {
+export interface ScreenOptions extends BrokerTarget {
   /** The first view. The default is home. */
   readonly view?: string | undefined;
   readonly isReadOnly?: boolean | undefined;
@@ -79,7 +79,7 @@ export class Screen {
   readonly views: readonly ScreenView[];
   readonly options: ScreenOptions;
   readonly terminal: Terminal;
-  readonly activity = new Activity(
+  readonly activity = new UserActivity(
     () => this.redraw(),
     () => this.steadyNow(),
     () => this.connection.target,
@@ -108,7 +108,7 @@ export class Screen {
   /** Resolves when this screen has given everything back. Undefined while its login lasts. */
   #leaving: Promise<void> | undefined;
 
-  constructor(host: ScreenHost, broker: Broker, view: ScreenView | undefined) {
+  constructor(host: ScreenHost, broker: BrokerTarget, view: ScreenView | undefined) {
     const { terminal } = host;
     this.#host = host;
     this.views = host.views;
@@ -136,7 +136,7 @@ export class Screen {
   /**
    * Reads data from the node, and keeps it current for as long as each frame reads it. See `Polls`.
    */
-  read<T>(key: string, fetch: PollFetch<T>, options?: PollOptions): Reading<T> {
+  read<T>(key: string, fetch: PollFetch<T>, options?: PollOptions): PollResult<T> {
     return this.connection.polls.read(key, fetch, options);
   }
 
@@ -218,7 +218,7 @@ export class Screen {
   }
 
   /** The visible panes of a page. */
-  layout(page: Page): readonly Placed[] {
+  layout(page: Page): readonly PlacedPane[] {
     const pane = this.zoomed === page ? this.focused(page) : undefined;
     return pane === undefined ? page.layout(this.body) : [[pane, this.body]];
   }
@@ -247,7 +247,7 @@ export class Screen {
   }
 
   /** The reason why an action cannot run now, if there is one. */
-  refusalOf({ changes, refusal }: Action): string | undefined {
+  refusalOf({ changes, refusal }: ScreenAction): string | undefined {
     if (changes && this.options.isReadOnly) {
       return 'This screen is read-only: it was started with --read-only.';
     }
@@ -255,7 +255,7 @@ export class Screen {
       return 'Log in first.';
     }
     const { error } = this.connection.totals();
-    if (changes && hasCode(error, 'unreachable')) {
+    if (changes && hasErrorCode(error, 'unreachable')) {
       return errorText(error);
     }
     return refusal || undefined;
@@ -289,7 +289,7 @@ export class Screen {
    * Ends this screen, and returns the screen of the next login. Only the settings of the terminal
    * are kept. Without `view`, the next screen starts on home.
    */
-  connect(broker: Broker, view?: ScreenView): Screen {
+  connect(broker: BrokerTarget, view?: ScreenView): Screen {
     if (this.#leaving !== undefined) {
       throw new Error('This screen has ended.');
     }

@@ -1,9 +1,9 @@
 import { usageError } from '../commands/command-error.ts';
-import type { Frame } from './frame.ts';
+import type { ScreenFrame } from './frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
 import { ScreenSession } from './screen-session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
-import { plainText, styledText } from './terminal/components/picture-text.tsx';
+import { renderPlainText, renderStyledText } from './terminal/components/picture-text.tsx';
 import { detectTerminalStyle } from './terminal/look.ts';
 import { views } from './views/views.ts';
 
@@ -25,7 +25,7 @@ export async function takeSnapshot(
   if (isTooSmall(size)) {
     throw usageError(`The smallest size is ${smallestSize.width}x${smallestSize.height}.`);
   }
-  const { promise, resolve, reject } = Promise.withResolvers<Frame>();
+  const { promise, resolve, reject } = Promise.withResolvers<ScreenFrame>();
   const session: ScreenSession = new ScreenSession(views, options, noTerminal, (frame) => {
     const { connection } = session.screen;
     const { error } = options.view === 'cluster' ? connection.cluster() : connection.totals();
@@ -41,8 +41,12 @@ export async function takeSnapshot(
     session.update();
     const { picture } = await promise;
     return hasColor
-      ? styledText(picture, { ...detectTerminalStyle(process.env, 8), colors: 256, isAscii: false })
-      : plainText(picture);
+      ? renderStyledText(picture, {
+          ...detectTerminalStyle(process.env, 8),
+          colors: 256,
+          isAscii: false,
+        })
+      : renderPlainText(picture);
   } finally {
     await session.stop();
   }

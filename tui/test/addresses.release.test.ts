@@ -4,7 +4,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { withCluster } from './with-cluster.ts';
-import { quit, wide, withUp } from './with-up.ts';
+import { quit, wide, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
@@ -20,7 +20,7 @@ function report(chasqui: Chasqui, round: number) {
 }
 
 test('the keyboard finds what one sensor of 1,000 said last', () =>
-  withUp(wide, async ({ terminal }) => {
+  withUpCommand(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.topics.create({ name: 'plant', partitions: 3 });
     for (const round of [1, 2, 3]) {

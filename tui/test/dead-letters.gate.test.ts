@@ -2,12 +2,12 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
 import { givenDeadLetters, orders, readyAndDead } from '../screen/messages/test/given.ts';
-import { assertGivenBack, narrow, withUp } from './with-up.ts';
+import { assertTerminalRestored, narrow, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
 test('a dead letter is found from home and repaired, others are redriven at a rate, and quitting cancels a purge', () =>
-  withUp(narrow, async (rig) => {
+  withUpCommand(narrow, async (rig) => {
     const { terminal } = rig;
     await using chasqui = await connect();
     await givenDeadLetters(chasqui, orders(8));
@@ -46,7 +46,7 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     await terminal.until(/unless you press u/);
     await terminal.press('C-c');
     await terminal.until(/Not done, because you quit: chasqui queue purge orders/);
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
   }));
 
 test.run();

@@ -1,12 +1,12 @@
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
 import { orders } from '../screen/messages/test/given.ts';
-import { quit, wide, withUp } from './with-up.ts';
+import { quit, wide, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
 test('a feed of a filter counts thousands of messages, holds them while it is paused, and shows them afterwards', () =>
-  withUp(wide, async ({ terminal }) => {
+  withUpCommand(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.topics.create({ name: 'shop' });
     await terminal.type(":feed 'shop/#'\r");

@@ -1,11 +1,11 @@
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
-import { confirmQuit, narrow, withUp } from './with-up.ts';
+import { confirmQuit, narrow, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
 test('? finds a key by its meaning, and : finds a queue and a command by name', () =>
-  withUp(narrow, async ({ terminal }) => {
+  withUpCommand(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     for (const name of ['mail', 'orders', 'payments']) {
       await chasqui.queues.create({ name });

@@ -3,12 +3,12 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
 import { orders } from '../screen/test/shop.ts';
-import { narrow, withUp } from './with-up.ts';
+import { narrow, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
 test('the user follows a failing edge of the map to its error, retries, and sees the dots move again', () =>
-  withUp(narrow, async ({ terminal }) => {
+  withUpCommand(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'archive' });
     await chasqui.queues.create({ name: 'payments', retryDelayMs: 3_600_000 });

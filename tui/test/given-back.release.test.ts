@@ -10,28 +10,28 @@ import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { isReady, readNodeFile } from '../commands/up/local-node.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import {
-  assertGivenBack,
+  assertTerminalRestored,
   main,
   narrow,
   processesOf,
   processOf,
   quit,
   wide,
-  withUp,
+  withUpCommand,
 } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;
 
 test('Ctrl-C and SIGTERM close the screen and restore the terminal', async () => {
-  await withUp(narrow, async (rig) => {
+  await withUpCommand(narrow, async (rig) => {
     await rig.terminal.press('C-c');
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
     assert.match(await rig.terminal.screen(), /exit code 0/);
   });
-  await withUp(narrow, async (rig) => {
+  await withUpCommand(narrow, async (rig) => {
     process.kill(processOf(rig.directory, 'up'), 'SIGTERM');
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
     assert.match(
       await rig.terminal.screen(),
       /node stopped[\s\S]*chasqui: Interrupted\. [\s\S]*exit code 130/,
@@ -40,7 +40,7 @@ test('Ctrl-C and SIGTERM close the screen and restore the terminal', async () =>
 });
 
 test('after kill -9 of the screen its node ends too, and a new screen finds the data', () =>
-  withUp(narrow, async ({ terminal, directory }) => {
+  withUpCommand(narrow, async ({ terminal, directory }) => {
     await terminal.until(/No queues yet/);
     await terminal.type('corders');
     await terminal.press('Enter');
@@ -64,7 +64,7 @@ test('after kill -9 of the screen its node ends too, and a new screen finds the 
   }));
 
 test('a node that dies is started again, and the screen reconnects', () =>
-  withUp(narrow, async ({ terminal, directory }) => {
+  withUpCommand(narrow, async ({ terminal, directory }) => {
     const serve = processOf(directory, 'serve');
     process.kill(serve, 'SIGSTOP');
     await terminal.until(/✖ \w+, retrying.*data \d+s old/);

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { narrow, quit, withUp } from './with-up.ts';
+import { narrow, quit, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
 test('on home a new user creates a queue and a topic, subscribes, sends, and sees both messages in the feed', () =>
-  withUp(narrow, async ({ terminal }) => {
+  withUpCommand(narrow, async ({ terminal }) => {
     await terminal.until(
       /T {2}watch a demo shop run.*No queues yet.*No topics yet.*Messages appear here/s,
     );

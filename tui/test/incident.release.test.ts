@@ -9,12 +9,12 @@ import { connect } from '../client/client.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { orders } from '../screen/messages/test/given.ts';
-import { main, narrow, processesOf, quit, wide, withUp } from './with-up.ts';
+import { main, narrow, processesOf, quit, wide, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 test('the user sees that a queue fails, reads the error, and retries two messages and then all', () =>
-  withUp(narrow, async ({ terminal }) => {
+  withUpCommand(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'payments', retryDelayMs: 3_600_000 });
     const payments = chasqui.queue('payments');

@@ -1,10 +1,10 @@
 // The steps of two ordinary users' day in the terminal UI. They do not depend on where the broker runs.
 import * as assert from 'uvu/assert';
-import type { UserAtTerminal } from './user-at-terminal.ts';
+import type { SimulatedUser } from './user-at-terminal.ts';
 
 const password = 'correct horse';
 
-export async function registerAndLogInAgain(user: UserAtTerminal, name: string): Promise<void> {
+export async function registerAndLogInAgain(user: SimulatedUser, name: string): Promise<void> {
   const welcome = await user.sees(/Welcome to Chasqui.*▸ Log in Register/);
   assert.not.match(welcome, /✖|token|Queues/);
   await user.answers('Register');
@@ -19,14 +19,14 @@ export async function registerAndLogInAgain(user: UserAtTerminal, name: string):
   await user.sees(new RegExp(`chasqui ${name}@.*● live.*\\[0 home\\]`));
 }
 
-async function create(user: UserAtTerminal, kind: 'queue' | 'topic', name: string): Promise<void> {
+async function create(user: SimulatedUser, kind: 'queue' | 'topic', name: string): Promise<void> {
   await user.presses('create');
   await user.sees(new RegExp(`Create a ${kind}`));
   await user.fillsIn(name);
   await user.sees(new RegExp(`▸ ${name} .*${name} created`));
 }
 
-async function send(user: UserAtTerminal, verb: 'send' | 'publish', text: string): Promise<void> {
+async function send(user: SimulatedUser, verb: 'send' | 'publish', text: string): Promise<void> {
   await user.presses(verb);
   await user.sees(/(Send|Publish) to .*Payload/);
   await user.fillsIn(text);
@@ -34,7 +34,7 @@ async function send(user: UserAtTerminal, verb: 'send' | 'publish', text: string
 }
 
 /** Receives one message on home, and acks it. A short wait is no trouble. */
-async function receiveCalmly(user: UserAtTerminal, name: string, text: string): Promise<void> {
+async function receiveCalmly(user: SimulatedUser, name: string, text: string): Promise<void> {
   await user.selects(name);
   await user.presses('receive');
   await user.sees(new RegExp(`Nothing needs attention.*▸ (└ )?${name} .*Received .*${text}`));
@@ -44,7 +44,7 @@ async function receiveCalmly(user: UserAtTerminal, name: string, text: string): 
 
 /** Receives one message from its row on home, and acks it. Other causes may be on the screen. */
 export async function receiveFromRow(
-  user: UserAtTerminal,
+  user: SimulatedUser,
   name: string,
   text: string,
 ): Promise<void> {
@@ -56,7 +56,7 @@ export async function receiveFromRow(
 }
 
 /** Starts to consume, acks a message that `other` causes meanwhile, and cancels. */
-async function ackPushed(user: UserAtTerminal, text: string, other: () => Promise<void>) {
+async function ackPushed(user: SimulatedUser, text: string, other: () => Promise<void>) {
   await user.answers('Ack each by key');
   await user.sees(/Waiting for a message/);
   await other();
@@ -67,7 +67,7 @@ async function ackPushed(user: UserAtTerminal, text: string, other: () => Promis
   await user.sees(/Stopped consuming/);
 }
 
-export async function useQueues(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
+export async function useQueues(ana: SimulatedUser, leo: SimulatedUser): Promise<void> {
   await create(ana, 'queue', 'orders');
   await leo.sees(/▸ orders/);
   await create(leo, 'queue', 'bills');
@@ -80,7 +80,7 @@ export async function useQueues(ana: UserAtTerminal, leo: UserAtTerminal): Promi
   await ackPushed(leo, 'second order', () => send(ana, 'send', 'second order'));
 }
 
-export async function createTopics(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
+export async function createTopics(ana: SimulatedUser, leo: SimulatedUser): Promise<void> {
   await ana.presses('next pane');
   await create(ana, 'topic', 'news');
   await leo.presses('next pane');
@@ -89,8 +89,8 @@ export async function createTopics(ana: UserAtTerminal, leo: UserAtTerminal): Pr
 }
 
 export async function useTopics(
-  ana: UserAtTerminal,
-  leo: UserAtTerminal,
+  ana: SimulatedUser,
+  leo: SimulatedUser,
   receive = receiveCalmly,
 ): Promise<void> {
   await leo.selects('news');
@@ -111,7 +111,7 @@ export async function useTopics(
   await leo.sees(/✔ Subscription reader deleted/);
 }
 
-async function failToDelete(user: UserAtTerminal, view: string, name: string, owner: string) {
+async function failToDelete(user: SimulatedUser, view: string, name: string, owner: string) {
   await user.presses(view);
   await user.selects(name);
   await user.looksUp('delete');
@@ -119,7 +119,7 @@ async function failToDelete(user: UserAtTerminal, view: string, name: string, ow
   await user.sees(new RegExp(`✖ [^╭]*${owner}`));
 }
 
-async function remove(user: UserAtTerminal, view: string, name: string): Promise<void> {
+async function remove(user: SimulatedUser, view: string, name: string): Promise<void> {
   await user.presses(view);
   await user.selects(name);
   await user.looksUp('delete');
@@ -127,7 +127,7 @@ async function remove(user: UserAtTerminal, view: string, name: string): Promise
   await user.sees(new RegExp(`✔ \\w+ ${name} deleted`));
 }
 
-export async function deleteAll(ana: UserAtTerminal, leo: UserAtTerminal): Promise<void> {
+export async function deleteAll(ana: SimulatedUser, leo: SimulatedUser): Promise<void> {
   await failToDelete(ana, 'queues', 'bills', 'leo');
   await failToDelete(ana, 'topics', 'sport', 'leo');
   await failToDelete(leo, 'queues', 'orders', 'ana');

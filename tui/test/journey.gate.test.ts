@@ -16,7 +16,7 @@ import {
   useQueues,
   useTopics,
 } from './journey-steps.ts';
-import { UserAtTerminal } from './user-at-terminal.ts';
+import { SimulatedUser } from './user-at-terminal.ts';
 import { narrow, processesOf } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux', ...mariadbPackages));
@@ -31,7 +31,7 @@ const stockSettings = ['--max-allowed-packet=16M', '--skip-name-resolve=0'];
 /** Runs a command in the terminal of a user with a home directory of their own. */
 function withTerminal(
   { home, address, command }: { home: string; address: string; command: string },
-  body: (user: UserAtTerminal) => Promise<void>,
+  body: (user: SimulatedUser) => Promise<void>,
 ): Promise<void> {
   const env = {
     CHASQUI_CONFIG_DIR: join(home, 'config'),
@@ -41,13 +41,13 @@ function withTerminal(
   };
   const script = `export PATH="${resolve('.')}:$PATH"; ${command}; echo "exit code $?"; cat`;
   return withTmuxTerminal({ size: narrow, command: script, env }, (terminal) =>
-    body(new UserAtTerminal(terminal)),
+    body(new SimulatedUser(terminal)),
   );
 }
 
 async function withTwoUsers(
   server: MysqlRig,
-  body: (ana: UserAtTerminal, leo: UserAtTerminal) => Promise<void>,
+  body: (ana: SimulatedUser, leo: SimulatedUser) => Promise<void>,
 ): Promise<void> {
   await server.ask('mysql', "drop user chasqui@localhost, chasqui@'127.0.0.1'");
   await server.ask('mysql', setUpSql);

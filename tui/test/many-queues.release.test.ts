@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import { createQueues } from '../../broker/bench/create-queues.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
-import { quit, withUp } from './with-up.ts';
+import { quit, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
@@ -10,7 +10,7 @@ const count = 2_000;
 const nameOf = (index: number): string => `q-${String(index).padStart(6, '0')}`;
 
 test('one queue among 2,000 is found by its trouble, by paging, by a search and by its name', () =>
-  withUp({ columns: 100, rows: 30 }, async ({ terminal }) => {
+  withUpCommand({ columns: 100, rows: 30 }, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await createQueues(
       chasqui,

@@ -4,7 +4,7 @@ import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
-import { narrow, processOf, withUp } from './with-up.ts';
+import { narrow, processOf, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 
@@ -21,7 +21,7 @@ function programsIn(directory: string): Record<string, string> {
 }
 
 test('a payload goes to a file, the pager, a command and the editor, and each time the screen comes back', () =>
-  withUp(
+  withUpCommand(
     narrow,
     async ({ terminal, directory }) => {
       await using chasqui = await connect({ context: 'local' });
@@ -71,7 +71,7 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
   ));
 
 test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGINT after the next key does', () =>
-  withUp(
+  withUpCommand(
     narrow,
     async ({ terminal, directory }) => {
       await using chasqui = await connect({ context: 'local' });

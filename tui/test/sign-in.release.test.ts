@@ -7,7 +7,7 @@ import { ContextStore } from '../client/contexts/context-store.ts';
 import { password, runCommandLine, withCommands } from '../commands/test/with-commands.ts';
 import { withTlsCommands } from '../commands/test/with-tls-commands.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { main, narrow, quit, withUp } from './with-up.ts';
+import { main, narrow, quit, withUpCommand } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const readContext = async (directory: string) =>
@@ -75,7 +75,7 @@ test('chasqui with only the options of a broker opens the welcome', () =>
   }));
 
 test('the owner of a local node is logged in again without a password', () =>
-  withUp(narrow, async ({ terminal, directory }) => {
+  withUpCommand(narrow, async ({ terminal, directory }) => {
     const before = await readContext(directory);
     assert.is((await runCommandLine('logout')).exitCode, 0);
     await waitUntil('there is another session', async () => {

@@ -8,13 +8,21 @@ import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { createShop } from '../screen/test/shop.ts';
-import { assertGivenBack, main, narrow, processesOf, quit, wide, withUp } from './with-up.ts';
+import {
+  assertTerminalRestored,
+  main,
+  narrow,
+  processesOf,
+  quit,
+  wide,
+  withUpCommand,
+} from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;
 
 test('a message is sent, received and acked from the keyboard, and the terminal is restored', () =>
-  withUp(narrow, async (rig) => {
+  withUpCommand(narrow, async (rig) => {
     const { terminal, directory } = rig;
     await terminal.type('1corders\rphello\rrapbye\r');
     await terminal.until(/\[ready 1\][\s\S]*bye/);
@@ -39,7 +47,7 @@ test('a message is sent, received and acked from the keyboard, and the terminal 
     await terminal.press('Enter');
     await terminal.until(/shown only once/);
     await terminal.press('1', 'd', 'Down', 'Enter', 'q');
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
     assert.match(
       await terminal.screen(),
       /Not done, because you quit: chasqui queue rm orders[\s\S]*exit code 0/,
@@ -47,7 +55,7 @@ test('a message is sent, received and acked from the keyboard, and the terminal 
   }));
 
 test('home says why a queue is stuck, a click leads to it, and the named key helps', () =>
-  withUp(wide, async ({ terminal }) => {
+  withUpCommand(wide, async ({ terminal }) => {
     await using client = await connect({ context: 'local' });
     await createShop(client);
     await terminal.type('0');
@@ -72,7 +80,7 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
   }));
 
 test('a broker that a program uses can be kept running, until chasqui down stops it', () =>
-  withUp(wide, async ({ terminal, directory }) => {
+  withUpCommand(wide, async ({ terminal, directory }) => {
     await using client = await connect({ context: 'local' });
     const program = new AbortController();
     await client.queues.create({ name: 'orders' });
@@ -96,7 +104,7 @@ test('a broker that a program uses can be kept running, until chasqui down stops
   }));
 
 test('after a resize the screen is as if it were drawn anew', () =>
-  withUp(narrow, async ({ terminal }) => {
+  withUpCommand(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     for (const name of ['mail', 'orders', 'payments']) {
       await chasqui.queues.create({ name });
@@ -145,7 +153,7 @@ const withoutCharts = (screen: string): string =>
   screen.replace(/[▁-█\u2800-\u28ff·]+|└?\d\d:\d\d(:\d\d)?/g, '').replace(/ +/g, ' ');
 
 test("the terminal's cursor stands at the text cursor, where an input method opens", () =>
-  withUp(narrow, async (rig) => {
+  withUpCommand(narrow, async (rig) => {
     const { terminal } = rig;
     const untilCursorIsBehind = (text: string) =>
       waitUntil(`the cursor is behind ${text}`, async () => {
@@ -171,11 +179,11 @@ test("the terminal's cursor stands at the text cursor, where an input method ope
     await terminal.type('1cparcels');
     await untilCursorIsBehind('parcels');
     await terminal.press('C-u', 'C-c');
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
   }));
 
 test('ten kilobytes are pasted as one text, and sent as they are', () =>
-  withUp(wide, async ({ terminal }) => {
+  withUpCommand(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'orders' });
     await terminal.until(/▸ +orders/);
@@ -194,7 +202,7 @@ test('ten kilobytes are pasted as one text, and sent as they are', () =>
   }));
 
 test('control characters in a message do not reach the terminal', () =>
-  withUp(narrow, async (rig) => {
+  withUpCommand(narrow, async (rig) => {
     const { terminal } = rig;
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'hostile' });
@@ -215,7 +223,7 @@ test('control characters in a message do not reach the terminal', () =>
     await terminal.press('Escape');
     await terminal.until(/╭ Queues.* hostile/s);
     await quit(terminal);
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
   }));
 
 test('keys that are typed during the start are handled, and do not shift the screen', () =>

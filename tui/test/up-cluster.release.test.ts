@@ -6,12 +6,12 @@ import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { assertGivenBack, main, processesOf, quit, type Rig, wide } from './with-up.ts';
+import { assertTerminalRestored, main, processesOf, quit, type UpRig, wide } from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 /** A terminal in which three nodes are started, with the screen on them. */
-function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
+function withScreenOnCluster(body: (rig: UpRig) => Promise<void>): Promise<void> {
   return withTemporaryDirectory(async (directory) => {
     const command = [
       `echo before the screen; stty -a > "${directory}/stty-before"`,
@@ -31,7 +31,7 @@ function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
   });
 }
 
-const processesIn = ({ directory }: Rig): ClusterFile['processes'] =>
+const processesIn = ({ directory }: UpRig): ClusterFile['processes'] =>
   (JSON.parse(readFileSync(`${directory}/data/cluster.json`, 'utf8')) as ClusterFile).processes;
 
 test('the screen survives a killed node and starts it again, and quitting stops the cluster', () =>
@@ -58,7 +58,7 @@ test('the screen survives a killed node and starts it again, and quitting stops 
     const again = processesIn(rig);
     await quit(terminal);
     await terminal.until(/exit code 0/);
-    await assertGivenBack(rig);
+    await assertTerminalRestored(rig);
     await terminal.until(
       /n2 is down, the others continue: SIGKILL ended it [\s\S]*to start it again: chasqui serve /,
     );

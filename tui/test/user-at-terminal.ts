@@ -9,7 +9,7 @@ const tmuxKeys: Readonly<Record<string, string>> = { Esc: 'Escape', '↓': 'Down
  * A user who has read no manual. The test names what the user wants to do, and the user presses the
  * key that the screen shows for that at this moment.
  */
-export class UserAtTerminal {
+export class SimulatedUser {
   readonly #terminal: TmuxTerminal;
 
   constructor(terminal: TmuxTerminal) {

@@ -15,7 +15,7 @@ export const main = join(import.meta.dirname, '../main.js');
 export const narrow: TerminalSize = { columns: 80, rows: 24 };
 export const wide: TerminalSize = { columns: 120, rows: 40 };
 
-export interface Rig {
+export interface UpRig {
   readonly terminal: TmuxTerminal;
   readonly directory: string;
 }
@@ -24,9 +24,9 @@ export interface Rig {
  * Runs `chasqui up` in tmux and a temporary directory. Records the terminal's settings before and
  * after.
  */
-export async function withUp(
+export async function withUpCommand(
   size: TerminalSize,
-  body: (rig: Rig) => Promise<void>,
+  body: (rig: UpRig) => Promise<void>,
   envIn: (directory: string) => Readonly<Record<string, string>> = () => ({}),
 ): Promise<void> {
   await withTemporaryDirectory(async (directory) => {
@@ -86,7 +86,7 @@ export function processOf(directory: string, command: 'up' | 'serve'): number {
 }
 
 /** Asserts that the terminal's settings, the shell's screen and the cursor are restored. */
-export async function assertGivenBack({ terminal, directory }: Rig): Promise<void> {
+export async function assertTerminalRestored({ terminal, directory }: UpRig): Promise<void> {
   const screen = await terminal.until(/exit code \d+/);
   await waitUntil('the settings are written', () => existsSync(`${directory}/stty-after`));
   await waitUntil('they are complete', () => readFileSync(`${directory}/stty-after`).length > 0);

@@ -3,10 +3,11 @@ import type { MqttClient } from '../client/client.ts';
 import { countText, type TimeText } from './numbers.ts';
 import { safeText } from './safe-text.ts';
 
-export const downText = (nodes: readonly string[]): string =>
+export const downNodesText = (nodes: readonly string[]): string =>
   `Down: ${nodes.join(', ')}. Clients there may be missing.`;
 
-export const stateOf = ({ connected }: MqttClient): string => (connected ? 'connected' : 'away');
+export const clientStateText = ({ connected }: MqttClient): string =>
+  connected ? 'connected' : 'away';
 
 /**
  * Formats an MQTT client's subscriptions in short: the first topic filter, and how many more there

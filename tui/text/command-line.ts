@@ -1,9 +1,9 @@
 // Writes the commands that are shown to a user. Each must reach the broker that the user asked.
 import { isPemText } from '../../proto/text/pem-text.ts';
-import { shellLine } from './shell-line.ts';
+import { quoteCommand } from './shell-line.ts';
 
 /** The options that lead a command to one broker. Without any, it goes to the default broker. */
-export interface Target {
+export interface CommandTarget {
   readonly context?: string | undefined;
   readonly url?: string | undefined;
   /** The file of the CA certificate, or its PEM text, which is too long to be shown. */
@@ -22,7 +22,7 @@ const isNamedBy = ({ source }: RegExp, name: string): boolean =>
   new RegExp(`^(?:${source})$`).test(name);
 
 /** The options of a target that the command of this name takes. */
-function optionsFor(name: string): readonly (keyof Target)[] {
+function optionsFor(name: string): readonly (keyof CommandTarget)[] {
   if (isNamedBy(connecting, name)) {
     return ['context', 'url', 'ca'];
   }
@@ -30,8 +30,8 @@ function optionsFor(name: string): readonly (keyof Target)[] {
 }
 
 /** Writes the command `name`, such as `queue send`, for a shell. */
-export function writeCommand(
-  target: Target,
+export function formatCommand(
+  target: CommandTarget,
   name: string,
   args: readonly string[] = [],
   options: readonly string[] = [],
@@ -46,7 +46,7 @@ export function writeCommand(
   const rest = needsDashes
     ? [...options, ...where, '--', ...args]
     : [...args, ...options, ...where];
-  return `chasqui ${name} ${shellLine(rest)}`.trim();
+  return `chasqui ${name} ${quoteCommand(rest)}`.trim();
 }
 
 /** Matches a command's name in a sentence, and looks ahead at the rest of that command. */
@@ -56,15 +56,15 @@ const mention = new RegExp(
 );
 
 /**
- * Leads each command in a sentence to the target. The sentence may come from a node, which does not
- * know how the user reached it. The options go right after the command's name, because a sentence
- * does not show where a command ends. A command that names its broker stays as it is.
+ * Adds the target's options to each command in a sentence. The sentence may come from a node, which
+ * does not know how the user reached it. The options go right after the command's name, because a
+ * sentence does not show where a command ends. A command that names its broker stays as it is.
  */
-export function aimCommands(sentence: string, target: Target): string {
+export function addConnectionFlags(sentence: string, target: CommandTarget): string {
   return sentence.replace(mention, (whole, name: string, rest: string) =>
     / --(?:context|url|ca|data|config|store|help)\b/.test(rest)
       ? whole
-      : writeCommand(target, name),
+      : formatCommand(target, name),
   );
 }
 
@@ -72,12 +72,12 @@ export function aimCommands(sentence: string, target: Target): string {
  * Writes an advised command. Its first two words are its name. The third is an argument, except
  * after `ls`.
  */
-export function advisedCommand(target: Target, words: readonly string[]): string {
+export function advisedCommand(target: CommandTarget, words: readonly string[]): string {
   const fixedWords = words[1] === 'ls' ? 2 : 3;
   const firstOption = words.findIndex(
     (word, index) => index >= fixedWords && word.startsWith('--'),
   );
   const end = firstOption < 0 ? words.length : firstOption;
   const name = words.slice(0, 2).join(' ');
-  return writeCommand(target, name, words.slice(2, end), words.slice(end));
+  return formatCommand(target, name, words.slice(2, end), words.slice(end));
 }

@@ -1,7 +1,7 @@
 // The words for the sends that a queue or topic has ignored because of their dedup ids.
 
 import type { Duplicates } from '../../proto/http/shared.ts';
-import { clockText, counted, thousandsText } from './numbers.ts';
+import { clockText, commaCountText, thousandsText } from './numbers.ts';
 
 /** The value of the line `duplicates` in `info`. */
 export const duplicatesText = ({ count, since }: Duplicates): string =>
@@ -9,4 +9,4 @@ export const duplicatesText = ({ count, since }: Duplicates): string =>
 
 /** The sentence below a verdict. */
 export const duplicatesSentence = ({ count, since }: Duplicates): string =>
-  `Ignored ${counted(count, 'send')} with a duplicate dedup id since ${clockText(since)}.`;
+  `Ignored ${commaCountText(count, 'send')} with a duplicate dedup id since ${clockText(since)}.`;

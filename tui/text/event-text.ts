@@ -4,7 +4,7 @@ import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 
 /** Describes an event in a message's history: `attempt 2 failed, given back by ana: no stock`. */
-export function eventText(event: EventFacts): string {
+export function messageEventText(event: EventFacts): string {
   const { error, movedTo } = event;
   if (movedTo) {
     return `moved to the queue ${movedTo.queue} as ${movedTo.id}`;
@@ -14,7 +14,7 @@ export function eventText(event: EventFacts): string {
 
 function happened({ attempts = 0, by, reason, type }: EventFacts): string {
   const why =
-    reason === undefined || reason === 'attempts_exhausted' ? '' : `, ${reasonText(reason)}`;
+    reason === undefined || reason === 'attempts_exhausted' ? '' : `, ${deadReasonText(reason)}`;
   const whose = by === undefined ? '' : ` by ${by}`;
   switch (type) {
     case 'returned':
@@ -53,7 +53,7 @@ function returnText(reason: string | undefined, attempts: number, whose: string)
 }
 
 /** Describes why a message became a dead letter. A consumer's own reason is shown unchanged. */
-export function reasonText(reason: string | undefined): string {
+export function deadReasonText(reason: string | undefined): string {
   if (reason === 'taken_back') {
     return 'taken back';
   }

@@ -1,5 +1,5 @@
 // The words for things that a user may not see. They are counted, and never called "none".
-import { counted } from './numbers.ts';
+import { commaCountText } from './numbers.ts';
 
 /** The number of things that the user may not see. A node of an older release does not count them. */
 export type HiddenCount = number | 'unknown';
@@ -10,7 +10,7 @@ type Counts = Readonly<Record<string, number | undefined>>;
 /** Formats the counts above zero: `2 subscriptions and 1 MQTT client`. */
 export const countsText = (counts: Counts): string =>
   Object.entries(counts)
-    .flatMap(([noun, count]) => (count ? counted(count, noun) : []))
+    .flatMap(([noun, count]) => (count ? commaCountText(count, noun) : []))
     .join(' and ');
 
 /** Formats hidden things: `2 queues that you may not see`. Empty if there are none. */
@@ -24,5 +24,5 @@ export function unlistedText(noun: string, hidden: HiddenCount): string {
   if (hidden === 'unknown' || hidden === 0) {
     return '';
   }
-  return `${counted(hidden, noun)} ${hidden === 1 ? 'is' : 'are'} hidden from you.`;
+  return `${commaCountText(hidden, noun)} ${hidden === 1 ? 'is' : 'are'} hidden from you.`;
 }

@@ -7,8 +7,8 @@ import {
   durationText,
   rateText,
   shortDurationText,
+  shortNumberText,
   shortRateText,
-  shortText,
   thousandsText,
   timeLeftText,
   zoneSuffix,
@@ -56,7 +56,7 @@ test('counts are grouped, and short where space is scarce', () => {
   assert.is(thousandsText(1234567), '1,234,567');
   assert.equal(
     [0, 7, 999, 1000, 9949, 9951, 12_345, 999_499, 999_500, 5_600_000].map((value) =>
-      shortText(value),
+      shortNumberText(value),
     ),
     ['0', '7', '999', '1.0k', '9.9k', '10k', '12k', '999k', '1.0M', '5.6M'],
   );

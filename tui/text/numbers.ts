@@ -10,7 +10,7 @@ export const countText = (count: number, noun: string): string =>
   `${count} ${nounFor(count, noun)}`;
 
 /** Formats a count with commas and its noun: `1 queue`, `2,004 queues`. */
-export const counted = (count: number, noun: string): string =>
+export const commaCountText = (count: number, noun: string): string =>
   `${thousandsText(count)} ${nounFor(count, noun)}`;
 
 /**
@@ -28,7 +28,7 @@ export function thousandsText(count: number): string {
 const steps = ['', 'k', 'M', 'G', 'T', 'P'] as const;
 
 /** Formats a number in at most four columns: `999`, `1.2k`, `34k`, `5.6M`. */
-export function shortText(value: number, decimalsBelowTen = false): string {
+export function shortNumberText(value: number, decimalsBelowTen = false): string {
   let scaled = Math.max(0, value);
   let step = 0;
   while (scaled >= 999.5 && step < steps.length - 1) {
@@ -47,7 +47,7 @@ export function rateText(perSecond: number): string {
 
 /** Formats messages per second: `0`, `0.4`, `12`, `1.0k`. */
 export function shortRateText(perSecond: number): string {
-  return shortText(perSecond, true).replace(/^0\.0$/, '0');
+  return shortNumberText(perSecond, true).replace(/^0\.0$/, '0');
 }
 
 /**

@@ -26,7 +26,7 @@ export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');
 
 /** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
-export function typedText(spec: OptionSpec, value: unknown): string {
+export function optionValueText(spec: OptionSpec, value: unknown): string {
   const { type } = spec;
   if (type === 'boolean') {
     return value ? 'yes' : 'no';
@@ -66,7 +66,7 @@ export function optionDetails(
     return [
       [
         optionLabel(name, spec),
-        spec.type === 'size' ? bytesText(value as number) : safeText(typedText(spec, value)),
+        spec.type === 'size' ? bytesText(value as number) : safeText(optionValueText(spec, value)),
       ],
     ];
   });

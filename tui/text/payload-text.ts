@@ -4,7 +4,7 @@ import { isJsonContent } from '../../proto/text/json-text.ts';
 import type { Delivery } from '../client/client.ts';
 import { payloadBytes } from '../client/internal.ts';
 import { bytesText } from './numbers.ts';
-import { celeryTaskOf, unwrappedPayload } from './wrapped-payload.ts';
+import { celeryTaskOf, unwrapPayload } from './wrapped-payload.ts';
 
 /** Decodes UTF-8. Returns `undefined` for invalid bytes. */
 export function utf8Of(bytes: Uint8Array): string | undefined {
@@ -45,7 +45,7 @@ export function payloadSummary(message: Payload): string {
   if (task !== undefined) {
     return `${task.name} ${task.args} ${task.kwargs}`;
   }
-  const json = unwrappedPayload(bytes);
+  const json = unwrapPayload(bytes);
   return json === undefined ? payloadText(message) : decodeUtf8(json);
 }
 

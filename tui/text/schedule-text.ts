@@ -9,7 +9,7 @@ import { safeText } from './safe-text.ts';
 export const timingText = ({ cron, timezone, everyMs }: Schedule): string =>
   everyMs === undefined ? `${cron} ${timezone}` : `every ${durationText(everyMs)}`;
 
-export function nextText(
+export function nextRunText(
   { paused, stopped, nextAt, pending }: Schedule,
   timeText: TimeText,
 ): string {
@@ -35,7 +35,7 @@ export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<st
     queue: schedule.queue,
     when: timingText(schedule),
     warning: schedule.warning,
-    next: nextText(schedule, timeText),
+    next: nextRunText(schedule, timeText),
     stopped:
       stopped &&
       `${skipText(stopped)}${stopped === 'forbidden' ? '' : '; its owner or an admin can resume it'}`,

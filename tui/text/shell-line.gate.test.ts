@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { shellLine } from './shell-line.ts';
+import { quoteCommand } from './shell-line.ts';
 
 const test = testUnless(missingPackage('zsh', 'fish'));
 
@@ -20,7 +20,7 @@ const words = [
 
 for (const [shell, ...flags] of [['sh'], ['bash'], ['zsh', '-f'], ['fish', '--no-config']]) {
   test(`${shell} reads each quoted word as it was`, () => {
-    const line = shellLine(['printf', '%s|', ...words]);
+    const line = quoteCommand(['printf', '%s|', ...words]);
     assert.equal(execFileSync(shell!, [...flags, '-c', line], { encoding: 'utf8' }).split('|'), [
       ...words,
       '',

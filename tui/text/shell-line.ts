@@ -1,5 +1,5 @@
 /** Quotes words and joins them into a shell command. */
-export const shellLine = (words: readonly string[]): string => words.map(shellWord).join(' ');
+export const quoteCommand = (words: readonly string[]): string => words.map(quoteWord).join(' ');
 
 /** A word that needs no quotes. zsh expands a word such as `=ls`, and fish expands `%self`. */
 const plainWord = /^(?![=%])[\w@%+=:,./-]+$/;
@@ -11,5 +11,5 @@ const plainWord = /^(?![=%])[\w@%+=:,./-]+$/;
 const outsideQuotes = /'|\\(?=['\\]|$)/g;
 
 /** Quotes a word for sh, bash, zsh and fish. */
-export const shellWord = (word: string): string =>
+export const quoteWord = (word: string): string =>
   plainWord.test(word) ? word : `'${word.replace(outsideQuotes, "'\\$&'")}'`;

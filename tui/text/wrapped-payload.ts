@@ -15,7 +15,7 @@ import { findValues, isNestedDeeper, jsonTokensOf } from '../../proto/text/json-
  * The JSON of a payload that is base64, with the JSON in its base64 strings unwrapped too. Its
  * paths are those of a search. Undefined for any other payload.
  */
-export function unwrappedPayload(payload: Uint8Array): Uint8Array | undefined {
+export function unwrapPayload(payload: Uint8Array): Uint8Array | undefined {
   const json = jsonInPayload(payload);
   const unwrapped = json && encodeUtf8([...unwrappedTokens(json)].join(''));
   return unwrapped === undefined || isNestedDeeper(unwrapped, limits.jsonDepthMax)

@@ -8,7 +8,7 @@ import {
   useQueues,
   useTopics,
 } from '../../../tui/test/journey-steps.ts';
-import { UserAtTerminal } from '../../../tui/test/user-at-terminal.ts';
+import { SimulatedUser } from '../../../tui/test/user-at-terminal.ts';
 import { narrow } from '../../../tui/test/with-up.ts';
 import type { Shell } from '../readme/with-shell.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
@@ -96,13 +96,13 @@ async function checkRefusals(shell: Shell): Promise<void> {
 function withUser(
   { prefix, env, clone }: Laptop,
   name: string,
-  body: (user: UserAtTerminal) => Promise<void>,
+  body: (user: SimulatedUser) => Promise<void>,
 ): Promise<void> {
   const command = `${prefix.join(' ')} ${clone}/chasqui --url https://203.0.113.2:7470`;
   const own = { ...env, CHASQUI_CONFIG_DIR: `${env.HOME}/${name}` };
 
   return withTmuxTerminal({ size: narrow, command, env: own }, async (terminal) => {
-    const user = new UserAtTerminal(terminal);
+    const user = new SimulatedUser(terminal);
     await user.sees(/Welcome to Chasqui.*CA file/);
     await user.fillsIn('~/chasqui/certs/ca.pem');
     await registerAndLogInAgain(user, name);

@@ -1,5 +1,5 @@
-import { hasCode } from '../../operations/has-code.ts';
-import { shellWord } from '../../text/shell-line.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { quoteWord } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
@@ -85,7 +85,7 @@ export const dev = defineCommand({
           '--peer-key',
           key,
         ];
-        return { name, cert, key, options: words.map(shellWord).join(' ') };
+        return { name, cert, key, options: words.map(quoteWord).join(' ') };
       });
       return {
         ...made,
@@ -100,7 +100,7 @@ export const dev = defineCommand({
         }),
       };
     } catch (error) {
-      throw hasCode(error, 'invalid_name')
+      throw hasErrorCode(error, 'invalid_name')
         ? usageError((error as { detail?: string }).detail ?? '')
         : error;
     }

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { isLoopback } from '../../client/internal.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import { nodesMax } from '../up/cluster/plan-cluster.ts';
 
 interface Certificates {
@@ -54,7 +54,7 @@ export function followUpCommands(certificates: Certificates): FollowUpCommands {
     options.push('--listen', `mqtts://${bound}:${trial.mqttPort}`, '--mqtt-client-ca', deviceCa);
   }
 
-  return { start: writeCommand({}, 'up', [], options), connect: writeCommand({ url, ca }, 'ui') };
+  return { start: formatCommand({}, 'up', [], options), connect: formatCommand({ url, ca }, 'ui') };
 }
 
 function addHostCommand({ directory, nodes, devices, hosts }: Certificates): string {
@@ -63,5 +63,5 @@ function addHostCommand({ directory, nodes, devices, hosts }: Certificates): str
   if (devices.length > 0) {
     options.push('--devices', devices.join());
   }
-  return writeCommand({}, 'cert dev', [], options);
+  return formatCommand({}, 'cert dev', [], options);
 }

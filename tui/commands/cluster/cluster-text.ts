@@ -6,11 +6,11 @@ import { healthProblemOf } from '../../operations/cluster-findings.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
 import {
   keptReplicasText,
+  moveNodesText,
   moveOf,
   moveProgressText,
   movesOf,
-  progressText,
-  routeText,
+  replicaProgressText,
 } from '../../operations/move-progress.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
 import { details } from '../print/view.ts';
@@ -175,14 +175,16 @@ function partitionText(partition: Partition, { copies: wanted = 0 }: Cluster): s
   const { leader, leaderEpoch, replicas } = partition;
   const led = leader === '' ? 'no leader' : `${leader} leads in ${leaderEpoch}`;
   const replicaTexts = replicas.map((replica) =>
-    replica.inSync ? replica.node : `${replica.node} (${progressText(replica) || 'not in sync'})`,
+    replica.inSync
+      ? replica.node
+      : `${replica.node} (${replicaProgressText(replica) || 'not in sync'})`,
   );
   const lacking =
     replicas.length > 0 && replicas.length < wanted
       ? `; ${replicas.length} of ${wanted} replicas`
       : '';
   const move = moveOf(partition);
-  const route = move === undefined ? '' : `, moves ${routeText(move)}`;
+  const route = move === undefined ? '' : `, moves ${moveNodesText(move)}`;
   return `${led}; ${replicaTexts.join(', ') || 'no replicas known'}${route}${lacking}`;
 }
 

@@ -3,7 +3,7 @@
 
 import { listText } from '../../../proto/text/list-words.ts';
 import type { Cluster } from '../../client/client.ts';
-import { counted } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/numbers.ts';
 
 type Partition = Cluster['partitions'][number];
 
@@ -47,7 +47,7 @@ export function drainObstacle(cluster: Cluster, name: string): string | undefine
     (partition) => partition.leader === '' && hasNoReplicaLeft(partition),
   );
   if (!runs && stranded.length > 0) {
-    const partitions = counted(stranded.length, 'partition');
+    const partitions = commaCountText(stranded.length, 'partition');
     return `No running node has a complete replica of ${partitions}. Start ${name}. If it is lost, run chasqui cluster recover.`;
   }
   const staying = stayingNodes(cluster, name);
@@ -58,7 +58,7 @@ export function drainObstacle(cluster: Cluster, name: string): string | undefine
   const rest = staying.length === 0 ? 'no other node' : `only ${listText(staying)}`;
   const lack = needed - staying.length;
   const more = lack === 1 ? 'a node' : `${lack} nodes`;
-  return `A partition needs ${counted(needed, 'node')}, and ${rest} would stay. Add ${more} to take the replicas.`;
+  return `A partition needs ${commaCountText(needed, 'node')}, and ${rest} would stay. Add ${more} to take the replicas.`;
 }
 
 const stayingNodes = ({ nodes }: Cluster, drained: string): string[] =>
@@ -88,7 +88,7 @@ export function nodesAwaitedByDrain(cluster: Cluster, name: string): string[] {
 
 /** Says how many partitions a drained node still has, and which nodes must come back for them. */
 export function drainRemainderText(cluster: Cluster, name: string): string {
-  const left = `${counted(partitionsOn(cluster, name).length, 'partition')} left`;
+  const left = `${commaCountText(partitionsOn(cluster, name).length, 'partition')} left`;
   const down = nodesAwaitedByDrain(cluster, name);
   if (down.length === 0) {
     return left;

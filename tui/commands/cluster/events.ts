@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CallOptions, ClusterEvents } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
+import { omitUndefined } from '../../operations/defined.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
@@ -44,7 +44,8 @@ export const events = defineCommand({
     const shown = new Set<string>();
     let cursor: string | undefined;
     for (;;) {
-      const ask = (options: CallOptions) => client.clusterEvents(defined({ cursor }), options);
+      const ask = (options: CallOptions) =>
+        client.clusterEvents(omitUndefined({ cursor }), options);
       const page = await (cursor === undefined
         ? ask(context.call)
         : retryUntilResponse(context, ask));

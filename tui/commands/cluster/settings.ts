@@ -6,7 +6,7 @@ import {
 import { limits } from '../../../proto/limits.ts';
 import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClusterSettings } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
+import { omitUndefined } from '../../operations/defined.ts';
 import { durationText, sizeText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -85,7 +85,7 @@ export const settings = defineCommand({
     if (warning !== undefined) {
       await confirmRaise(warning, yes, context);
     }
-    const patch = defined({
+    const patch = omitUndefined({
       closed: closed && closed === 'yes',
       dropsAbsentQos0: keeps && keeps === 'no',
       historyMs: history,

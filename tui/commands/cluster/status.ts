@@ -1,5 +1,5 @@
-import { type ClusterReport, clusterReport } from '../../operations/cluster-report.ts';
-import { movesOf, progressText } from '../../operations/move-progress.ts';
+import { type ClusterReport, fetchClusterReport } from '../../operations/cluster-report.ts';
+import { movesOf, replicaProgressText } from '../../operations/move-progress.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text, withCommandHints } from '../print/view.ts';
@@ -38,7 +38,7 @@ export const status = defineCommand({
     const client = await context.client();
     const first = options.wait
       ? await waitForCluster(context, isSettled)
-      : await clusterReport(client, context.call);
+      : await fetchClusterReport(client, context.call);
     yield first;
     if (!options.watch) {
       return;
@@ -72,7 +72,7 @@ function shapeOf(cluster: ClusterReport): string {
     const states = replicas.map(({ node, inSync }) => [node, inSync]);
     const progress = replicas
       .filter(({ catchUp }) => catchUp?.remainingBytes !== undefined)
-      .map(progressText);
+      .map(replicaProgressText);
     return [leader, leaderEpoch, states, progress, target];
   });
   // The measurements of an unhealthy node change all the time too.

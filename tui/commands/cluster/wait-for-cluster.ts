@@ -3,17 +3,17 @@ import { isStalled } from '../../../proto/catch-up.ts';
 import { healthProblemOf } from '../../operations/cluster-findings.ts';
 import {
   type ClusterReport,
-  clusterReport,
+  fetchClusterReport,
   type ReportedNode,
 } from '../../operations/cluster-report.ts';
 import {
   laggingReplicas,
+  moveNodesText,
   moveProgressText,
   movesOf,
   remainingText,
-  routeText,
 } from '../../operations/move-progress.ts';
-import { counted } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import {
   drainRemainderText,
@@ -31,7 +31,7 @@ const pollsPerProgress = 5;
 export async function* watchCluster(context: CommandContext): AsyncGenerator<ClusterReport, never> {
   const client = await context.client();
   for (;;) {
-    yield await retryUntilResponse(context, (options) => clusterReport(client, options));
+    yield await retryUntilResponse(context, (options) => fetchClusterReport(client, options));
     await wait(againMs, undefined, { signal: context.signal });
   }
 }
@@ -67,12 +67,15 @@ function progressIn(cluster: ClusterReport): Map<string, string> {
   const progress = new Map<string, string>();
   for (const move of movesOf(cluster)) {
     const subject = `Moving partition ${move.partition}`;
-    progress.set(subject, `${subject} ${routeText(move)}: ${moveProgressText(cluster, [move])}.`);
+    progress.set(
+      subject,
+      `${subject} ${moveNodesText(move)}: ${moveProgressText(cluster, [move])}.`,
+    );
   }
 
   for (const [node, replicas] of laggingReplicas(cluster)) {
     const subject = `Copying to ${node}`;
-    const partitions = counted(replicas.length, 'partition');
+    const partitions = commaCountText(replicas.length, 'partition');
     progress.set(subject, `${subject}: ${partitions}, ${remainingText(replicas)}.`);
   }
   return progress;

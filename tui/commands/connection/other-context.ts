@@ -1,5 +1,5 @@
 import { ContextStore } from '../../client/internal.ts';
-import { shellWord } from '../../text/shell-line.ts';
+import { quoteWord } from '../../text/shell-line.ts';
 import type { CommonValues } from '../common-options.ts';
 import type { Env } from '../shell/shell.ts';
 
@@ -43,7 +43,7 @@ export async function suggestOtherContext(
     if (name === undefined) {
       continue;
     }
-    return `The context ${current} does not respond, but ${name} does: \`chasqui context use ${shellWord(name)}\` switches to it.`;
+    return `The context ${current} does not respond, but ${name} does: \`chasqui context use ${quoteWord(name)}\` switches to it.`;
   }
   return undefined;
 }

@@ -1,13 +1,13 @@
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { aimCommands, writeCommand } from '../../text/command-line.ts';
+import { addConnectionFlags, formatCommand } from '../../text/command-line.ts';
 import { loadCommands } from '../registry.ts';
 import { password, withCommands } from '../test/with-commands.ts';
 
 test('a written command gets the options of its broker exactly if it takes them', async () => {
   for (const { name, client, options } of await loadCommands()) {
-    const line = writeCommand({ context: 'staging', data: 'folder' }, name);
+    const line = formatCommand({ context: 'staging', data: 'folder' }, name);
     assert.is(line.includes('--context staging'), client && name !== 'completion', line);
     assert.ok(!line.includes('--data') || 'data' in options, line);
   }
@@ -15,12 +15,12 @@ test('a written command gets the options of its broker exactly if it takes them'
 
 test('an argument that looks like an option follows all options', () =>
   assert.is(
-    writeCommand({ url: 'https://a', ca: 'my ca.pem' }, 'queue retry', ['-q'], ['--postponed']),
+    formatCommand({ url: 'https://a', ca: 'my ca.pem' }, 'queue retry', ['-q'], ['--postponed']),
     "chasqui queue retry --postponed --url https://a --ca 'my ca.pem' -- -q",
   ));
 
 test('each command in a sentence is led to the broker once, and other words stay', () => {
-  const aim = (sentence: string) => aimCommands(sentence, { context: 'x' });
+  const aim = (sentence: string) => addConnectionFlags(sentence, { context: 'x' });
   const aimed = aim('Run: chasqui topic rm a && chasqui topic create a. Or chasqui why.');
   assert.is(
     aimed,
@@ -54,7 +54,7 @@ test('hints, errors and empty lists name the broker of an option or of a variabl
     assert.is(rows[0].undo, 'chasqui queue retry q --postponed --context bob');
   }));
 
-test('the screen and the commands build no command line past writeCommand', () => {
+test('the screen and the commands build no command line past formatCommand', () => {
   const sources = globSync('tui/{commands,screen}/**/*.ts').filter((file) => !/test/.test(file));
   const bypasses = sources.filter((file) => {
     const source = readFileSync(file, 'utf8');

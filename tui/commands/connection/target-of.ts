@@ -1,4 +1,4 @@
-import type { Target } from '../../text/command-line.ts';
+import type { CommandTarget } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { CommandContext } from '../command.ts';
 export function connectionTargetOf({
   common,
   shell: { env },
-}: Pick<CommandContext, 'common' | 'shell'>): Target {
+}: Pick<CommandContext, 'common' | 'shell'>): CommandTarget {
   const ca = common.ca ?? env.CHASQUI_CA;
   if (common.url !== undefined || common.context !== undefined) {
     return { context: common.context, url: common.url, ca };

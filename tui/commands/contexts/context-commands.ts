@@ -1,5 +1,5 @@
 import { type ContextMark, ContextStore, contextColors } from '../../client/internal.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { type ListedContext, listContexts } from '../../operations/saved-contexts.ts';
 import { defineCommand } from '../command.ts';
 import { type CommandErrorCode, usageError } from '../command-error.ts';
@@ -84,7 +84,7 @@ export const add = defineCommand({
       await store.save(name, context, { makeCurrent: options.use });
       return { name, nodes, added: true };
     } catch (error) {
-      if (!options.ifNotExists || !hasCode<CommandErrorCode>(error, 'context_exists')) {
+      if (!options.ifNotExists || !hasErrorCode<CommandErrorCode>(error, 'context_exists')) {
         throw error;
       }
       return { name, nodes: (await findContext(store, name)).nodes, added: false };
@@ -151,7 +151,7 @@ export const rm = defineCommand({
       await findContext(store, name);
       await context.confirm();
     } catch (error) {
-      if (ifExists && hasCode<CommandErrorCode>(error, 'context_not_found')) {
+      if (ifExists && hasErrorCode<CommandErrorCode>(error, 'context_not_found')) {
         return { name, removed: false };
       }
       throw error;

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { signCertificate } from '../../../broker/offline/sign-certificate.ts';
-import type { Target } from '../../text/command-line.ts';
+import type { CommandTarget } from '../../text/command-line.ts';
 import { closedUrl, password, runUntilError } from '../test/with-commands.ts';
 import { withTlsCommands } from '../test/with-tls-commands.ts';
 import type { FieldError } from '../verb.ts';
@@ -18,10 +18,10 @@ import { findBroker } from './find-broker.ts';
 const dayMs = 86_400_000;
 const ca = '~/ca.pem';
 
-const find = (typed: Target) => findBroker(typed, undefined, new AbortController().signal);
+const find = (typed: CommandTarget) => findBroker(typed, undefined, new AbortController().signal);
 
 /** The field that the welcome refuses, and its sentence. */
-const refusalOf = (typed: Target): Promise<string> =>
+const refusalOf = (typed: CommandTarget): Promise<string> =>
   find(typed).then(
     () => 'accepted',
     ({ field, message }: FieldError) => `${field}: ${message}`,

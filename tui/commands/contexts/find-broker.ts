@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { ContextStore, readCaCertificates, type SavedContexts } from '../../client/internal.ts';
-import type { Target } from '../../text/command-line.ts';
+import type { CommandTarget } from '../../text/command-line.ts';
 import { usageError } from '../command-error.ts';
 import { hasNodeAddress, unusedContextName } from '../connection/context-of.ts';
 import { connectionProblemOf } from '../print/connection-faults.ts';
@@ -14,7 +14,7 @@ import { parseTypedAddresses } from './typed-address.ts';
 /** A broker that a user can log in to. */
 export interface FoundBroker {
   /** The options of the login. The context need not be saved yet, and the CA is PEM text. */
-  readonly target: Target & { readonly context: string };
+  readonly target: CommandTarget & { readonly context: string };
   readonly nodes: readonly string[];
   /** A sentence about a node that is down. */
   readonly warning: string | undefined;
@@ -26,7 +26,7 @@ export interface FoundBroker {
  * @throws (rejects with) FieldError for `url`, `ca` or `context`
  */
 export async function findBroker(
-  typed: Target,
+  typed: CommandTarget,
   edited: string | undefined,
   signal: AbortSignal,
 ): Promise<FoundBroker> {

@@ -5,7 +5,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, ChasquiError, connect } from '../../client/client.ts';
 import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { createDemoResources } from '../../operations/demo/demo-resources.ts';
-import { runTraffic } from '../../operations/demo/demo-traffic.ts';
+import { runDemoTraffic } from '../../operations/demo/demo-traffic.ts';
 import { type CommandRig, startCommandLine, withCommands } from '../test/with-commands.ts';
 
 const namesOf = (items: readonly { readonly name: string }[]) => items.map(({ name }) => name);
@@ -121,7 +121,7 @@ test('with an MQTT address the devices are MQTT clients, and their token is revo
     await using chasqui = await connect({ nodes: node.url('http'), token: accessToken });
     await createDemoResources(chasqui, {});
     const stop = new AbortController();
-    const traffic = runTraffic(chasqui, stop.signal, {
+    const traffic = runDemoTraffic(chasqui, stop.signal, {
       mqttAddress: node.url(),
       onScenarioLine: () => {},
     });

@@ -1,7 +1,7 @@
 import { callAfter } from '../../client/internal.ts';
 import { createDemoResources, removeDemoResources } from '../../operations/demo/demo-resources.ts';
 import type { DemoLine } from '../../operations/demo/demo-story.ts';
-import { runTraffic } from '../../operations/demo/demo-traffic.ts';
+import { runDemoTraffic } from '../../operations/demo/demo-traffic.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { duration, flag, text as textOption } from '../option.ts';
@@ -45,7 +45,7 @@ export const demo = defineCommand({
           context.note(`Ask chasqui why, then: ${cure.command}`);
         }
       };
-      await runTraffic(client, AbortSignal.any([ended.signal, context.signal]), {
+      await runDemoTraffic(client, AbortSignal.any([ended.signal, context.signal]), {
         mqttAddress: mqtt,
         onScenarioLine,
       });

@@ -6,8 +6,8 @@ import type { AffectedGroup, BrokerCause, Chasqui } from '../../client/client.ts
 import { ChasquiError } from '../../client/internal.ts';
 import { groupsText } from '../../operations/broker-causes.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
-import { pageByPage } from '../../operations/page-by-page.ts';
-import { counted, thousandsText } from '../../text/numbers.ts';
+import { paginate } from '../../operations/page-by-page.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
@@ -50,14 +50,14 @@ export const retry = defineCommand({
   deletesNothing: true,
   question: (invocation) => questionOf('Retry them now?', invocation, planRetry),
   sentence: (rows: readonly (Group & { retried: number })[]) =>
-    `${counted(
+    `${commaCountText(
       sumOf(rows, ({ retried }) => retried),
       'message',
     )} ready now in ${countGroups(rows)}.`,
   view: () =>
     text(
       (row: Group & { retried: number }) =>
-        `${nameOf(row)}: ${counted(row.retried, 'message')} ready now.`,
+        `${nameOf(row)}: ${commaCountText(row.retried, 'message')} ready now.`,
     ),
   async *run({ args, context }) {
     const groups = await confirmed({ args, context }, planRetry);
@@ -88,14 +88,14 @@ export const redrive = defineCommand({
   deletesNothing: true,
   question: (invocation) => questionOf('Redrive them?', invocation, planRedrive),
   sentence: (rows: readonly (Group & { redriven: number })[]) =>
-    `${counted(
+    `${commaCountText(
       sumOf(rows, ({ redriven }) => redriven),
       'dead letter',
     )} ready again in ${countGroups(rows)}.`,
   view: () =>
     text(
       (row: Group & { redriven: number }) =>
-        `${nameOf(row)}: ${counted(row.redriven, 'dead letter')} ready again.`,
+        `${nameOf(row)}: ${commaCountText(row.redriven, 'dead letter')} ready again.`,
     ),
   async *run({ args, context }) {
     const groups = await confirmed({ args, context }, planRedrive);
@@ -119,7 +119,7 @@ async function redriveCause(
     return { redriven };
   } catch (error) {
     if (redriven > 0) {
-      note(`${nameOf(group)}: only ${counted(redriven, 'dead letter')} ready again.`);
+      note(`${nameOf(group)}: only ${commaCountText(redriven, 'dead letter')} ready again.`);
     }
     throw error;
   }
@@ -365,12 +365,12 @@ async function allPaused({ client, call }: CommandContext): Promise<Group[]> {
   const { queues, subscriptions } = await client();
   const search = 'is:paused';
   const groups: Group[] = [];
-  for await (const { name } of pageByPage(Infinity, 'queues', (page) =>
+  for await (const { name } of paginate(Infinity, 'queues', (page) =>
     queues.list({ ...page, search }, call),
   )) {
     groups.push({ kind: 'queue', name });
   }
-  const pages = pageByPage(Infinity, 'subscriptions', (page) =>
+  const pages = paginate(Infinity, 'subscriptions', (page) =>
     subscriptions.list({ ...page, search }, call),
   );
   for await (const { name } of pages) {
@@ -431,7 +431,7 @@ const isEstimated = (groups: readonly AffectedGroup[]): boolean =>
   groups.some(({ estimated }) => estimated);
 
 const amountText = (groups: readonly AffectedGroup[], field: Counted, noun: string): string =>
-  `${isEstimated(groups) ? 'about ' : ''}${counted(sum(groups, field), noun)}`;
+  `${isEstimated(groups) ? 'about ' : ''}${commaCountText(sum(groups, field), noun)}`;
 
 function lastAttemptText(groups: readonly AffectedGroup[]): string {
   const count = sum(groups, 'lastAttempt');

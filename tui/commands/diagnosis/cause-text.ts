@@ -7,12 +7,12 @@ import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/broker-causes.ts';
-import { comparedVerdict } from '../../operations/compared-verdict.ts';
+import { fetchComparedVerdict } from '../../operations/compared-verdict.ts';
 import {
   adviceOfBroker,
-  examine,
+  findCauseInGroup,
   groupNameOf,
-  withExamined,
+  withGroupFindings,
 } from '../../operations/examine-group.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
@@ -64,7 +64,9 @@ export async function fetchVerdicts(ranked: readonly AffectedGroup[], context: C
     // The cause is still listed if its queue has just been deleted, or does not respond.
     verdicts.set(
       groupKey(group),
-      await comparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(() => []),
+      await fetchComparedVerdict(calls, group.name, { ...context.call, recorded: true }).catch(
+        () => [],
+      ),
     );
   };
 
@@ -109,9 +111,9 @@ function advised(
     return { ...listed, steps: [print(ofBroker)], commands: print(ofBroker).look };
   }
   const examined = listed.affected.map((group) =>
-    examine(listed, group, verdicts.get(groupKey(group)) ?? []),
+    findCauseInGroup(listed, group, verdicts.get(groupKey(group)) ?? []),
   );
-  const cause = withExamined(listed, examined);
+  const cause = withGroupFindings(listed, examined);
   const affected = cause.affected.map((group, index): AdvisedGroup => {
     const found = examined[index];
     if (found === undefined) {

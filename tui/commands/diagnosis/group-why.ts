@@ -1,7 +1,7 @@
 import { verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Incident } from '../../client/client.ts';
-import { comparedVerdict } from '../../operations/compared-verdict.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { fetchComparedVerdict } from '../../operations/compared-verdict.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';
 import { defineCommand, isHumanReadable } from '../command.ts';
@@ -39,12 +39,14 @@ export const why = (kind: GroupKind) =>
         return;
       }
 
-      const reasons = await comparedVerdict(groups, name, call).catch(async (error: unknown) => {
-        if (!hasCode(error, 'route_not_found')) {
-          throw error;
-        }
-        return verdictOf(healthFromCounts(await groups.info(name, call)), false);
-      });
+      const reasons = await fetchComparedVerdict(groups, name, call).catch(
+        async (error: unknown) => {
+          if (!hasErrorCode(error, 'route_not_found')) {
+            throw error;
+          }
+          return verdictOf(healthFromCounts(await groups.info(name, call)), false);
+        },
+      );
       const reader = await fetchReaderPermissions(context, { kind: kind.word, name });
       const group = { noun: kind.noun, name };
       const advised = reasons.map((one) => withAdvice(one, reasons, group, context, reader));

@@ -7,7 +7,7 @@ import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts'
 import type { CurrentIncident, Reason } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
-import { reportOn } from '../../operations/incident-report.ts';
+import { buildIncidentReport } from '../../operations/incident-report.ts';
 import { clockText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { fetchReaderPermissions, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
@@ -39,7 +39,7 @@ function incidentText(
   verdict: readonly Reason[],
   print: (advice: Advice) => PrintedAdvice,
 ): string {
-  const report = reportOn(incident, incidentGroupsOf(incident)[0], verdict);
+  const report = buildIncidentReport(incident, incidentGroupsOf(incident)[0], verdict);
   const { summary, fact, culprits, advice, otherFacts } = report;
   if (incident.harm === 'none') {
     return indentedBlock([headline(incident, summary), fact, noTroubleText].join(' '), []);

@@ -3,7 +3,7 @@
 import type { BrokerIncident, Incident } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
 import { incidentLines, incidentText, noIncidentText } from '../../text/incident-text.ts';
-import { counted } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { indentedBlock } from './cause-advice.ts';
@@ -26,11 +26,11 @@ export async function* brokerIncidents(
   yield* incidents;
 
   if (total > incidents.length) {
-    note(`${counted(total - incidents.length, 'more incident')}. --count lists more.`);
+    note(`${commaCountText(total - incidents.length, 'more incident')}. --count lists more.`);
   }
   if (missingPartitions > 0) {
     note(
-      `${counted(missingPartitions, 'partition')} did not respond, so incidents may be missing.`,
+      `${commaCountText(missingPartitions, 'partition')} did not respond, so incidents may be missing.`,
     );
   } else if (total === 0) {
     note(noIncidentText);

@@ -5,10 +5,10 @@ import type {
   BrokerCausesQuery,
   BrokerIncident,
 } from '../../client/client.ts';
-import { brokerCauses } from '../../operations/broker-causes.ts';
-import { currentIncidents } from '../../operations/current-incidents.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import { counted } from '../../text/numbers.ts';
+import { fetchBrokerCauses } from '../../operations/broker-causes.ts';
+import { fetchCurrentIncidents } from '../../operations/current-incidents.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand, isHumanReadable } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flag, integer, optional } from '../option.ts';
@@ -78,7 +78,7 @@ function rowText(row: AdvisedCause | BrokerIncident | { readonly lines: string }
 }
 
 async function* listIncidents(limit: number, context: CommandContext) {
-  const asked = currentIncidents(await context.client(), limit, context.call);
+  const asked = fetchCurrentIncidents(await context.client(), limit, context.call);
   const { incidents, ...response } = await checked(asked, context);
   for (const lines of await incidentTexts(incidents, context)) {
     yield { lines };
@@ -94,7 +94,7 @@ async function* listIncidents(limit: number, context: CommandContext) {
 
 function reportUnlisted(count: number, noun: string, { note }: CommandContext): void {
   if (count > 0) {
-    note(`${counted(count, `more ${noun}`)}. --count lists more.`);
+    note(`${commaCountText(count, `more ${noun}`)}. --count lists more.`);
   }
 }
 
@@ -107,16 +107,16 @@ function reportNoProblems({ missingPartitions }: Gaps, { note }: CommandContext)
 }
 
 const askCauses = async (query: BrokerCausesQuery, context: CommandContext) =>
-  checked(brokerCauses(await context.client(), query, context.call), context);
+  checked(fetchBrokerCauses(await context.client(), query, context.call), context);
 
 /** Awaits a list. Explains its failure, or says what its totals leave out. */
 async function checked<List extends Gaps>(asked: Promise<List>, context: CommandContext) {
   const response = await asked.catch((error: unknown) => {
-    if (hasCode(error, 'timed_out')) {
+    if (hasErrorCode(error, 'timed_out')) {
       const advice = timeoutAdviceText(context.common);
       throw new CommandError('timed_out', `The node did not list the causes in time. ${advice}`);
     }
-    if (!hasCode(error, 'route_not_found')) {
+    if (!hasErrorCode(error, 'route_not_found')) {
       throw error;
     }
     const sentence = 'The node is too old to list causes. Use chasqui queue ls --sort trouble.';
@@ -126,12 +126,12 @@ async function checked<List extends Gaps>(asked: Promise<List>, context: Command
   const { missingPartitions, sampled } = response;
   if (missingPartitions > 0) {
     context.note(
-      `${counted(missingPartitions, 'partition')} did not respond, so the totals may be too low.`,
+      `${commaCountText(missingPartitions, 'partition')} did not respond, so the totals may be too low.`,
     );
   }
   if (sampled > 0) {
     context.note(
-      `Errors were sampled in ${counted(sampled, 'queue')}, so a rare cause may be missing.`,
+      `Errors were sampled in ${commaCountText(sampled, 'queue')}, so a rare cause may be missing.`,
     );
   }
   return response;

@@ -9,8 +9,8 @@ import {
   topicOfPattern,
 } from '../../../proto/text/address-pattern.ts';
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { pageByPage } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { paginate } from '../../operations/page-by-page.ts';
 import { defineCommand, type RequiredPermission } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
@@ -69,8 +69,8 @@ export const ls = defineCommand({
     context: { client, call },
   }) {
     const { grants } = await client();
-    yield* pageByPage(count, 'grants', (page) =>
-      grants.list({ ...defined({ username, name }), ...page }, call),
+    yield* paginate(count, 'grants', (page) =>
+      grants.list({ ...omitUndefined({ username, name }), ...page }, call),
     );
   },
 });
@@ -154,7 +154,9 @@ export const explain = defineCommand({
       throw usageError(`The action is one of ${explainedActions.join(', ')}.`);
     }
     yield* (
-      await (await client()).grants.explain({ username, action, name, ...defined(options) }, call)
+      await (
+        await client()
+      ).grants.explain({ username, action, name, ...omitUndefined(options) }, call)
     ).decisions;
   },
 });

@@ -1,8 +1,8 @@
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
-import type { GroupView } from '../../operations/group-view.ts';
+import type { GroupDescription } from '../../operations/group-view.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { reasonText } from '../../text/event-text.ts';
+import { deadReasonText } from '../../text/event-text.ts';
 import { ageText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
@@ -80,7 +80,7 @@ export const browse = (kind: GroupKind) =>
 type Listed = BrowsedMessage | FinishedMessage;
 
 /** The most messages that a search in each state has to read. */
-function countsOf({ counts, retrying = 0, postponed = 0 }: GroupView) {
+function countsOf({ counts, retrying = 0, postponed = 0 }: GroupDescription) {
   return {
     ...counts,
     retrying,
@@ -136,9 +136,9 @@ const finishedColumns: readonly TableColumn<FinishedMessage>[] = [
   ...lastColumns,
 ];
 
-const errorOf = ({ reason, error = reasonText(reason) }: BrowsedMessage) => error;
+const errorOf = ({ reason, error = deadReasonText(reason) }: BrowsedMessage) => error;
 const causeOf = ({ reason, error }: BrowsedMessage) =>
-  [reasonText(reason), error].filter(Boolean).join(': ');
+  [deadReasonText(reason), error].filter(Boolean).join(': ');
 const lastError = { title: 'ERROR', isOptional: true, cell: errorOf } as const;
 const due = { title: 'DUE IN', cell: ({ dueAt }: BrowsedMessage) => ageText(dueAt, -1) } as const;
 const isPostponed = {

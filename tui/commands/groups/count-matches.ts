@@ -1,6 +1,6 @@
 import { joinSearches } from '../../../proto/text/search-term.ts';
 import type { Matches } from '../../client/client.ts';
-import { counted } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
@@ -18,7 +18,11 @@ export async function countMatches(
   const total = { ...counts, retrying, postponed }[state];
   using progress = new ProgressLine(context);
   const onLooked = (scanned: number) =>
-    progress.show(scanned, Math.max(total, scanned), `${counted(scanned, 'message')} looked at`);
+    progress.show(
+      scanned,
+      Math.max(total, scanned),
+      `${commaCountText(scanned, 'message')} looked at`,
+    );
   return await group.countMatches(search, { ...context.call, state, onLooked });
 }
 

@@ -1,6 +1,6 @@
 import type { Matches } from '../../client/client.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
-import { counted, thousandsText } from '../../text/numbers.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -85,7 +85,7 @@ export async function deletionQuestion(
   context: CommandContext,
 ) {
   const { count, looked } = await matchesOf(kind, selection, context);
-  const found = `${thousandsText(count)} of ${counted(looked, nounOf(selection.state))} match.`;
+  const found = `${thousandsText(count)} of ${commaCountText(looked, nounOf(selection.state))} match.`;
   const { name } = selection.args;
   const asked = `${found} Delete them from ${kind.word} ${name}?`;
   const question = await withIneffectiveTerms(kind, { ...selection, name }, context, asked);
@@ -133,7 +133,7 @@ export async function deleteMatches(
       group.browse({ ...page, state }, context.call),
     );
   } else if (!context.screen) {
-    context.note(`Found ${counted(matches.count, nounOf(state))}, such as:`);
+    context.note(`Found ${commaCountText(matches.count, nounOf(state))}, such as:`);
     for (const line of await exampleLines(kind, selection, context)) {
       context.note(`  ${line}`);
     }
@@ -144,7 +144,7 @@ export async function deleteMatches(
   }
   let deleted = 0;
   const soFar = () =>
-    `${thousandsText(deleted)} of ${counted(matches.count, nounOf(state))} deleted`;
+    `${thousandsText(deleted)} of ${commaCountText(matches.count, nounOf(state))} deleted`;
   try {
     using progress = new ProgressLine(context);
     await group.deleteMatches(matches, {
@@ -169,5 +169,5 @@ export function deletedText({ state, matched, deleted }: DeletedMatches): string
     matched > deleted
       ? ` ${thousandsText(matched - deleted)} had left that state since the count.`
       : '';
-  return `${counted(deleted, nounOf(state))} deleted.${left}`;
+  return `${commaCountText(deleted, nounOf(state))} deleted.${left}`;
 }

@@ -3,8 +3,8 @@ import { formatRunTime, webhookStopText } from '../../../proto/diagnosis/words.t
 import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/internal.ts';
-import { type GroupView, waitingIn } from '../../operations/group-view.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { type GroupDescription, unsettledCount } from '../../operations/group-view.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
@@ -20,10 +20,12 @@ import type { ResourceKind } from '../resource-commands.ts';
  * Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined
  * only once.
  */
-export interface GroupKind extends ResourceKind<GroupView> {
+export interface GroupKind extends ResourceKind<GroupDescription> {
   readonly noun: 'queue' | 'sub';
   readonly word: 'queue' | 'subscription';
-  calls(client: Chasqui): Groups<GroupView> & ReturnType<ResourceKind<GroupView>['calls']>;
+  calls(
+    client: Chasqui,
+  ): Groups<GroupDescription> & ReturnType<ResourceKind<GroupDescription>['calls']>;
   group(client: Chasqui, name: string): QueueClient | SubscriptionClient;
 }
 
@@ -39,16 +41,16 @@ export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
   ],
 });
 
-export const groupContentText = (view: GroupView): string =>
-  countText(waitingIn(view) + view.counts.dead, 'message');
+export const groupContentText = (view: GroupDescription): string =>
+  countText(unsettledCount(view) + view.counts.dead, 'message');
 
-const countColumn = (state: keyof GroupView['counts']): TableColumn<GroupView> => ({
+const countColumn = (state: keyof GroupDescription['counts']): TableColumn<GroupDescription> => ({
   title: state.toUpperCase(),
   align: 'right',
   cell: ({ counts }) => String(counts[state]),
 });
 
-const postponedColumn: TableColumn<GroupView> = {
+const postponedColumn: TableColumn<GroupDescription> = {
   title: 'POSTPONED',
   align: 'right',
   isLeftOutIfEmpty: true,
@@ -56,7 +58,7 @@ const postponedColumn: TableColumn<GroupView> = {
 };
 
 /** The output of `ls`. `own` are the columns that differ between queues and subscriptions. */
-export function groupTable<View extends GroupView>(
+export function groupTable<View extends GroupDescription>(
   empty: string,
   own: readonly TableColumn<View>[],
 ): GroupKind['table'] {
@@ -80,14 +82,14 @@ export function groupTable<View extends GroupView>(
             {
               title: 'OLDEST',
               align: 'right',
-              cell: ({ oldestAt }: GroupView) => ageText(oldestAt),
+              cell: ({ oldestAt }: GroupDescription) => ageText(oldestAt),
             } as const,
           ]
         : []),
     ]);
 }
 
-const whyColumn: TableColumn<GroupView> = {
+const whyColumn: TableColumn<GroupDescription> = {
   title: 'WHY',
   cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '',
 };
@@ -95,7 +97,7 @@ const whyColumn: TableColumn<GroupView> = {
 /** Adds the searches to the rule of postponement in a view, if the user may read the messages. */
 export async function withRuleSearch(
   kind: GroupKind,
-  view: GroupView,
+  view: GroupDescription,
   { client, call }: CommandContext,
 ) {
   if (view.postponeRule === undefined) {
@@ -105,7 +107,7 @@ export async function withRuleSearch(
     const { rule } = await kind.group(await client(), view.name).postponement(call);
     return { ...view, postponeRule: { ...view.postponeRule, search: rule?.search, or: rule?.or } };
   } catch (error) {
-    if (hasCode(error, 'forbidden')) {
+    if (hasErrorCode(error, 'forbidden')) {
       return view;
     }
     throw error;
@@ -124,7 +126,7 @@ const states = [
 ] as const;
 
 /** The output of `info`. `own` are the lines that differ between queues and subscriptions. */
-export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]): string {
+export function groupDetails(view: GroupDescription, own: Parameters<typeof details>[0]): string {
   const hasNoEffect = Object.keys(view.options.labels ?? {}).some((name) =>
     name.startsWith(noEffectPrefix),
   );

@@ -1,4 +1,4 @@
-import { idleTermsText, type SearchedGroup } from '../../operations/idle-terms.ts';
+import { ineffectiveTermsText, type SearchedGroup } from '../../operations/idle-terms.ts';
 import type { CommandContext } from '../command.ts';
 import type { GroupKind } from './group-kind.ts';
 
@@ -16,7 +16,7 @@ export async function withIneffectiveTerms(
   question = '',
 ): Promise<string> {
   const { messages } = kind.calls(await context.client());
-  const warning = await idleTermsText(messages, searched, context.call);
+  const warning = await ineffectiveTermsText(messages, searched, context.call);
   return [warning, question].filter(Boolean).join(' ');
 }
 

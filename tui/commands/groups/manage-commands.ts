@@ -1,7 +1,7 @@
 import type { ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { waitingIn } from '../../operations/group-view.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { unsettledCount } from '../../operations/group-view.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { countText, thousandsText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -49,7 +49,8 @@ export const purge = (kind: GroupKind) =>
     async question({ args: { name }, options: { scope = 'waiting' }, context }) {
       const view = await kind.calls(await context.client()).info(name, context.call);
       const count =
-        (scope === 'dead' ? 0 : waitingIn(view)) + (scope === 'waiting' ? 0 : view.counts.dead);
+        (scope === 'dead' ? 0 : unsettledCount(view)) +
+        (scope === 'waiting' ? 0 : view.counts.dead);
       const postponed = scope !== 'dead' && view.postponed;
       const included = postponed ? `, including ${thousandsText(postponed)} postponed` : '';
       return `Delete ${countText(count, scope === 'dead' ? 'dead letter' : 'message')} of ${kind.word} ${name}${included}?`;
@@ -207,7 +208,7 @@ const ofOneItem: readonly ErrorCode[] = [
  * @throws the error itself when it is not about the item
  */
 export function refusalOfItem(error: unknown): RefusedItem['error'] {
-  const code = ofOneItem.find((one) => hasCode(error, one));
+  const code = ofOneItem.find((one) => hasErrorCode(error, one));
   if (code === undefined) {
     throw error;
   }

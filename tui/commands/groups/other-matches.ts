@@ -2,8 +2,8 @@
 // that reads one of these states reports the matches in the other.
 import type { Matches } from '../../client/client.ts';
 import { matchPages } from '../../client/internal.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { connectionTargetOf } from '../connection/target-of.ts';
 import type { GroupKind } from './group-kind.ts';
@@ -28,7 +28,7 @@ export async function reportOtherMatches(
   }
 
   const options = ['--search', searched.search, '--state', other];
-  const command = writeCommand(
+  const command = formatCommand(
     connectionTargetOf(context),
     `${kind.noun} ${verb}`,
     [searched.name],
@@ -62,7 +62,7 @@ async function otherStateOf(
   }
   return ifMatching('postponed').catch((error: unknown) => {
     // Below feature level 9, a postponed message is only found among the scheduled ones.
-    if (hasCode(error, 'upgrade_needed')) {
+    if (hasErrorCode(error, 'upgrade_needed')) {
       return ifMatching('scheduled');
     }
     throw error;

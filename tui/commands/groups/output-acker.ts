@@ -9,7 +9,7 @@ import {
   Settler,
   sleep,
 } from '../../client/internal.ts';
-import type { GroupView } from '../../operations/group-view.ts';
+import type { GroupDescription } from '../../operations/group-view.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
@@ -87,7 +87,7 @@ export class OutputAcker {
    * extended because the reader may be slow.
    */
   static async open(
-    groups: Groups<GroupView>,
+    groups: Groups<GroupDescription>,
     name: string,
     options: OutputAckerOptions,
   ): Promise<OutputAcker> {

@@ -3,9 +3,15 @@ import { limits } from '../../../proto/limits.ts';
 import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import { parseRate, smoothRate } from '../../../proto/text/typed-rate.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
-import type { GroupView } from '../../operations/group-view.ts';
-import { writeCommand } from '../../text/command-line.ts';
-import { clockText, counted, durationText, sizeText, thousandsText } from '../../text/numbers.ts';
+import type { GroupDescription } from '../../operations/group-view.ts';
+import { formatCommand } from '../../text/command-line.ts';
+import {
+  clockText,
+  commaCountText,
+  durationText,
+  sizeText,
+  thousandsText,
+} from '../../text/numbers.ts';
 import { hasEnded, ruleText } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
@@ -103,7 +109,7 @@ export const postpone = (kind: GroupKind) =>
       }
 
       const { whenIdle, maxLeased } = options;
-      const undo = writeCommand(
+      const undo = formatCommand(
         connectionTargetOf(context),
         `${kind.noun} retry`,
         [name],
@@ -182,7 +188,7 @@ function countsText(found: readonly Matches[], searches: readonly string[]): str
   const { size } = new Set(found.flatMap(({ pages }) => pages.flatMap(({ ids }) => ids)));
   // Messages may have arrived between two searches.
   const scanned = Math.max(size, ...found.map((matches) => matches.looked));
-  const share = `${thousandsText(size)} of ${counted(scanned, 'waiting message')}`;
+  const share = `${thousandsText(size)} of ${commaCountText(scanned, 'waiting message')}`;
   return `${share} match ${searches.join(' or ')}.`;
 }
 
@@ -205,7 +211,7 @@ async function warningsOf(
 /** Says what happens when postponed messages fill a group. Empty if the group has no limit. */
 function limitText(
   { noun, word }: GroupKind,
-  { maxLength, maxBytes, overflow }: GroupView['options'],
+  { maxLength, maxBytes, overflow }: GroupDescription['options'],
 ): string {
   const sizes = [
     maxLength > 0 && `max-length of ${thousandsText(maxLength)}`,
@@ -226,7 +232,7 @@ function replacedText({ rule, postponed, postponedEarlier }: Postponement): stri
     return [];
   }
 
-  const messages = counted(postponed, 'postponed message');
+  const messages = commaCountText(postponed, 'postponed message');
   const taken =
     postponedEarlier === undefined
       ? `It takes over ${messages}.`

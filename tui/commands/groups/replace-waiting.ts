@@ -8,7 +8,7 @@ import type {
   Queue,
   Subscription,
 } from '../../client/client.ts';
-import { waitingIn } from '../../operations/group-view.ts';
+import { unsettledCount } from '../../operations/group-view.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -123,7 +123,7 @@ export async function keptExpiry(
 export function requireCapacity(group: Queue | Subscription, bytes: number): void {
   const { maxLength, maxBytes, overflow } = group.options;
   const isFull =
-    (maxLength > 0 && waitingIn(group) >= maxLength) ||
+    (maxLength > 0 && unsettledCount(group) >= maxLength) ||
     (maxBytes > 0 && group.bytes + bytes > maxBytes);
   if (!isFull || overflow !== 'drop-oldest') {
     return;

@@ -4,8 +4,8 @@ import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
 import { compactJson, prettyJson } from '../../../proto/text/json-format.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
-import { defined } from '../../operations/defined.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { headerLines } from '../../text/option-text.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand, type TypedValues } from '../command.ts';
@@ -68,7 +68,7 @@ export function messageValues(message: Partial<OriginalMessage>): TypedValues {
 
 /** The key, priority and retry options that a copy of a message keeps. */
 export const keptFields = (message: Partial<OriginalMessage>) =>
-  defined({ ...deliveryOptionsOf(message), key: message.key || undefined });
+  omitUndefined({ ...deliveryOptionsOf(message), key: message.key || undefined });
 
 const waiting = flag(
   'Replace a ready or scheduled message; only for queues. The new one keeps its due time and expiry, and goes behind the other messages of its key',
@@ -194,7 +194,7 @@ async function correct(
     const replaced = original.queued ? { original: id, ran: false } : { deadLetter: id };
     return { ...receipt, ...replaced, deleted: true } satisfies Resent;
   } catch (error) {
-    if (hasCode(error, 'upgrade_needed') || hasCode(error, 'route_not_found')) {
+    if (hasErrorCode(error, 'upgrade_needed') || hasErrorCode(error, 'route_not_found')) {
       return undefined;
     }
     throw error;
@@ -253,7 +253,7 @@ async function finish(
     ? removeOriginal(queued, context)
     : remove().then(() => ({ deleted: true, ran: false }));
   const { deleted, ran } = await removal.catch((error: unknown) => {
-    if (hasCode(error, 'message_not_found') || hasCode(error, 'message_gone')) {
+    if (hasErrorCode(error, 'message_not_found') || hasErrorCode(error, 'message_gone')) {
       return { deleted: false, ran: false };
     }
     const { message } = describeError(error);

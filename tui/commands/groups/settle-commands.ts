@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
+import { omitUndefined } from '../../operations/defined.ts';
 import { countText, durationText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
@@ -106,7 +106,7 @@ export const nack = settleCommand('nack', {
   request: (leases, options) => ({
     nack: leases.map((lease) => ({
       lease,
-      ...defined({ delayMs: options.delay, error: failureText(options) }),
+      ...omitUndefined({ delayMs: options.delay, error: failureText(options) }),
     })),
   }),
 });
@@ -120,7 +120,7 @@ export const reject = settleCommand('reject', {
   },
   example: '--reason "unknown customer"',
   request: (leases, options) => ({
-    reject: leases.map((lease) => ({ lease, ...defined({ reason: failureText(options) }) })),
+    reject: leases.map((lease) => ({ lease, ...omitUndefined({ reason: failureText(options) }) })),
   }),
 });
 

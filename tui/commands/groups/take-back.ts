@@ -1,5 +1,5 @@
 import type { TakeBackResult } from '../../client/client.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { ageText, countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -145,7 +145,7 @@ async function hiddenLease(
       },
     };
   } catch (error) {
-    if (hasCode(error, 'forbidden')) {
+    if (hasErrorCode(error, 'forbidden')) {
       return { id, isLast: 'unknown' };
     }
     throw error;

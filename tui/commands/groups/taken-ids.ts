@@ -1,7 +1,7 @@
 // A repaired unique job gets its dedup id back, unless another job holds that. If an acked job keeps
 // the id, the repair repeats finished work. The commands warn of both before they repair.
 import type { BrowsedMessage } from '../../client/client.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 
@@ -67,7 +67,7 @@ async function countIds(letters: AsyncIterable<Letter>) {
       }
     }
   } catch (error) {
-    if (!hasCode(error, 'forbidden')) {
+    if (!hasErrorCode(error, 'forbidden')) {
       throw error;
     }
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { parseSavedLine, savedLine } from '../../operations/saved-messages.ts';
+import { encodeSavedLine, parseSavedLine } from '../../operations/saved-messages.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const json = 'application/json';
@@ -40,7 +40,7 @@ test('a saved payload keeps its exact bytes, in one line that is safe to print',
   ] as const;
   for (const [contentType, content, field] of cases) {
     const bytes = Buffer.from(content);
-    const saved = savedLine({ contentType, bytes });
+    const saved = encodeSavedLine({ contentType, bytes });
     const { outgoing } = parseSavedLine(Buffer.from(saved));
 
     assert.ok(field in JSON.parse(saved), saved.slice(0, 80));

@@ -10,7 +10,7 @@ import {
   type SavedMessage,
   savedLineBytesMax,
 } from '../../operations/saved-messages.ts';
-import { counted } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';
@@ -88,7 +88,7 @@ function throwWithTally({ note }: CommandContext, error: unknown, tally: Tally):
 const sentText = ({ sent, lastLine }: Tally): string =>
   sent === 0
     ? 'Nothing was sent.'
-    : `Sent ${counted(sent, 'message')}, the last from line ${lastLine}.`;
+    : `Sent ${commaCountText(sent, 'message')}, the last from line ${lastLine}.`;
 
 /** Reads a regular file to its end, and throws at its first wrong line. */
 async function checkFile(context: CommandContext, file: string): Promise<void> {

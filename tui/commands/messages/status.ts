@@ -1,7 +1,7 @@
 import type { MessageStatus } from '../../client/client.ts';
-import { resultOf } from '../../operations/result-of.ts';
+import { fetchResult } from '../../operations/result-of.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { eventText, progressText, reasonText } from '../../text/event-text.ts';
+import { deadReasonText, messageEventText, progressText } from '../../text/event-text.ts';
 import { hiddenText } from '../../text/hidden-text.ts';
 import type { ResultFields } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
@@ -27,7 +27,7 @@ function groupStatusDetails(
   } = groupStatus;
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
-  const why = reason === undefined ? '' : `, ${reasonText(reason)}`;
+  const why = reason === undefined ? '' : `, ${deadReasonText(reason)}`;
   const movedTo = events.at(-1)?.movedTo;
   const blocked =
     groupStatus.blockedBy === undefined ? '' : `, blocked by ${groupStatus.blockedBy}`;
@@ -46,7 +46,7 @@ function groupStatusDetails(
     ...(eventsMissing
       ? [['', 'earlier events are no longer in the log, or too far back'] as const]
       : []),
-    ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
+    ...events.map((event) => ['', `${event.at} ${messageEventText(event)}`] as const),
   ];
 }
 
@@ -76,6 +76,6 @@ export const status = defineCommand({
     const client = await context.client();
     const message = await client.messages.status(args.id, { ...context.call, history: true });
     // A copy of the message would lose the exact text of its payload.
-    return Object.assign(message, await resultOf(client, message, context.call));
+    return Object.assign(message, await fetchResult(client, message, context.call));
   },
 });

@@ -1,9 +1,14 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { MqttClient } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
-import { clientFacts, downText, filtersText, stateOf } from '../../text/client-text.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
+import {
+  clientFacts,
+  clientStateText,
+  downNodesText,
+  filtersText,
+} from '../../text/client-text.ts';
 import { countText, durationText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
@@ -32,7 +37,7 @@ async function findClient({
   options,
   context,
 }: Invocation<typeof clientArguments, typeof userOption>): Promise<MqttClient> {
-  const query = { client, limit: 10, ...defined({ owner: options.user }) };
+  const query = { client, limit: 10, ...omitUndefined({ owner: options.user }) };
   const { clients, downNodes } = await (await context.client()).clients.list(query, context.call);
   if (clients.length === 1) {
     return clients[0]!;
@@ -42,7 +47,7 @@ async function findClient({
       `Several users have this client id: ${clients.map(({ user }) => user).join(', ')}. Choose one with --user.`,
     );
   }
-  const hint = downNodes.length > 0 ? ` ${downText(downNodes)}` : '';
+  const hint = downNodes.length > 0 ? ` ${downNodesText(downNodes)}` : '';
   throw new CommandError(
     'client_not_found',
     `${errorCatalogue.client_not_found.sentence} The id was ${client}.${hint}`,
@@ -70,7 +75,7 @@ export const ls = defineCommand({
     table<MqttClient>('There are no MQTT clients.', [
       { title: 'CLIENT', cell: ({ client }) => client },
       { title: 'USER', cell: ({ user }) => user },
-      { title: 'STATE', cell: stateOf },
+      { title: 'STATE', cell: clientStateText },
       { title: 'NODE', cell: ({ node }) => node },
       { title: 'FROM', cell: ({ from }) => from },
       { title: 'IN FLIGHT', align: 'right', cell: ({ inFlight }) => String(inFlight) },
@@ -79,16 +84,16 @@ export const ls = defineCommand({
       { title: 'FILTERS', cell: filtersText },
     ]),
   async *run({ options: { user, state, search, count = Number.POSITIVE_INFINITY }, context }) {
-    const query = defined({ owner: user, search, connected: state && state === 'connected' });
+    const query = omitUndefined({ owner: user, search, connected: state && state === 'connected' });
     const { clients } = await context.client();
     const ask = withHiddenCount(context, 'MQTT client', async (page) => {
       const response = await clients.list({ ...query, ...page }, context.call);
       if (response.downNodes.length > 0 && page.cursor === undefined) {
-        context.note(downText(response.downNodes));
+        context.note(downNodesText(response.downNodes));
       }
       return response;
     });
-    yield* pageByPage(count, 'clients', ask);
+    yield* paginate(count, 'clients', ask);
   },
 });
 
@@ -217,7 +222,7 @@ export const prune = defineCommand({
     // in between.
     const deletePage = async (page: PageRequest) => {
       const listed = await clients.list(
-        { ...defined({ owner: user }), connected: false, ...page },
+        { ...omitUndefined({ owner: user }), connected: false, ...page },
         context.call,
       );
       return {
@@ -225,6 +230,6 @@ export const prune = defineCommand({
         cursor: listed.cursor,
       };
     };
-    yield* pageByPage(Number.POSITIVE_INFINITY, 'rows', deletePage, 50);
+    yield* paginate(Number.POSITIVE_INFINITY, 'rows', deletePage, 50);
   },
 });

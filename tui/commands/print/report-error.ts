@@ -1,4 +1,4 @@
-import { aimCommands, type Target } from '../../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../../text/command-line.ts';
 import { safeJson, safeText } from '../../text/safe-text.ts';
 import type { Shell } from '../shell/shell.ts';
 import { describeError, describeRefusal, type ErrorReport } from './describe-error.ts';
@@ -26,7 +26,7 @@ export function reportError(
   error: unknown,
   shell: Shell,
   json: boolean,
-  target: Target = {},
+  target: CommandTarget = {},
 ): number {
   return write(aimed(describeError(error), target), '', shell, json);
 }
@@ -36,7 +36,7 @@ export function reportRefused(
   { id, lease, line, error }: RefusedItem,
   shell: Shell,
   json: boolean,
-  target: Target,
+  target: CommandTarget,
 ): number {
   const subject = id ?? lease ?? (line === undefined ? undefined : `line ${line}`);
   return write(
@@ -47,9 +47,9 @@ export function reportRefused(
   );
 }
 
-const aimed = (report: ErrorReport, target: Target): ErrorReport => ({
+const aimed = (report: ErrorReport, target: CommandTarget): ErrorReport => ({
   ...report,
-  message: aimCommands(report.message, target),
+  message: addConnectionFlags(report.message, target),
 });
 
 function write(report: ErrorReport, location: string, shell: Shell, json: boolean): number {

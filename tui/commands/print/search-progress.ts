@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import type { BrowsePage } from '../../client/client.ts';
 import type { PayloadJson } from '../../client/internal.ts';
-import { type AskPage, explainNoMatch } from '../../operations/explain-no-match.ts';
-import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
+import { explainNoMatch, type FetchSearchPage } from '../../operations/explain-no-match.ts';
+import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { ProgressLine } from './progress-line.ts';
@@ -48,7 +48,7 @@ export async function* searchWithProgress<Message extends PayloadJson>(
     }
     return page;
   };
-  const isMore = yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
+  const isMore = yield* paginate(count, 'messages', ask, limits.browsePayloadsMax);
   progress.clear();
   if (found === 0) {
     await printNoMatchAdvice(context, search.text, search.ask);
@@ -60,7 +60,7 @@ export async function* searchWithProgress<Message extends PayloadJson>(
 export async function printNoMatchAdvice(
   context: CommandContext,
   search: string | undefined,
-  ask: AskPage,
+  ask: FetchSearchPage,
 ): Promise<void> {
   const advice =
     search === undefined || context.common.quiet ? undefined : await explainNoMatch(search, ask);

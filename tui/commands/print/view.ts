@@ -1,4 +1,4 @@
-import { aimCommands, type Target } from '../../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../../text/command-line.ts';
 
 /**
  * Describes how a command's results are shown. The printer escapes all text, so a view may include
@@ -65,12 +65,15 @@ export const withCommandHints = <Row>(view: OutputView<Row>): OutputView<Row> =>
 });
 
 /** Adds the target's connection flags to the commands in a view's own sentences. */
-export function withConnectionFlags<Row>(view: OutputView<Row>, target: Target): OutputView<Row> {
+export function withConnectionFlags<Row>(
+  view: OutputView<Row>,
+  target: CommandTarget,
+): OutputView<Row> {
   const aimed = (show: (row: Row) => string) =>
-    view.namesCommands ? (row: Row) => aimCommands(show(row), target) : show;
+    view.namesCommands ? (row: Row) => addConnectionFlags(show(row), target) : show;
   if (view.kind === 'table') {
     const columns = view.columns.map((column) => ({ ...column, cell: aimed(column.cell) }));
-    return { ...view, columns, empty: aimCommands(view.empty, target) };
+    return { ...view, columns, empty: addConnectionFlags(view.empty, target) };
   }
   return view.kind === 'text' ? { ...view, show: aimed(view.show) } : view;
 }

@@ -1,5 +1,5 @@
 import type { CancelPrefixResult, CancelResult, Job } from '../../client/client.ts';
-import { ageText, counted, countText, thousandsText } from '../../text/numbers.ts';
+import { ageText, commaCountText, countText, thousandsText } from '../../text/numbers.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
@@ -64,7 +64,7 @@ function cancelledText({ cancelled }: CancelResult): string {
 }
 
 const jobsText = (count: number, leased: number): string =>
-  `${counted(count, 'job')}${leased > 0 ? ` (${thousandsText(leased)} running)` : ''}`;
+  `${commaCountText(count, 'job')}${leased > 0 ? ` (${thousandsText(leased)} running)` : ''}`;
 
 const cancelledPrefixText = ({ cancelled, leased }: CancelPrefixResult): string =>
   cancelled === 0

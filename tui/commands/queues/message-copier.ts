@@ -1,7 +1,7 @@
 import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
 import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
 import { errorOfItem, payloadBytes } from '../../client/internal.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { keptFields } from '../groups/resend.ts';
 
 /** The fate of one copy. It is neither stored nor failed if its original has ended meanwhile. */
@@ -35,7 +35,7 @@ export class MessageCopier {
     try {
       return await (this.#canNodeCopy ? this.#copyInNode(batch) : this.#send(batch));
     } catch (error) {
-      if (this.#canNodeCopy && hasCode(error, 'upgrade_needed')) {
+      if (this.#canNodeCopy && hasErrorCode(error, 'upgrade_needed')) {
         this.#canNodeCopy = false;
         return this.copy(batch);
       }

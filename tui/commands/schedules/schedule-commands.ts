@@ -1,11 +1,11 @@
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes, retryIfResponseLost } from '../../client/internal.ts';
-import { defined } from '../../operations/defined.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import { pageByPage } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { paginate } from '../../operations/page-by-page.ts';
 import { ageText } from '../../text/numbers.ts';
-import { lastRunText, nextText, scheduleFacts, timingText } from '../../text/schedule-text.ts';
+import { lastRunText, nextRunText, scheduleFacts, timingText } from '../../text/schedule-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
@@ -63,7 +63,7 @@ const relativeText = (instant: string): string =>
 
 const stateView = (done: string) =>
   text((schedule: Schedule & { created?: boolean }) => {
-    const times = schedule.nextTimes?.join(', then ') ?? nextText(schedule, String);
+    const times = schedule.nextTimes?.join(', then ') ?? nextRunText(schedule, String);
     const next = schedule.paused ? 'It is paused' : `Next run: ${times}`;
     return `Schedule ${schedule.name} ${schedule.created === false ? 'exists already' : done}. ${next}.`;
   });
@@ -111,7 +111,7 @@ export const create = defineCommand({
         created: true,
       };
     } catch (error) {
-      if (!options.ifNotExists || !hasCode(error, 'schedule_exists')) {
+      if (!options.ifNotExists || !hasErrorCode(error, 'schedule_exists')) {
         throw error;
       }
       const found = await schedules.get(name, context.call);
@@ -141,15 +141,15 @@ export const ls = defineCommand({
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'QUEUE', cell: ({ queue }) => queue },
       { title: 'WHEN', cell: timingText },
-      { title: 'NEXT', cell: (schedule) => nextText(schedule, relativeText) },
+      { title: 'NEXT', cell: (schedule) => nextRunText(schedule, relativeText) },
       { title: 'LAST RUN', cell: (schedule) => lastRunText(schedule, relativeText) },
     ]),
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context }) {
     const { schedules } = await context.client();
     const ask = withHiddenCount(context, 'schedule', (page) =>
-      schedules.list({ ...defined(query), ...page }, context.call),
+      schedules.list({ ...omitUndefined(query), ...page }, context.call),
     );
-    yield* pageByPage(count, 'schedules', ask);
+    yield* paginate(count, 'schedules', ask);
   },
 });
 
@@ -244,7 +244,7 @@ export const update = defineCommand({
     const message = await changedMessage(name, payload, options, context);
     const patch: Partial<NewSchedule> = {
       ...withoutEmpty(readFlags(scheduleOptions, options)),
-      ...defined({ timezone: options.timezone, message }),
+      ...omitUndefined({ timezone: options.timezone, message }),
     };
     if (Object.keys(patch).length === 0) {
       throw usageError(
@@ -316,7 +316,7 @@ export const rm = defineCommand({
       await (options.ifExists ? retryIfResponseLost(remove) : remove());
       return { name, deleted: true };
     } catch (error) {
-      if (options.ifExists && hasCode(error, 'schedule_not_found')) {
+      if (options.ifExists && hasErrorCode(error, 'schedule_not_found')) {
         return { name, deleted: false };
       }
       throw error;

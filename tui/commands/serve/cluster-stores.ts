@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeDatabaseUrl } from '../../../proto/text/database-url.ts';
 import { unlessAborted } from '../../client/internal.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import { safeLines } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -49,7 +49,7 @@ export async function refuseOtherClusterStore(store: string, data: string): Prom
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',
-      `A cluster already runs on this data directory, and n1 has the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
+      `A cluster already runs on this data directory, and n1 has the store ${other}. Stop it first: ${formatCommand({ data }, 'down')}`,
     );
   }
 }

@@ -11,7 +11,7 @@ import { isLoopbackHost } from '../../../proto/text/loopback.ts';
 import { isPemText } from '../../../proto/text/pem-text.ts';
 import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
 import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { parsePemOption, storeCaVariable, withStoreCa } from './authority-settings.ts';
@@ -194,7 +194,7 @@ export async function refuseOtherStore({ store, data }: StoreLocation): Promise<
   if (other !== undefined) {
     throw new CommandError(
       'data_in_use',
-      `A node already runs on this data directory, with the store ${other}. Stop it first: ${writeCommand({ data }, 'down')}`,
+      `A node already runs on this data directory, with the store ${other}. Stop it first: ${formatCommand({ data }, 'down')}`,
     );
   }
 }

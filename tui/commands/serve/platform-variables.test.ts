@@ -9,7 +9,7 @@ import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folde
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { parseDatabaseAddress } from '../../../storage-adapters/dialects/server-address.ts';
 import { connect } from '../../client/client.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';
 import { serveArguments, serveEnvironment } from '../up/serve-command.ts';
 import { defaultStoreWarning } from './node-options.ts';
@@ -54,7 +54,7 @@ test("a node and its clients take the admin's password and each CA from variable
       const client = { CHASQUI_URL: url, CHASQUI_TOKEN: accessToken, CHASQUI_CA: ca };
 
       assert.is((await runCommandLine('whoami', { env: client })).rows[0].admin, true);
-      assert.is(writeCommand({ url, ca }, 'whoami'), `chasqui whoami --url ${url}`);
+      assert.is(formatCommand({ url, ca }, 'whoami'), `chasqui whoami --url ${url}`);
     } finally {
       node.shell.interrupt();
     }

@@ -1,4 +1,4 @@
-import { writeCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { rowPrinter } from '../print/row-printer.ts';
 import { details, text } from '../print/view.ts';
@@ -18,9 +18,9 @@ export function startupText(serving: ServingNode): string {
       ? ([
           [
             'register',
-            registration === 'open' ? writeCommand(at, 'register', ['USER']) : undefined,
+            registration === 'open' ? formatCommand(at, 'register', ['USER']) : undefined,
           ],
-          ['log in', writeCommand(at, 'login', ['USER'])],
+          ['log in', formatCommand(at, 'login', ['USER'])],
         ] as const)
       : ([['context', `chasqui context use ${context}`]] as const)),
     ['admin', serving.lacksAdmin && howToGetAdmin],
@@ -28,7 +28,7 @@ export function startupText(serving: ServingNode): string {
       'stop',
       attached === true
         ? undefined
-        : `Ctrl-C in the foreground, or ${writeCommand({ data }, 'down')}`,
+        : `Ctrl-C in the foreground, or ${formatCommand({ data }, 'down')}`,
     ],
   ]);
 }

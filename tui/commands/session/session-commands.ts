@@ -1,7 +1,7 @@
 import type { User } from '../../client/client.ts';
 import { ChasquiError, ContextStore, retryIfResponseLost } from '../../client/internal.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import { writeCommand } from '../../text/command-line.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { chooseLoginContext, saveSession } from '../connection/context-of.ts';
@@ -29,7 +29,7 @@ export const register = defineCommand({
   view: (_options, common) =>
     textView(
       ({ username }: User) =>
-        `User ${username} registered. Log in with: ${writeCommand(common, 'login', [username])}`,
+        `User ${username} registered. Log in with: ${formatCommand(common, 'login', [username])}`,
     ),
   async run({ args: { username }, options, context }) {
     const { shell, common, call, note } = context;
@@ -42,7 +42,7 @@ export const register = defineCommand({
         return create();
       }
       return retryIfResponseLost(create).catch((error: unknown): undefined => {
-        if (!hasCode(error, 'user_exists')) {
+        if (!hasErrorCode(error, 'user_exists')) {
           throw error;
         }
         note(`User ${username} exists already.`);
@@ -56,7 +56,7 @@ export const register = defineCommand({
         shell.env.CHASQUI_TOKEN ||
         where.context.refreshToken ||
         where.context.accessToken;
-      if (!token || !hasCode(error, 'registration_closed')) {
+      if (!token || !hasErrorCode(error, 'registration_closed')) {
         throw error;
       }
       // A saved login that has ended is not the reason why the user cannot register.

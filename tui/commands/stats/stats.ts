@@ -1,5 +1,5 @@
 import type { Stats } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
+import { omitUndefined } from '../../operations/defined.ts';
 import { bytesText, rateText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { any, flag, integer } from '../option.ts';
@@ -29,7 +29,7 @@ export const stats = defineCommand({
     let cursor: string | undefined;
     do {
       const response = await client.stats(
-        { ...scope, ...defined({ cursor }), ...(cursor === undefined ? {} : { waitMs }) },
+        { ...scope, ...omitUndefined({ cursor }), ...(cursor === undefined ? {} : { waitMs }) },
         context.call,
       );
       if (response.cursor !== cursor) {

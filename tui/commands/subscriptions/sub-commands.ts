@@ -1,10 +1,10 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { waitingIn } from '../../operations/group-view.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { unsettledCount } from '../../operations/group-view.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { countText } from '../../text/numbers.ts';
-import { shellWord } from '../../text/shell-line.ts';
+import { quoteWord } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
@@ -107,7 +107,7 @@ export const create = defineCommand({
     try {
       const request = {
         filter: normalizeAddress(filter),
-        ...defined({ start: options.start }),
+        ...omitUndefined({ start: options.start }),
         ...readFlags(groupOptions, options),
       };
       const made = await warnOfLoss(
@@ -117,7 +117,7 @@ export const create = defineCommand({
       );
       if (!/[/*+#]/.test(filter)) {
         context.note(
-          `This leaves out messages with a path; ${shellWord(`${filter}/#`)} matches all of ${filter}.`,
+          `This leaves out messages with a path; ${quoteWord(`${filter}/#`)} matches all of ${filter}.`,
         );
       }
       if (/^[*+#]/.test(filter)) {
@@ -131,7 +131,7 @@ export const create = defineCommand({
       }
       return made;
     } catch (error) {
-      if (!options.ifNotExists || !hasCode(error, 'subscription_exists')) {
+      if (!options.ifNotExists || !hasErrorCode(error, 'subscription_exists')) {
         throw error;
       }
       return subscriptions.info(name, context.call);
@@ -171,7 +171,7 @@ export const seek = defineCommand({
   client: true,
   needs: needsPermission(subscriptionKind, 'seek'),
   async question({ args: { name }, context: { client, call } }) {
-    const waiting = waitingIn(await (await client()).subscriptions.info(name, call));
+    const waiting = unsettledCount(await (await client()).subscriptions.info(name, call));
     return `Move subscription ${name}, with ${countText(waiting, 'message')} waiting?`;
   },
   view: () => text(soughtText),

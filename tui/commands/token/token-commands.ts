@@ -2,8 +2,8 @@ import { permissionsText } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import { tokenIdIn } from '../../../proto/text/access-key-id.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { secretText } from '../../text/token-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
@@ -67,7 +67,7 @@ async function listTokens(user: string | undefined, { client, call }: CommandCon
   }
 
   return tokens.listOf(user, call).catch((error: unknown) => {
-    throw hasCode(error, 'route_not_found')
+    throw hasErrorCode(error, 'route_not_found')
       ? new CommandError('upgrade_needed', 'The node is too old to list the tokens of a user.')
       : error;
   });
@@ -133,7 +133,7 @@ export const create = defineCommand({
     raw ? plain((created) => `${secretText(created)}\n`) : textView(createdText),
   async run({ args: { name }, options, context: { client, call } }) {
     const form = { short: options.short || undefined, sqs: options.sqs || undefined };
-    const request = defined({ pattern: options.for, lifetimeMs: options.expires, ...form });
+    const request = omitUndefined({ pattern: options.for, lifetimeMs: options.expires, ...form });
     const rights = options.see ? flaggedPermissions(options) : toPermissions(options);
     return (await client()).tokens.create({ name, rights, ...request }, call);
   },

@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui, TopicDeletion } from '../../client/client.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -12,7 +12,7 @@ export function previewDeletion(
   call: CallOptions,
 ): Promise<TopicDeletion | undefined> {
   return topics.previewRemove(name, call).catch((error: unknown) => {
-    if (hasCode(error, 'route_not_found')) {
+    if (hasErrorCode(error, 'route_not_found')) {
       return undefined;
     }
     throw error;

@@ -7,8 +7,8 @@ import {
   topicOptions,
 } from '../../../proto/options.ts';
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
 import { ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
@@ -284,7 +284,7 @@ export const read = defineCommand({
     if (newest && (range.from ?? search) !== undefined) {
       throw usageError('--newest cannot be combined with --from or --search.');
     }
-    const query = { ...defined(range), ...(newest ? ({ order: 'newest' } as const) : {}) };
+    const query = { ...omitUndefined(range), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
     const printHint = hintPrinter(context);
     const isMore = yield* searchWithProgress(context, count, {
@@ -323,7 +323,7 @@ export const latest = defineCommand({
     const printHint = hintPrinter(context);
     const ask = (page: PageRequest) =>
       topics.latest({ filter, ...page }, context.call).then(printHint);
-    yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
+    yield* paginate(count, 'messages', ask, limits.browsePayloadsMax);
   },
 });
 

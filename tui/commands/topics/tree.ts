@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
 import type { AddressRow } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
 import type { DecodingChoice } from '../../payloads/decode-payload.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
 import { slowRateText } from '../../text/numbers.ts';
@@ -52,7 +52,7 @@ export const tree = defineCommand({
     options: { search, count = Number.POSITIVE_INFINITY },
     context,
   }) {
-    const query = defined({
+    const query = omitUndefined({
       under: address && normalizeAddress(address).replace(/\/#?$/, ''),
       search,
     });
@@ -74,6 +74,6 @@ export const tree = defineCommand({
       }
       return response;
     };
-    yield* pageByPage(count, 'rows', ask, limits.pageLimitMax);
+    yield* paginate(count, 'rows', ask, limits.pageLimitMax);
   },
 });

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ContextStore, type SavedContext } from '../../client/internal.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -136,7 +136,7 @@ async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boo
       'token_expired',
       'invalid_refresh_token',
     ] as const;
-    if (codes.some((code) => hasCode(error, code))) {
+    if (codes.some((code) => hasErrorCode(error, code))) {
       return false;
     }
     throw error;

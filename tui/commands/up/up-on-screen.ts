@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { writeCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/command-line.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
@@ -89,7 +89,7 @@ async function keepChild(
 ): Promise<void> {
   await child.release();
   note(`The node runs on at ${child.address}, and its log is ${join(data, 'node.log')}.`);
-  note(`To stop it: ${writeCommand({ data }, 'down')}`);
+  note(`To stop it: ${formatCommand({ data }, 'down')}`);
 }
 
 async function stopChild(

@@ -1,11 +1,11 @@
 import type { Affected, HandoverCounts, RemovedUser } from '../../../proto/http/users.ts';
 import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
-import { pageByPage } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/defined.ts';
+import { paginate } from '../../operations/page-by-page.ts';
 import { countText } from '../../text/numbers.ts';
 import { optionSummary } from '../../text/option-text.ts';
-import { fillerLines, isFull, useText } from '../../text/quota-text.ts';
+import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../text/quota-text.ts';
 import { type AnyCommand, type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
@@ -42,8 +42,8 @@ export const ls = defineCommand({
     context: { client, call },
   }) {
     const { users } = await client();
-    const query = { ...defined(names), ...(deleted && { deleted }) };
-    yield* pageByPage(count, 'users', (page) => users.list({ ...query, ...page }, call));
+    const query = { ...omitUndefined(names), ...(deleted && { deleted }) };
+    yield* paginate(count, 'users', (page) => users.list({ ...query, ...page }, call));
   },
 });
 
@@ -62,11 +62,13 @@ export const info = defineCommand({
         ['permissions', permissionsText(user) || undefined],
         ['created', user.createdAt],
         ...quotaNames.map((name) => {
-          const state = isFull(user, name) ? ' (full)' : user[name] ? '' : ' (no limit)';
-          return [quotaOptions[name].label, useText(user, name) + state] as const;
+          const state = isQuotaFull(user, name) ? ' (full)' : user[name] ? '' : ' (no limit)';
+          return [quotaOptions[name].label, quotaUsageText(user, name) + state] as const;
         }),
         [quotaSettings.mqtt5WhenFull.label, user.maxBytes ? user.mqtt5WhenFull : undefined],
-        ...fillerLines(user).map((line, index) => [index === 0 ? 'filled by' : '', line] as const),
+        ...quotaBreakdownLines(user).map(
+          (line, index) => [index === 0 ? 'filled by' : '', line] as const,
+        ),
       ]),
     ),
   run: async ({ args, context: { client, call } }) =>

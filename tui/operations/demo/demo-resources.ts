@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
-import { hasCode } from '../has-code.ts';
+import { hasErrorCode } from '../has-code.ts';
 
 /** One queue, topic, subscription or schedule of the demo, with the call that creates it. */
 type DemoResource = readonly [
@@ -75,14 +75,14 @@ export async function createDemoResources(
       kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
     try {
       await found.catch(async (error: unknown) => {
-        if (!isMissing(error)) {
+        if (!isMissingResource(error)) {
           throw error;
         }
         await make(client, call);
         made.push(resource);
       });
     } catch (error) {
-      if (!hasCode(error, 'upgrade_needed') && !hasCode(error, 'route_not_found')) {
+      if (!hasErrorCode(error, 'upgrade_needed') && !hasErrorCode(error, 'route_not_found')) {
         throw error;
       }
     }
@@ -102,12 +102,12 @@ export async function removeDemoResources(
   for (const [kind, name] of made.toReversed()) {
     await client[kind]
       .remove(name, call)
-      .catch((error: unknown) => isMissing(error) || Promise.reject(error));
+      .catch((error: unknown) => isMissingResource(error) || Promise.reject(error));
   }
 }
 
-export function isMissing(error: unknown): boolean {
+export function isMissingResource(error: unknown): boolean {
   return (['queue', 'topic', 'subscription', 'schedule'] as const).some((kind) =>
-    hasCode(error, `${kind}_not_found`),
+    hasErrorCode(error, `${kind}_not_found`),
   );
 }

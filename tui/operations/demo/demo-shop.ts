@@ -1,13 +1,13 @@
-// The shop of the demo: what it sends, and who handles that. All is healthy until the story sets a
-// fault.
+// The shop of the demo: what it sends, and who handles that. All is healthy until the story injects
+// a fault.
 import type { Chasqui } from '../../client/client.ts';
 import { Reject } from '../../client/internal.ts';
 import type { connectDevices } from './demo-devices.ts';
 
 /** The number of jobs that each fault has yet to fail. */
-export type Faults = Record<'currency' | 'worker', number>;
+export type InjectedFaults = Record<'currency' | 'worker', number>;
 
-export const flooder = 'Megacorp';
+export const floodingCustomer = 'Megacorp';
 export const unhealthyWorker = 'mailer-3';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
@@ -24,7 +24,7 @@ const order = (n: number) => ({
   key: `customer-${n % 4}`,
 });
 
-export const picture = (n: number, customer: string = customers[n % 4]!) => ({
+export const pictureJob = (n: number, customer: string = customers[n % 4]!) => ({
   payload: { customer, file: `picture-${1000 + n}.jpeg`, width: 160 << (n % 3) },
 });
 
@@ -47,7 +47,7 @@ const devices = Object.entries<(n: number) => unknown>({
   'cellar/alarm': (n) => ({ water: n % 4 === 0 }),
 });
 
-interface Source {
+interface DemoProducer {
   readonly perSecond: number;
   readonly send: (
     client: Chasqui,
@@ -56,13 +56,13 @@ interface Source {
   ) => Promise<unknown>;
 }
 
-export const sources: readonly Source[] = [
+export const demoProducers: readonly DemoProducer[] = [
   { perSecond: 5, send: (client, n) => client.queue('demo.orders').send(order(n)) },
   {
     perSecond: 5,
     send: (client, n) => client.queue('demo.mail').send({ payload: { to: customers[n % 4]! } }),
   },
-  { perSecond: 3, send: (client, n) => client.queue('demo.thumbnails').send(picture(n)) },
+  { perSecond: 3, send: (client, n) => client.queue('demo.thumbnails').send(pictureJob(n)) },
   { perSecond: 1, send: (client, n) => client.queue('demo.payments').send(order(n)) },
   {
     perSecond: 1,
@@ -86,16 +86,16 @@ export const sources: readonly Source[] = [
 ];
 
 /** A consumer, which handles two messages at a time. */
-export interface Sink {
+export interface DemoConsumer {
   readonly kind: 'queue' | 'subscription';
   readonly name: string;
   readonly consumer: string;
   readonly workMs: number;
   /** Throws if a fault makes this job fail. */
-  readonly check?: (payload: string, faults: Faults) => void;
+  readonly check?: (payload: string, faults: InjectedFaults) => void;
 }
 
-function rejectYen(payload: string, faults: Faults): void {
+function rejectYen(payload: string, faults: InjectedFaults): void {
   if (faults.currency === 0 || !payload.includes('"JPY"')) {
     return;
   }
@@ -103,7 +103,7 @@ function rejectYen(payload: string, faults: Faults): void {
   throw new Reject('amount is not valid');
 }
 
-function failOnDisk(_payload: string, faults: Faults): void {
+function failOnDisk(_payload: string, faults: InjectedFaults): void {
   if (faults.worker === 0) {
     return;
   }
@@ -111,7 +111,7 @@ function failOnDisk(_payload: string, faults: Faults): void {
   throw new Reject('EROFS, read-only file system');
 }
 
-export const sinks: readonly Sink[] = [
+export const demoConsumers: readonly DemoConsumer[] = [
   { kind: 'queue', name: 'demo.orders', consumer: 'checkout', workMs: 60, check: rejectYen },
   { kind: 'queue', name: 'demo.mail', consumer: 'mailer-1', workMs: 200 },
   { kind: 'queue', name: 'demo.mail', consumer: 'mailer-2', workMs: 200 },

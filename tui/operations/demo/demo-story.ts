@@ -1,13 +1,13 @@
-// The story of the demo. A healthy shop runs, and then one thing goes wrong at a time. Each chapter
-// waits for its repair, and for the queue to be healthy again. The demo only causes the trouble:
-// the node finds it as it would any other.
+// The scenario of the demo. A healthy shop runs, and then one thing goes wrong at a time. Each
+// chapter waits for its repair, and for the queue to be healthy again. The demo only causes the
+// trouble: the node finds it as it would any other.
 import { severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { type Faults, flooder, picture, unhealthyWorker } from './demo-shop.ts';
+import { floodingCustomer, type InjectedFaults, pictureJob, unhealthyWorker } from './demo-shop.ts';
 import { abortableSleep } from './pause.ts';
 
-/** One line of the story. */
+/** One line of the scenario. */
 export interface DemoLine {
   readonly text: string;
   readonly isTrouble: boolean;
@@ -25,7 +25,7 @@ interface Cure {
 /** The things that a chapter works with. */
 interface Stage {
   readonly queue: ReturnType<Chasqui['queue']>;
-  readonly faults: Faults;
+  readonly faults: InjectedFaults;
   readonly call: { readonly signal: AbortSignal };
 }
 
@@ -52,13 +52,13 @@ const floodSize = 1_000;
 /** The healthy jobs before the flood. A busy machine needs more time for them. */
 const jobsBeforeFlood = 30;
 const failuresPerFault = 15;
-const floodSearch = `json.customer:${flooder}`;
+const floodSearch = `json.customer:${floodingCustomer}`;
 
 const flood: Chapter = {
   queue: 'demo.thumbnails',
   lines: {
-    begun: `${flooder} sends 1,000 pictures at once. The other customers wait.`,
-    curable: `${flooder} has flooded demo.thumbnails.`,
+    begun: `${floodingCustomer} sends 1,000 pictures at once. The other customers wait.`,
+    curable: `${floodingCustomer} has flooded demo.thumbnails.`,
     over: 'The other customers are served at once again.',
   },
   cure: {
@@ -73,7 +73,7 @@ const flood: Chapter = {
       async () => (await queue.info(call)).counts.acked >= jobsBeforeFlood,
       call.signal,
     );
-    const pictures = Array.from({ length: floodSize }, (_, n) => picture(n, flooder));
+    const pictures = Array.from({ length: floodSize }, (_, n) => pictureJob(n, floodingCustomer));
     await queue.send(pictures, call);
   },
   async isCurable({ queue, call }) {
@@ -87,7 +87,7 @@ const flood: Chapter = {
  * A chapter in which a worker fails a number of jobs. The demo then mends the worker, and leaves
  * the dead letters.
  */
-const failure = (queue: string, fault: keyof Faults, lines: Chapter['lines']): Chapter => ({
+const failure = (queue: string, fault: keyof InjectedFaults, lines: Chapter['lines']): Chapter => ({
   queue,
   lines,
   cure: { key: 'redriveAll', effect: 'redrives them', command: `chasqui queue redrive ${queue}` },
@@ -118,7 +118,7 @@ const chapters: readonly Chapter[] = [
  */
 export async function runScenario(
   client: Chasqui,
-  faults: Faults,
+  faults: InjectedFaults,
   onLine: (line: DemoLine) => void,
   signal: AbortSignal,
 ): Promise<void> {

@@ -1,4 +1,4 @@
-// The story in virtual time. The tutorial's test follows it on a real node, and checks what the
+// The scenario in virtual time. The tutorial's test follows it on a real node, and checks what the
 // node finds.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -7,7 +7,7 @@ import type { WorkOptions } from '../../client/receive/worker.ts';
 import { withClock } from '../../client/test/with-clock.ts';
 import { callAfter } from '../../client/transport/timers.ts';
 import type { DemoLine } from './demo-story.ts';
-import { runTraffic } from './demo-traffic.ts';
+import { runDemoTraffic } from './demo-traffic.ts';
 
 interface Job {
   readonly payload: { readonly currency?: string; readonly customer?: string };
@@ -106,7 +106,7 @@ async function runDemo(seconds: number, onLine: (line: DemoLine, queue: Queues) 
   };
   await withClock(async (pass) => {
     const stop = new AbortController();
-    const traffic = runTraffic(client as unknown as Chasqui, stop.signal, { onScenarioLine });
+    const traffic = runDemoTraffic(client as unknown as Chasqui, stop.signal, { onScenarioLine });
     for (let ms = 0; ms < 1_000 * seconds; ms += 250) {
       await pass(250);
       const names = [...queues].flatMap(([name, { trouble }]) => (trouble ? name : [])).join();
@@ -143,7 +143,7 @@ test('one thing goes wrong at a time, and the demo itself repairs what the user 
   }
 });
 
-test('a broker that cannot postpone gets no flood, and the story goes on', async () => {
+test('a broker that cannot postpone gets no flood, and the scenario goes on', async () => {
   const { troubles } = await runDemo(22, (_, queue) => {
     queue('demo.thumbnails').browse = () => Promise.reject(new ChasquiError('upgrade_needed'));
   });

@@ -1,15 +1,20 @@
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import { connectDevices } from './demo-devices.ts';
-import { isMissing } from './demo-resources.ts';
-import { type Faults, type Sink, sinks, sources } from './demo-shop.ts';
+import { isMissingResource } from './demo-resources.ts';
+import {
+  type DemoConsumer,
+  demoConsumers,
+  demoProducers,
+  type InjectedFaults,
+} from './demo-shop.ts';
 import { type DemoLine, runScenario } from './demo-story.ts';
 import { abortableSleep } from './pause.ts';
 
 interface TrafficOptions {
   /** The devices use REST without this address, or if they cannot connect to it. */
   readonly mqttAddress?: string | undefined;
-  /** Gets each line of the story. */
+  /** Gets each line of the scenario. */
   readonly onScenarioLine: (line: DemoLine) => void;
 }
 
@@ -17,7 +22,7 @@ interface TrafficOptions {
  * Sends and receives demo messages until the signal aborts, and runs the scenario meanwhile.
  * Survives outages and deleted resources. Any other failure ends it.
  */
-export async function runTraffic(
+export async function runDemoTraffic(
   client: Chasqui,
   signal: AbortSignal,
   options: TrafficOptions,
@@ -25,12 +30,12 @@ export async function runTraffic(
   await using mqtt = await connectDevices(client, options.mqttAddress, 'demo.sensors').catch(
     () => undefined,
   );
-  const faults: Faults = { currency: 0, worker: 0 };
+  const faults: InjectedFaults = { currency: 0, worker: 0 };
   const failed = new AbortController();
   const over = AbortSignal.any([signal, failed.signal]);
   const flows = [
-    ...sinks.map((sink) => () => consume(client, sink, faults, over)),
-    ...sources.map(
+    ...demoConsumers.map((demoConsumer) => () => consume(client, demoConsumer, faults, over)),
+    ...demoProducers.map(
       ({ perSecond, send }) =>
         () =>
           produce((n) => send(client, n, mqtt), perSecond, over),
@@ -38,7 +43,7 @@ export async function runTraffic(
     () => runScenario(client, faults, options.onScenarioLine, over),
   ].map((flow) =>
     throughOutages(flow, over).catch((error: unknown) => {
-      if (!isMissing(error) && !over.aborted) {
+      if (!isMissingResource(error) && !over.aborted) {
         failed.abort(error);
       }
     }),
@@ -92,11 +97,11 @@ async function produce(
 
 async function consume(
   client: Chasqui,
-  sink: Sink,
-  faults: Faults,
+  demoConsumer: DemoConsumer,
+  faults: InjectedFaults,
   signal: AbortSignal,
 ): Promise<void> {
-  const { kind, name, consumer, workMs, check } = sink;
+  const { kind, name, consumer, workMs, check } = demoConsumer;
   const group = kind === 'queue' ? client.queue(name) : client.subscription(name);
   await group.work(
     async (message) => {

@@ -12,7 +12,7 @@ import { keysOf } from '../keys.ts';
  * The node's sentence, its culprit and the action, for a view whose keys act on the whole queue.
  * `verdict` may have the results of a comparison.
  */
-export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]): string {
+export function reasonWithAdvice(reason: Reason, verdict: readonly Reason[] = [reason]): string {
   const compared = verdict.find(({ cause }) => cause === reason.cause) ?? reason;
   const finding = culpritOf(compared)?.sentence ?? missingComparisonText(compared);
   const culprit = finding && splitFirstSentence(finding)[0];
@@ -23,12 +23,12 @@ export function reasonText(reason: Reason, verdict: readonly Reason[] = [reason]
   const key = failure && advice.key ? adviceOf(reason, anyQueue).key : advice.key;
 
   // A harmless fact asks for nothing, but its advice may say what to check before its key.
-  const action = (severityOf(reason) !== 'fine' || key) && actionText({ ...advice, key });
+  const action = (severityOf(reason) !== 'fine' || key) && adviceText({ ...advice, key });
   return [reason.sentence, culprit, action].filter(Boolean).join(' ');
 }
 
 /** An advice as an action: `M redrives the 15 dead letters. First stop mailer-3.` */
-export function actionText(advice: Advice): string {
+export function adviceText(advice: Advice): string {
   const { key, keyHint, text } = advice;
   if (key === undefined) {
     return text;

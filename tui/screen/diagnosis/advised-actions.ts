@@ -9,8 +9,8 @@ import type { Queue, Reason, Subscription } from '../../client/client.ts';
 import type { FormValues } from '../../commands/verb.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import { postponeAction } from '../messages/postpone-actions.ts';
-import type { Action } from '../page.ts';
-import { runVerb, verbAction } from '../run-verb.ts';
+import type { ScreenAction } from '../page.ts';
+import { commandAction, runCommandForm } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { troublesIn } from './verdict.ts';
 
@@ -23,14 +23,14 @@ export function advisedRetry(
   screen: Screen,
   { noun, name }: GroupName,
   group: Queue | Subscription | undefined,
-): Action {
+): ScreenAction {
   const troubles = troublesIn(group?.why ?? []);
   const factsOf = (wanted: string) => troubles.find(({ cause }) => cause === wanted)?.facts;
   const failure = factsOf('failing');
   const blocker = failure ? undefined : factsOf('blocked_key')?.message;
 
-  return verbAction(screen, {
-    verb: `${noun} retry`,
+  return commandAction(screen, {
+    command: `${noun} retry`,
     key: 'retry',
     label: `retry ${blocker ?? 'now'}`,
     inFooter: true,
@@ -49,14 +49,14 @@ export function advisedPostpone(
   screen: Screen,
   named: GroupName,
   group: Queue | Subscription | undefined,
-): Action {
+): ScreenAction {
   const form = postponeAction(screen, named);
   if (!group?.why?.some(isWaitReason)) {
     return form;
   }
 
   const { key, label } = form;
-  const run: Action['run'] = async (signal) => {
+  const run: ScreenAction['run'] = async (signal) => {
     const verdict = await groupClient(screen, named).why({ signal, compare: true, recorded: true });
     const advice = verdict.map((reason) => adviceOf(reason, named, undefined, verdict));
     const offer = advice.find((one) => one.key?.[0] === key)?.repair;
@@ -65,7 +65,11 @@ export function advisedPostpone(
     }
 
     const values = { name: named.name, ...offeredValues(offer.command) };
-    return runVerb(screen, { verb: `${named.noun} postpone`, label, values, isJob: true }, signal);
+    return runCommandForm(
+      screen,
+      { command: `${named.noun} postpone`, label, values, isJob: true },
+      signal,
+    );
   };
   return { key, label, name: 'postpone the culprits', changes: true, run };
 }

@@ -2,14 +2,14 @@
 
 import { isComparable, withoutComparison } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Reason } from '../../client/client.ts';
-import { missingAfter } from '../../operations/compared-verdict.ts';
+import { comparisonStateAfter } from '../../operations/compared-verdict.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
-import type { PollCall, Reading } from '../polls.ts';
+import type { PollCall, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { troublesIn } from './verdict.ts';
 
 /** Reads the verdict of a group with its comparison. An older node has no comparison. */
-export function readComparison(screen: Screen, group: GroupName): Reading<readonly Reason[]> {
+export function readComparison(screen: Screen, group: GroupName): PollResult<readonly Reason[]> {
   const fetch = (call: PollCall) =>
     groupClient(screen, group).why({ ...call, compare: true, recorded: true });
   const options = { delayMs: 60, everyMs: 5_000, isSlow: true };
@@ -20,7 +20,7 @@ export function readComparison(screen: Screen, group: GroupName): Reading<readon
  * Replaces the reasons of a live verdict by their compared forms, which may be some seconds older.
  * A reason without one says that its comparison is open, or has failed.
  */
-export function readCompared(
+export function readComparedReasons(
   screen: Screen,
   group: GroupName,
   why: readonly Reason[],
@@ -30,7 +30,7 @@ export function readCompared(
   }
 
   const { value = [], error } = readComparison(screen, group);
-  const state = error === undefined ? 'open' : missingAfter(error);
+  const state = error === undefined ? 'open' : comparisonStateAfter(error);
   return why.map(
     (live) => value.find(({ cause }) => cause === live.cause) ?? withoutComparison(live, state),
   );

@@ -13,15 +13,19 @@ import {
 } from '../../../proto/diagnosis/verdict.ts';
 import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { causesIn } from '../../operations/cluster-findings.ts';
-import { currentIncidents, isOfNode, withNodeCauses } from '../../operations/current-incidents.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import type { PollCall, PollOptions, Reading } from '../polls.ts';
+import {
+  fetchCurrentIncidents,
+  isNodeIncident,
+  withNodeCauses,
+} from '../../operations/current-incidents.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import type { PollCall, PollOptions, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type ListedGroup, nounOf } from '../views/queues/queues.ts';
-import { fetchWindow, words } from '../views/resource-page.ts';
+import { fetchWindow, nounLabels } from '../views/resource-page.ts';
 import { incidentStyle, troublesIn, worstFirst } from './verdict.ts';
 
-export interface Incidents {
+export interface IncidentListing {
   readonly incidents: readonly CurrentIncident[];
   /** The number of incidents beyond the listed ones. Undefined if an older node may have more. */
   readonly unlisted: number | undefined;
@@ -38,18 +42,18 @@ const groupsMax = 50;
 const groupsPerSecond = 2_000;
 
 /** Whether a cause lies in a node, a link, a disk or the coordinator. */
-export const isOfCluster = ({ kind }: BrokerCause): boolean =>
+export const isClusterCause = ({ kind }: BrokerCause): boolean =>
   nodeRowOf(kind) !== undefined && kind !== 'token_expires';
 
 /** The last result of `readIncidents`, and the responses from which it was made. */
-const lastResult = (): { sources?: readonly unknown[]; value?: Incidents } => ({});
+const lastResult = (): { sources?: readonly unknown[]; value?: IncidentListing } => ({});
 
 /** Reads the incidents, the worst first. The value is a new object only after a new response. */
-export function readIncidents(screen: Screen): Reading<Incidents> {
-  const reading = readListed(screen);
-  const { value, error } = reading;
+export function readIncidents(screen: Screen): PollResult<IncidentListing> {
+  const polled = readListed(screen);
+  const { value, error } = polled;
   if (value === undefined && error === undefined) {
-    return reading;
+    return polled;
   }
 
   // The status of the cluster may still come while the node cannot list its incidents.
@@ -57,23 +61,24 @@ export function readIncidents(screen: Screen): Reading<Incidents> {
   const sources = [value, error, cluster];
   const last = screen.keep(lastResult);
   if (sources.some((source, index) => source !== last.sources?.[index])) {
-    const listed = value?.incidents.filter((one) => error === undefined || !isOfNode(one)) ?? [];
+    const listed =
+      value?.incidents.filter((one) => error === undefined || !isNodeIncident(one)) ?? [];
     const incidents = withNodeCauses(listed, cluster ? causesIn(cluster) : []);
     last.sources = sources;
     last.value = { unlisted: 0, ...value, incidents: worstFirst(incidents, incidentStyle) };
   }
-  return { ...reading, value: last.value };
+  return { ...polled, value: last.value };
 }
 
 /**
  * Reads the node's list of incidents. A busy node may need long for it, because it reads the errors
  * of all queues. Until its first response, the findings of the worst queues stand in for it.
  */
-function readListed(screen: Screen): Reading<Incidents> {
+function readListed(screen: Screen): PollResult<IncidentListing> {
   const options = { ...pollOptionsOf(screen), isSlow: true };
-  const reading = screen.read('causes', (call) => fetchIncidents(screen, call), options);
-  if (reading.value !== undefined) {
-    return reading;
+  const polled = screen.read('causes', (call) => fetchIncidents(screen, call), options);
+  if (polled.value !== undefined) {
+    return polled;
   }
 
   const fetch = async (call: PollCall) => ({
@@ -81,7 +86,7 @@ function readListed(screen: Screen): Reading<Incidents> {
     isStandIn: true,
   });
   const standIn = screen.read('findings', fetch, { delayMs: standInAfterMs });
-  return standIn.value?.incidents.length ? standIn : reading;
+  return standIn.value?.incidents.length ? standIn : polled;
 }
 
 /** The time at which the causes of a large broker were last due. */
@@ -104,13 +109,13 @@ function pollOptionsOf(screen: Screen): PollOptions {
   return { version: String(round.at) };
 }
 
-async function fetchIncidents(screen: Screen, call: PollCall): Promise<Incidents> {
+async function fetchIncidents(screen: Screen, call: PollCall): Promise<IncidentListing> {
   // After an action of the user, the screen's report may be out of date.
   const cluster = screen.connection.cluster();
   const report = cluster.isLoading || cluster.error !== undefined ? undefined : cluster.value;
 
   try {
-    const { incidents: all, total } = await currentIncidents(
+    const { incidents: all, total } = await fetchCurrentIncidents(
       screen.client,
       incidentsMax,
       call,
@@ -119,7 +124,7 @@ async function fetchIncidents(screen: Screen, call: PollCall): Promise<Incidents
     const incidents = all.filter(({ harm }) => harm !== 'none');
     return { incidents, unlisted: incidents.length < all.length ? 0 : total - all.length };
   } catch (error) {
-    if (!hasCode(error, 'route_not_found')) {
+    if (!hasErrorCode(error, 'route_not_found')) {
       throw error;
     }
     return await fetchFindings(screen, call);
@@ -130,7 +135,7 @@ async function fetchIncidents(screen: Screen, call: PollCall): Promise<Incidents
  * Makes the incidents from the verdicts of the worst queues and subscriptions, for a node that is too old
  * or too busy to list causes.
  */
-async function fetchFindings(screen: Screen, call: PollCall): Promise<Incidents> {
+async function fetchFindings(screen: Screen, call: PollCall): Promise<IncidentListing> {
   const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;
   const lists = await Promise.all([
     fetchWindow(screen, 'queue', query, call),
@@ -162,7 +167,7 @@ async function fetchFindings(screen: Screen, call: PollCall): Promise<Incidents>
 function causeOf(group: ListedGroup, reason: Reason): BrokerCause {
   const { name, paused } = group;
   const { cause: problem, sentence } = reason;
-  const kind = words[nounOf(group)];
+  const kind = nounLabels[nounOf(group)];
   const title = queueRowOf(problem)?.title ?? sentence;
 
   const cause = { id: `${kind} ${name} ${problem}`, kind: problem, title, advice: '', facts: {} };

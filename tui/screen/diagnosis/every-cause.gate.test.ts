@@ -23,7 +23,7 @@ import { type CommandRig, withCommands } from '../../commands/test/with-commands
 import { commandForms } from '../../commands/verbs.ts';
 import { lineText } from '../terminal/line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
-import { actionText } from './advice-text.ts';
+import { adviceText } from './advice-text.ts';
 import { calmQueue, nodeCases, queueCases, secret } from './test/cause-cases.ts';
 
 const onTerminal = { terminal: { stdout: true } };
@@ -116,7 +116,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   assert.equal(lines.slice(0, 2), [shortSentenceOf(reason), action]);
 
   // A key that has no real message to act on gives way to its command.
-  const actions = [actionText(advice), action!.replace('  (', ' --context ana (')];
+  const actions = [adviceText(advice), action!.replace('  (', ' --context ana (')];
   const hasAction = actions.some((one) => home.includes(`${shortSentenceOf(reason)} ${one}`));
   assert.ok(hasAction || key?.[0] === 4, `home lacks "${actions[0]}" after its fact:\n${home}`);
   expectParts('home', home, shortSentenceOf(reason), key?.[0] === 4 ? text : '');
@@ -127,7 +127,7 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   for (const once of [title, start, /(?<!chasqui queue \S+) q\b/]) {
     assert.ok(home.split(once).length <= 2, `home repeats "${once}":\n${home}`);
   }
-  expectParts('the map', map, says, actionText(advice));
+  expectParts('the map', map, says, adviceText(advice));
 }
 
 /** Fails if a user who may not read the messages gets a private fact. */

@@ -6,24 +6,27 @@ import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import { type IncidentReport, reportOn } from '../../operations/incident-report.ts';
-import { counted, thousandsText } from '../../text/numbers.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { buildIncidentReport, type IncidentReport } from '../../operations/incident-report.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
-import type { Action } from '../page.ts';
-import type { PollCall, Reading } from '../polls.ts';
-import { type VerbUse, verbAction } from '../run-verb.ts';
+import type { ScreenAction } from '../page.ts';
+import type { PollCall, PollResult } from '../polls.ts';
+import { type CommandUse, commandAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { fetchGroup, groupActions, type ListedGroup } from '../views/queues/queues.ts';
 import { showResource } from '../views/resource-page.ts';
 import { burstRefusal } from './advised-actions.ts';
-import { readCompared, readComparison } from './comparison.ts';
-import { isOfCluster } from './current-incidents.ts';
+import { readComparedReasons, readComparison } from './comparison.ts';
+import { isClusterCause } from './current-incidents.ts';
 import type { IncidentRow } from './shown-incidents.ts';
 
 /** Reads the counts and the verdict of an incident's queue or subscription. */
-export function readGroup(screen: Screen, group?: AffectedGroup): Reading<ListedGroup> | undefined {
+export function readGroup(
+  screen: Screen,
+  group?: AffectedGroup,
+): PollResult<ListedGroup> | undefined {
   const fetch = (call: PollCall) => fetchGroup(screen.client, groupNameOf(group!), call);
   return group && screen.read(`group ${groupKey(group)}`, fetch, { delayMs: 60 });
 }
@@ -33,24 +36,24 @@ export const hasGroupChoice = (row: IncidentRow): boolean =>
   groupCount(row) > 1 && !adviceOfBroker(row.causes[0]!);
 
 /** Reads the report on an incident in its chosen queue or subscription. */
-export function readReport(screen: Screen, row: IncidentRow): IncidentReport {
+export function readIncidentReport(screen: Screen, row: IncidentRow): IncidentReport {
   const { group, causes } = row;
   if (group === undefined || adviceOfBroker(causes[0]!)) {
-    return reportOn(row, group, []);
+    return buildIncidentReport(row, group, []);
   }
 
   // Only a comparison finds the failures of one unhealthy worker, and the live verdict is newer.
   const named = groupNameOf(group);
   const compared = readComparison(screen, named).value ?? [];
-  const live = readCompared(screen, named, readGroup(screen, group)?.value?.why ?? []);
-  return reportOn(row, group, [...new Set([...live, ...compared])]);
+  const live = readComparedReasons(screen, named, readGroup(screen, group)?.value?.why ?? []);
+  return buildIncidentReport(row, group, [...new Set([...live, ...compared])]);
 }
 
 /** The actions that repair an incident. The first is the one that its advice names. */
-export function repairsOf(screen: Screen, row: IncidentRow): Action[] {
+export function incidentRepairs(screen: Screen, row: IncidentRow): ScreenAction[] {
   const errors = causesInGroup(row, row.group).filter(({ kind }) => kind === 'error');
   const ofErrors = errors.flatMap((cause) => errorRepairs(screen, cause));
-  const advised = readReport(screen, row).advice.flatMap(
+  const advised = readIncidentReport(screen, row).advice.flatMap(
     ({ key }) => ofErrors.find((action) => action.key === key?.[0]) ?? onGroup(screen, row, key),
   );
 
@@ -60,7 +63,7 @@ export function repairsOf(screen: Screen, row: IncidentRow): Action[] {
 
 /** The action of an advised key on the chosen queue or subscription, if it works now. */
 function onGroup(screen: Screen, row: IncidentRow, [key, , field]: Partial<AdvisedKey> = []) {
-  const action: (Action & Partial<VerbUse>) | undefined = actionsOnGroup(screen, row).find(
+  const action: (ScreenAction & Partial<CommandUse>) | undefined = actionsOnGroup(screen, row).find(
     (one) => key !== undefined && one.key === key && !one.refusal,
   );
   if (action === undefined) {
@@ -75,27 +78,27 @@ function onGroup(screen: Screen, row: IncidentRow, [key, , field]: Partial<Advis
 
   // Another incident of the same queue may name another option.
   const form = { ...action.form, focus: field };
-  return [verbAction(screen, { ...shown, verb: action.verb!, form })];
+  return [commandAction(screen, { ...shown, command: action.command!, form })];
 }
 
 /**
  * All actions on an incident. One with a single queue also has the other keys of that queue. Any
  * other has only the keys that cannot be mistaken for a repair of the incident.
  */
-export function incidentActions(screen: Screen, row: IncidentRow): Action[] {
-  const repairs = repairsOf(screen, row);
+export function incidentActions(screen: Screen, row: IncidentRow): ScreenAction[] {
+  const repairs = incidentRepairs(screen, row);
   const hasAllKeys = groupCount(row) === 1;
   const others = actionsOnGroup(screen, row)
     .filter(({ key }) => hasAllKeys || key === 'options' || key === 'undoPostpone')
     .filter(({ key }) => !repairs.some((repair) => repair.key === key));
-  return [...repairs, openAction(screen, row), ...others];
+  return [...repairs, openIncidentAction(screen, row), ...others];
 }
 
 /** The action that opens the view with more about an incident. */
-export function openAction(screen: Screen, { causes, group }: IncidentRow): Action {
+export function openIncidentAction(screen: Screen, { causes, group }: IncidentRow): ScreenAction {
   const cause = causes[0]!;
   const { kind, facts } = cause;
-  const open = (label: string, run: () => void): Action => ({
+  const open = (label: string, run: () => void): ScreenAction => ({
     key: 'open',
     label,
     inFooter: true,
@@ -111,7 +114,7 @@ export function openAction(screen: Screen, { causes, group }: IncidentRow): Acti
   if (clientRowOf(kind) !== undefined) {
     return open('see the user', () => screen.show('users', facts.clientUser?.toString()));
   }
-  if (isOfCluster(cause) || group === undefined) {
+  if (isClusterCause(cause) || group === undefined) {
     return open('see the nodes', () => screen.show('cluster', facts.node?.toString()));
   }
   const { noun, name } = groupNameOf(group);
@@ -119,17 +122,22 @@ export function openAction(screen: Screen, { causes, group }: IncidentRow): Acti
 }
 
 /** The actions on the chosen queue or subscription of an incident. */
-export function actionsOnGroup(screen: Screen, { group }: IncidentRow): Action[] {
+export function actionsOnGroup(screen: Screen, { group }: IncidentRow): ScreenAction[] {
   const { value, error } = readGroup(screen, group) ?? {};
-  const isGone = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
+  const isGone =
+    hasErrorCode(error, 'queue_not_found') || hasErrorCode(error, 'subscription_not_found');
   return value && !isGone ? groupActions(screen, groupNameOf(group!).noun, value) : [];
 }
 
 /** An action on all queues of a cause. Its question shows their number. */
-const onAll = (screen: Screen, id: string, use: VerbUse & Pick<Action, 'refusal'>): Action =>
-  verbAction(screen, { ...use, values: { cause: id }, inFooter: true, isJob: true });
+const onAll = (
+  screen: Screen,
+  id: string,
+  use: CommandUse & Pick<ScreenAction, 'refusal'>,
+): ScreenAction =>
+  commandAction(screen, { ...use, values: { cause: id }, inFooter: true, isJob: true });
 
-function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
+function errorRepairs(screen: Screen, cause: BrokerCause): ScreenAction[] {
   const { id, retrying = 0, dead = 0, affected } = cause;
   const { noun, name } = groupNameOf(affected[0]!);
   const isOne = groupCount(cause) === 1;
@@ -139,13 +147,13 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
     key: 'retry' | 'pause' | 'resume',
     label: string,
     refusal: string | false,
-  ): Action => {
+  ): ScreenAction => {
     if (!isOne) {
-      return onAll(screen, id, { verb: `cause ${key}`, key, label, refusal });
+      return onAll(screen, id, { command: `cause ${key}`, key, label, refusal });
     }
     const values = key === 'retry' ? { name, id: '', search } : { name };
-    return verbAction(screen, {
-      verb: `${noun} ${key}`,
+    return commandAction(screen, {
+      command: `${noun} ${key}`,
       key,
       label,
       refusal,
@@ -161,7 +169,7 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
   } as const;
   const redriveOne = redriveMany(
     { noun, name },
-    `${about}${counted(dead, 'dead letter')} with this error`,
+    `${about}${commaCountText(dead, 'dead letter')} with this error`,
     { search },
   );
   const withDead = groupNameOf(affected.find((group) => group.dead) ?? affected[0]!);
@@ -175,8 +183,8 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
     ),
     { key: 'deadLetters', label: 'dead letters', inFooter: true, refusal: noDead, run: showDead },
     isOne
-      ? verbAction(screen, { ...redriveOne, ...redrive, inFooter: true })
-      : onAll(screen, id, { ...redrive, verb: 'cause redrive' }),
+      ? commandAction(screen, { ...redriveOne, ...redrive, inFooter: true })
+      : onAll(screen, id, { ...redrive, command: 'cause redrive' }),
     repair('resume', 'resume', !isPaused && 'No queue of this cause is paused.'),
     repair('pause', 'pause', isOne && isPaused && `${name} is already paused. Z resumes.`),
   ];

@@ -16,7 +16,7 @@ import { shortDurationText, thousandsText, timeOfDayText } from '../../text/numb
 import { keysOf } from '../keys.ts';
 import { groupClient, toMessage, withDecoding } from '../messages/message.ts';
 import { summaryLine } from '../messages/payload.ts';
-import type { Action } from '../page.ts';
+import type { ScreenAction } from '../page.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
@@ -24,12 +24,12 @@ import { type Chart, chartLines, sparkLine } from '../terminal/charts.ts';
 import { keyLabel } from '../terminal/input.ts';
 import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/line.ts';
 import { textWidth } from '../terminal/text-width.ts';
-import type { Token } from '../terminal/theme.ts';
-import { safetyOf } from '../views/cluster/safety.ts';
+import type { StyleToken } from '../terminal/theme.ts';
+import { dataSafetyOf } from '../views/cluster/safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
-import { actionText } from './advice-text.ts';
-import { isOfCluster } from './current-incidents.ts';
-import { openAction, readReport, repairsOf } from './incident-actions.ts';
+import { adviceText } from './advice-text.ts';
+import { isClusterCause } from './current-incidents.ts';
+import { incidentRepairs, openIncidentAction, readIncidentReport } from './incident-actions.ts';
 import type { IncidentRow } from './shown-incidents.ts';
 import { incidentStyle } from './verdict.ts';
 
@@ -45,7 +45,7 @@ interface Surroundings {
   /** The text of the incident's row in the list above the details. It may be cut. */
   readonly listed?: string;
   /** The list's actions that the border offers too. */
-  readonly steps?: readonly Action[];
+  readonly steps?: readonly ScreenAction[];
 }
 
 /** The space on the border for the cursor, the sign and the incident's age. */
@@ -69,7 +69,7 @@ export function detailRows(screen: Screen, row: IncidentRow, width: number) {
 }
 
 /** Draws the details of an incident. */
-export function detailsBox(
+export function incidentDetailsBox(
   screen: Screen,
   row: IncidentRow,
   size: Size,
@@ -102,7 +102,7 @@ export function detailsBox(
 /** The words on the pane's border. `below` has those that fit neither there nor in the list. */
 function headingOf(screen: Screen, row: IncidentRow, width: number, { listed }: Surroundings) {
   const fits = (text: string) => textWidth(text) + headingMargin <= width;
-  const words = headlineOf({ title: row.title, summary: readReport(screen, row).summary });
+  const words = headlineOf({ title: row.title, summary: readIncidentReport(screen, row).summary });
   const headline = listed?.includes(words) ? '' : words;
   const scope = scopeText(row);
   if (headline && fits(`${headline}  ${scope}`)) {
@@ -119,13 +119,16 @@ function headingOf(screen: Screen, row: IncidentRow, width: number, { listed }: 
 }
 
 function partsOf(screen: Screen, row: IncidentRow, width: number, around: Surroundings): Part[] {
-  const part = (need: number, text: string | undefined, token?: Token): Part => ({
+  const part = (need: number, text: string | undefined, token?: StyleToken): Part => ({
     need,
     lines: text ? paragraph(text, width, token) : [],
   });
   const { group } = row;
   const lead = causesInGroup(row, group)[0]!;
-  const { fact, culprits, advice, otherFacts, evidence, examinedAt } = readReport(screen, row);
+  const { fact, culprits, advice, otherFacts, evidence, examinedAt } = readIncidentReport(
+    screen,
+    row,
+  );
 
   const [main = [], ...others] = advice.map((one) => wayOut(screen, row, one, around));
   const [action, ...more] = main;
@@ -158,9 +161,9 @@ function wayOut(screen: Screen, row: IncidentRow, advice: Advice, { hasFocus }: 
     return commandLines(withoutPermission(advice), undefined);
   }
 
-  const action = repairsOf(screen, row).find((one) => one.key === key?.[0]);
+  const action = incidentRepairs(screen, row).find((one) => one.key === key?.[0]);
   if (hasFocus && action !== undefined && screen.refusalOf(action) === undefined) {
-    return more ? [actionText(advice), more] : [actionText(advice)];
+    return more ? [adviceText(advice), more] : [adviceText(advice)];
   }
   return commandLines(advice, repair && advisedCommand(screen.connection.target, repair.command));
 }
@@ -233,10 +236,10 @@ function fitted(parts: readonly Part[], height: number): Line[] {
 /** Whether the data is safe, for a cause that lies in the cluster. */
 function safetyLines({ connection }: Screen, cause: BrokerCause, width: number): Line[] {
   const { value, error } = connection.cluster();
-  if (!isOfCluster(cause) || value === undefined || error !== undefined) {
+  if (!isClusterCause(cause) || value === undefined || error !== undefined) {
     return [];
   }
-  const { text, token } = safetyOf(value);
+  const { text, token } = dataSafetyOf(value);
   return paragraph(text, width, token);
 }
 
@@ -275,8 +278,13 @@ function exampleLines(
 }
 
 /** The keys that work on the incident now, as many as fit. */
-function keysLine(screen: Screen, row: IncidentRow, steps: readonly Action[], width: number): Line {
-  const actions = [...repairsOf(screen, row), ...steps, openAction(screen, row)];
+function keysLine(
+  screen: Screen,
+  row: IncidentRow,
+  steps: readonly ScreenAction[],
+  width: number,
+): Line {
+  const actions = [...incidentRepairs(screen, row), ...steps, openIncidentAction(screen, row)];
   const items = actions
     .filter((action) => screen.refusalOf(action) === undefined)
     .map(({ key, label }, index) => [

@@ -1,17 +1,17 @@
 import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { headlineOf, scopeText } from '../../operations/current-incidents.ts';
-import { counted, dayText, minuteText } from '../../text/numbers.ts';
+import { commaCountText, dayText, minuteText } from '../../text/numbers.ts';
 import { List } from '../lists/list.ts';
-import type { Action } from '../page.ts';
-import type { Reading } from '../polls.ts';
+import type { ScreenAction } from '../page.ts';
+import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
 import { textWidth, truncateName } from '../terminal/text-width.ts';
-import { type Incidents, readIncidents } from './current-incidents.ts';
+import { type IncidentListing, readIncidents } from './current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
-import { detailsBox } from './incident-details.ts';
-import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
+import { incidentDetailsBox } from './incident-details.ts';
+import { type IncidentRow, refreshRows, withNextGroup } from './shown-incidents.ts';
 import { incidentStyle } from './verdict.ts';
 
 /** The time for which the list keeps the space of rows that have gone. */
@@ -28,7 +28,7 @@ export class IncidentList extends List<IncidentRow> {
   readonly #screen: Screen;
   #shown: readonly IncidentRow[] = [];
   /** The response from which the rows were made. */
-  #response: Incidents | undefined;
+  #response: IncidentListing | undefined;
   #cursor: string | undefined;
   /**
    * The row that followed the cursor at the user's last key. A repair may sink the cursor's row.
@@ -137,7 +137,7 @@ export class IncidentList extends List<IncidentRow> {
 
     // The details keep their words while a question about them is open.
     const hasFocus = this.#screen.focused(this.#screen.pages[0]) === this;
-    const box = detailsBox(this.#screen, this.selected!, size, { hasFocus });
+    const box = incidentDetailsBox(this.#screen, this.selected!, size, { hasFocus });
     const isCurrent = readIncidents(this.#screen).error === undefined;
     const age = isCurrent ? [] : [span('  not current', 'warn')];
     return { ...box, title: [span(isFocused ? '▸ ' : ''), ...box.title, ...age] };
@@ -152,26 +152,26 @@ export class IncidentList extends List<IncidentRow> {
 
     const listed = lineText(this.#rowLine(row));
     const steps = this.#stepActions(row).slice(0, 1);
-    return detailsBox(this.#screen, row, size, { hasFocus, listed, steps });
+    return incidentDetailsBox(this.#screen, row, size, { hasFocus, listed, steps });
   }
 
-  #read(): Reading<readonly IncidentRow[]> {
-    const { value, ...reading } = readIncidents(this.#screen);
+  #read(): PollResult<readonly IncidentRow[]> {
+    const { value, ...polled } = readIncidents(this.#screen);
     // A dialog such as the help can run an action on the row that was selected when it opened.
     const isFrozen = this.#screen.page.isDialog && this.#shown.length > 0;
     if (value !== this.#response && !isFrozen) {
       this.#take(value);
     }
 
-    const hasFailed = this.#shown.length === 0 && reading.error !== undefined;
+    const hasFailed = this.#shown.length === 0 && polled.error !== undefined;
     const isUnknown = this.#response === undefined || hasFailed;
-    return { ...reading, value: isUnknown ? undefined : this.#shown };
+    return { ...polled, value: isUnknown ? undefined : this.#shown };
   }
 
-  #take(response: Incidents | undefined): void {
+  #take(response: IncidentListing | undefined): void {
     // A stand-in lacks some incidents, so its first row may not be the worst.
     const startsAfresh = this.isStandIn && !response?.isStandIn && !this.#isUsed;
-    this.#shown = rowsAfter(
+    this.#shown = refreshRows(
       startsAfresh ? [] : this.#shown,
       response?.incidents ?? [],
       this.#cursor,
@@ -209,11 +209,11 @@ export class IncidentList extends List<IncidentRow> {
     }
   }
 
-  #stepActions(row: IncidentRow): Action[] {
+  #stepActions(row: IncidentRow): ScreenAction[] {
     const step = (by: 1 | -1) => (): void => {
       this.#shown = this.#shown.map((one) => (one.id === row.id ? withNextGroup(one, by) : one));
     };
-    const actions: Action[] = [
+    const actions: ScreenAction[] = [
       { key: 'right', label: 'next queue', isInstant: true, run: step(1) },
       { key: 'left', label: 'previous queue', isInstant: true, run: step(-1) },
     ];
@@ -251,7 +251,7 @@ const startText = (since: string, now: number): string =>
 
 function titleOf(screen: Screen): Line {
   const { incidents = [], unlisted } = readIncidents(screen).value ?? {};
-  const count = counted(incidents.length + (unlisted ?? 0), 'incident');
+  const count = commaCountText(incidents.length + (unlisted ?? 0), 'incident');
   const countLabel = ` ── ${count}${unlisted === undefined ? ' or more' : ''}`;
   return [span('Needs attention', 'title'), span(incidents.length > 1 ? countLabel : '', 'muted')];
 }

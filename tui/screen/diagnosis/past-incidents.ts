@@ -2,26 +2,26 @@
 
 import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
-import { hasCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
 import {
   incidentLines,
   incidentText,
   lastIncidentText,
   noIncidentText,
 } from '../../text/incident-text.ts';
-import { clockText, counted, shortDurationText, zoneSuffix } from '../../text/numbers.ts';
+import { clockText, commaCountText, shortDurationText, zoneSuffix } from '../../text/numbers.ts';
 import { keysOf } from '../keys.ts';
-import { type Column, nameColumn } from '../lists/columns.ts';
+import { type ListColumn, nameColumn } from '../lists/columns.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
-import { type Action, type Page, type Placed, place } from '../page.ts';
-import type { PollCall, Reading } from '../polls.ts';
+import { type Page, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
+import type { PollCall, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { type Line, paragraph, span } from '../terminal/line.ts';
-import { showResource, words } from '../views/resource-page.ts';
-import { harmlessStyle, signedLines } from './verdict.ts';
+import { nounLabels, showResource } from '../views/resource-page.ts';
+import { harmlessStyle, linesWithSign } from './verdict.ts';
 
 const everyMs = 5_000;
 const listedMax = 200;
@@ -36,7 +36,9 @@ export function lastIncidentLines(
   const fetch = (call: PollCall) =>
     groupClient(screen, group)
       .incidents(call)
-      .catch((error: unknown) => (hasCode(error, 'upgrade_needed') ? [] : Promise.reject(error)));
+      .catch((error: unknown) =>
+        hasErrorCode(error, 'upgrade_needed') ? [] : Promise.reject(error),
+      );
   const key = `last incident ${group.noun} ${group.name}`;
   const last = screen.read(key, fetch, { delayMs: 60, everyMs }).value?.find(({ until }) => until);
   if (last === undefined) {
@@ -44,11 +46,11 @@ export function lastIncidentLines(
   }
 
   const hint = `${keysOf('incidents')[0]} lists incidents`;
-  return signedLines(harmlessStyle, `${lastIncidentText(last, isFine)} ${hint}`, width);
+  return linesWithSign(harmlessStyle, `${lastIncidentText(last, isFine)} ${hint}`, width);
 }
 
 /** The action that lists the incidents of a queue or subscription, or without one all. */
-export const incidentsAction = (screen: Screen, group?: GroupName): Action => ({
+export const incidentsAction = (screen: Screen, group?: GroupName): ScreenAction => ({
   key: 'incidents',
   label: 'past incidents',
   name: 'incidents',
@@ -69,13 +71,13 @@ async function fetchIncidents(
     return screen.client.incidents({ limit: listedMax }, call);
   }
 
-  const group = { kind: words[named.noun], name: named.name };
+  const group = { kind: nounLabels[named.noun], name: named.name };
   const own = await groupClient(screen, named).incidents(call);
   const incidents = own.map((incident) => ({ ...incident, group }));
   return { incidents, total: own.length, missingPartitions: 0 };
 }
 
-const columns = (): Column<BrokerIncident>[] => [
+const columns = (): ListColumn<BrokerIncident>[] => [
   { title: `began${zoneSuffix()}`, text: ({ since }) => clockText(since) },
   {
     title: 'lasted',
@@ -111,8 +113,8 @@ class IncidentsPage implements Page {
       noun: 'incident',
       id: ({ group, kind, since }) => `${group.kind} ${group.name} ${kind} ${since}`,
       rows: () => {
-        const reading = this.#read();
-        return { ...reading, value: reading.value?.incidents };
+        const polled = this.#read();
+        return { ...polled, value: polled.value?.incidents };
       },
       total: () => (this.#list.search === '' ? this.#read().value?.total : undefined),
       searchText: ({ group, kind, summary = '' }) => `${group.name} ${kind} ${summary}`,
@@ -123,15 +125,15 @@ class IncidentsPage implements Page {
     });
   }
 
-  layout(area: Area): Placed[] {
+  layout(area: Area): PlacedPane[] {
     if (this.#list.selected === undefined) {
       return [[this.#list, area]];
     }
     const listRows = Math.min(this.#list.rows.length + 3, Math.floor(area.height / 2));
-    return place([this.#list, this.#findings], splitRows(area, listRows));
+    return placePanes([this.#list, this.#findings], splitRows(area, listRows));
   }
 
-  #read(): Reading<BrokerIncidents> {
+  #read(): PollResult<BrokerIncidents> {
     const group = this.#group;
     const fetch = (call: PollCall) => fetchIncidents(this.#screen, group, call);
     return this.#screen.read(`incidents ${group?.noun} ${group?.name}`, fetch, { everyMs });
@@ -140,11 +142,12 @@ class IncidentsPage implements Page {
   #title(): Line {
     const missing = this.#read().value?.missingPartitions;
     const title = span(this.#group ? `Incidents of ${this.#group.name}` : 'Incidents', 'title');
-    const gap = missing && span(`  ${counted(missing, 'partition')} did not respond`, 'warn');
+    const gap =
+      missing && span(`  ${commaCountText(missing, 'partition')} did not respond`, 'warn');
     return gap ? [title, gap] : [title];
   }
 
-  #goThere({ group }: BrokerIncident): Action {
+  #goThere({ group }: BrokerIncident): ScreenAction {
     const { noun, name } = groupNameOf(group);
     const run = () => showResource(this.#screen, noun, name);
     return { key: 'open', label: 'go there', inFooter: true, run };

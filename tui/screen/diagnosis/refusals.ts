@@ -1,11 +1,11 @@
 // The refused programs of one queue or subscription, below its verdict.
 
-import { aimCommands } from '../../text/command-line.ts';
+import { addConnectionFlags } from '../../text/command-line.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Line } from '../terminal/line.ts';
-import { severityStyles, signedLines } from './verdict.ts';
+import { linesWithSign, severityStyles } from './verdict.ts';
 
 /** The lines about a group's refused programs. They may be the only sign of its trouble. */
 export function refusalLines(screen: Screen, group: GroupName, width: number): Line[] {
@@ -15,6 +15,10 @@ export function refusalLines(screen: Screen, group: GroupName, width: number): L
 
   const { target } = screen.connection;
   return (first?.refusals ?? []).flatMap(({ details, advice }) =>
-    signedLines(severityStyles.warning, [...details, aimCommands(advice, target)].join(' '), width),
+    linesWithSign(
+      severityStyles.warning,
+      [...details, addConnectionFlags(advice, target)].join(' '),
+      width,
+    ),
   );
 }

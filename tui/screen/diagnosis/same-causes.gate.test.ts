@@ -14,7 +14,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { type BrokerCause, connect } from '../../client/client.ts';
 import { withCommands } from '../../commands/test/with-commands.ts';
-import type { Finding } from '../../operations/cluster-findings.ts';
+import type { ClusterFinding } from '../../operations/cluster-findings.ts';
 import { topLine } from '../bars.ts';
 import { lineText } from '../terminal/line.ts';
 import { TestScreen } from '../test/with-screen.ts';
@@ -103,7 +103,7 @@ test('for each pair of cases, why, home, the top line and the status show the sa
       stage(pair);
       const wanted = pair.toSorted();
       const { rows } = await run('why');
-      const findings: Finding[] = (await run('cluster status')).rows[0].findings;
+      const findings: ClusterFinding[] = (await run('cluster status')).rows[0].findings;
       assert.equal(kindsOf(rows), wanted);
       assert.equal(kindsOf((await client.why()).causes), wanted);
       assert.equal(findings.map(({ cause }) => cause).sort(), wanted.filter(nodeRowOf));

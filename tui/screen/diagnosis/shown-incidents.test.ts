@@ -4,7 +4,7 @@ import { withTotals } from '../../../proto/diagnosis/affected-groups.ts';
 import { incidentsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import type { AffectedGroup } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';
-import { type IncidentRow, rowsAfter, withNextGroup } from './shown-incidents.ts';
+import { type IncidentRow, refreshRows, withNextGroup } from './shown-incidents.ts';
 
 /** Lists the incidents of causes such as `paused:ab`. Each letter is a queue, the worst first. */
 function listed(text: string) {
@@ -25,12 +25,12 @@ function listed(text: string) {
   return incidentsOf(causes);
 }
 
-const shown = (text: string) => rowsAfter([], listed(text));
+const shown = (text: string) => refreshRows([], listed(text));
 
 /** The rows after a refresh. The cursor's row has a `>` and its chosen queue. */
 function refreshed(rows: readonly IncidentRow[], text: string, cursor?: string): string {
   const wordOf = (row: IncidentRow) => (row.id === cursor ? `>${row.group!.name}` : scopeText(row));
-  return rowsAfter(rows, listed(text), cursor).map(wordOf).join(' ');
+  return refreshRows(rows, listed(text), cursor).map(wordOf).join(' ');
 }
 
 test('rows keep their order while the node ranks them by changing counts', () => {

@@ -20,7 +20,7 @@ export interface IncidentRow extends CurrentIncident {
 let rowCount = 0;
 
 /** The rows after a refresh. `cursor` is the id of the selected row. */
-export function rowsAfter(
+export function refreshRows(
   shown: readonly IncidentRow[],
   incidents: readonly CurrentIncident[],
   cursor?: string,

@@ -10,15 +10,15 @@ import {
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
-import type { Meaning } from '../keys.ts';
+import type { KeyMeaning } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { wrapWords } from '../terminal/text-width.ts';
-import type { Token } from '../terminal/theme.ts';
+import type { StyleToken } from '../terminal/theme.ts';
 
 interface VerdictStyle {
   readonly sign: string;
-  readonly token: Token;
+  readonly token: StyleToken;
 }
 
 /** The sign and colour of each severity. */
@@ -79,7 +79,7 @@ export const weightOf = (trouble: Reason): number =>
   (styles.length - styleRank(reasonStyle(trouble))) * causes.length - findingRankOf(trouble);
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
-export function signedLines({ sign, token }: VerdictStyle, text: string, width: number): Line[] {
+export function linesWithSign({ sign, token }: VerdictStyle, text: string, width: number): Line[] {
   return wrapWords(text, width - 4).map((words, row) => [
     span(` ${row === 0 ? sign : ' '} `, token),
     span(words),
@@ -104,7 +104,10 @@ function countOf({ cause }: Reason): Count | undefined {
 }
 
 /** The colour of a number that shows these counts: that of the worst trouble about one of them. */
-export function countToken(why: readonly Reason[], ...counts: readonly Count[]): Token | undefined {
+export function countToken(
+  why: readonly Reason[],
+  ...counts: readonly Count[]
+): StyleToken | undefined {
   const trouble = troublesIn(why).find((reason) =>
     counts.some((count) => count === countOf(reason)),
   );
@@ -115,11 +118,11 @@ export function countToken(why: readonly Reason[], ...counts: readonly Count[]):
  * A stat of a queue or subscription, or `?` while it has no leader, because nobody knows its value
  * then.
  */
-export const knownText = (group: Queue | Subscription | undefined, text: string): string =>
+export const statOrUnknown = (group: Queue | Subscription | undefined, text: string): string =>
   group !== undefined && isLeaderless(group) ? '?' : text;
 
 /** The keys that the advice for a queue's or subscription's troubles names, the worst first. */
-export const advisedKeys = (why: readonly Reason[]): Meaning[] =>
+export const advisedKeys = (why: readonly Reason[]): KeyMeaning[] =>
   troublesIn(why).flatMap((reason) => adviceOf(reason, anyQueue, undefined, why).key?.[0] ?? []);
 
 /** The findings that need attention, worst first. */

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { loadCommands } from '../../commands/registry.ts';
 import { createShop } from '../test/shop.ts';
 import { keyEvents, type TestScreen, withScreen } from '../test/with-screen.ts';
-import { namesOf } from './command-names.ts';
+import { synonymsOf } from './command-names.ts';
 
 /** The commands that make no sense on a screen, by the reason. */
 const onlyInShells: Readonly<Record<string, RegExp>> = {
@@ -31,14 +31,14 @@ test(': finds each command of the command line from any view, unless it is liste
         continue;
       }
       const first = firstFor(ui, name);
-      if (!namesOf(first).includes(name)) {
+      if (!synonymsOf(first).includes(name)) {
         missing.push(`${name}: ${first}`);
       }
     }
     assert.equal(missing, []);
   }));
 
-test(': finds a verb by other words, and prefers the open view', () =>
+test(': finds a command by other words, and prefers the open view', () =>
   withScreen({ view: 'topics', given: createShop }, async (ui) => {
     const wanted = {
       logout: 'logout',

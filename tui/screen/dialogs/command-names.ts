@@ -1,12 +1,12 @@
-// The names by which `:` finds the verbs of the command line.
+// The names by which `:` finds the CLI's commands.
 import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
 import { keysOf, type keyTable } from '../keys.ts';
-import type { Action } from '../page.ts';
+import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { keyLabel } from '../terminal/input.ts';
 
-/** Verbs that need no selection, because their form asks for everything. */
-export const formVerbs = (Object.keys(commandForms) as CommandFormName[]).filter(
+/** Commands that need no selection, because their form asks for everything. */
+export const formCommands = (Object.keys(commandForms) as CommandFormName[]).filter(
   (name) =>
     /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(
       name,
@@ -14,8 +14,8 @@ export const formVerbs = (Object.keys(commandForms) as CommandFormName[]).filter
 );
 
 /**
- * The verbs of a view, each with its key. A verb without a key only shows something that the view
- * shows too.
+ * The commands of a view, each with its key. A command without a key only shows something that the
+ * view shows too.
  */
 type KeysByVerb = Readonly<Record<string, keyof typeof keyTable | undefined>>;
 
@@ -81,30 +81,30 @@ const viewCommands: readonly (readonly [
   ['', 'home', 'a queue', shown('why', 'stats', 'history')],
 ];
 
-const placed = viewCommands.flatMap(([noun, view, row, keys]) =>
+const locatedCommands = viewCommands.flatMap(([noun, view, row, keys]) =>
   Object.entries(keys).map(([verb, key]) => ({ name: `${noun} ${verb}`.trim(), view, row, key })),
 );
 
 export const isCommandName = (name: string): boolean =>
-  Object.hasOwn(commandForms, name) || placed.some((each) => each.name === name);
+  Object.hasOwn(commandForms, name) || locatedCommands.some((each) => each.name === name);
 
 /** Whether typed text is the start of a command, or of one of its words. */
 export const isPartOfCommand = (typed: string): boolean =>
-  [...Object.keys(commandForms), ...placed.map(({ name }) => name)].some((name) =>
+  [...Object.keys(commandForms), ...locatedCommands.map(({ name }) => name)].some((name) =>
     ` ${name}`.includes(` ${typed}`),
   );
 
 /**
- * An action for each verb that needs a view. It opens the view and names the key. The open view's
- * come first.
+ * An action for each command that needs a view. It opens the view and names the key. The open
+ * view's come first.
  */
-export function viewCommandActions(screen: Screen, here: readonly Action[]): Action[] {
+export function viewCommandActions(screen: Screen, here: readonly ScreenAction[]): ScreenAction[] {
   const isOpen = ({ view }: { view: string }) => Number(view === screen.view?.name);
-  return placed
+  return locatedCommands
     .toSorted((a, b) => isOpen(b) - isOpen(a))
     .map(({ name, view, row, key }) => {
       const step = key && `select ${row}, then press ${keyLabel(keysOf(key)[0]!)}`;
-      const run: Action['run'] = (signal) => {
+      const run: ScreenAction['run'] = (signal) => {
         const feed =
           key === 'feed' && screen.view?.name === view && here.find((each) => each.key === key);
         if (feed && !feed.refusal) {
@@ -137,7 +137,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** A name, and the other names that mean the same. */
-export function namesOf(name: string): string[] {
+export function synonymsOf(name: string): string[] {
   const others = Object.entries(synonyms).flatMap(([end, words]) =>
     ` ${name}`.endsWith(` ${end}`) ? words.map((word) => name.slice(0, -end.length) + word) : [],
   );

@@ -3,14 +3,14 @@ import { resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { openPrompt } from '../lists/search.ts';
 import { TextPane } from '../lists/text-pane.ts';
-import { type Action, pageOf } from '../page.ts';
+import { pageOf, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { showInPager, startPipe } from '../terminal/external-programs.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { wrapText } from '../terminal/text-width.ts';
 
 /** A payload or a token that the user can take out of the screen. */
-export interface Exported {
+export interface ExportableContent {
   /** The name in status messages. For a payload, it is the id of the message. */
   readonly name: string;
   readonly fileName: string;
@@ -18,7 +18,7 @@ export interface Exported {
   readonly isSecret?: boolean;
   bytes(): Uint8Array | Promise<Uint8Array>;
   /** The content for the pager, such as indented JSON. The default is `bytes`. */
-  readonly readable?: Exported['bytes'];
+  readonly readable?: ExportableContent['bytes'];
 }
 
 const pipeHistory = (): string[] => [];
@@ -27,8 +27,8 @@ const outputRowsMax = 50_000;
 /** The actions that copy, save, page and pipe. */
 export function exportActions(
   screen: Screen,
-  { name, fileName, isSecret, bytes, readable = bytes }: Exported,
-): Action[] {
+  { name, fileName, isSecret, bytes, readable = bytes }: ExportableContent,
+): ScreenAction[] {
   const save = async (): Promise<void> => {
     const path = resolve(fileName.replaceAll('/', '_'));
     await writeFile(path, await bytes(), { flag: 'wx', mode: isSecret ? 0o600 : 0o666 }).catch(
@@ -56,7 +56,7 @@ export function exportActions(
     });
   };
   const otherWay = isSecret ? 'press V and select it' : 'press w to save it';
-  const actions: Action[] = [
+  const actions: ScreenAction[] = [
     {
       key: 'copy',
       label: 'copy',

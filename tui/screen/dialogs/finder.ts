@@ -1,24 +1,24 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
 import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
 import { keysOf, keyTable, noEffectText } from '../keys.ts';
-import { type Column, tableLines } from '../lists/columns.ts';
-import { matcher, remember } from '../lists/search.ts';
+import { type ListColumn, tableLines } from '../lists/columns.ts';
+import { addToHistory, compileSearch } from '../lists/search.ts';
 import { TextPane } from '../lists/text-pane.ts';
-import { type Action, moveActions, type Pane } from '../page.ts';
-import { optionActions, verbAction } from '../run-verb.ts';
+import { moveActions, type Pane, type ScreenAction } from '../page.ts';
+import { commandAction, optionActions } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { clamp, type Size } from '../terminal/box.ts';
 import { keyLabel } from '../terminal/input.ts';
-import { clickable, fitLine, type Line, paragraph, span, spread } from '../terminal/line.ts';
+import { clickable, fitLine, justify, type Line, paragraph, span } from '../terminal/line.ts';
 import {
   editField,
   emptyField,
   fieldKeys,
   fieldLine,
-  fieldOf,
   oneLine,
+  textFieldOf,
 } from '../terminal/text-field.ts';
-import { formVerbs, namesOf, viewCommandActions } from './command-names.ts';
+import { formCommands, synonymsOf, viewCommandActions } from './command-names.ts';
 import { keyOverview } from './key-overview.ts';
 
 interface FinderEntry {
@@ -26,13 +26,13 @@ interface FinderEntry {
   readonly keys: string;
   readonly about: string;
   readonly refusal: string | undefined;
-  readonly run: Action['run'];
+  readonly run: ScreenAction['run'];
 }
 
 interface Finder {
   readonly title: string;
   readonly hint: string;
-  readonly columns: readonly Column<FinderEntry>[];
+  readonly columns: readonly ListColumn<FinderEntry>[];
   entries(typed: string): readonly FinderEntry[];
   /** The content while there are no entries. It scrolls if it is too long. */
   empty(typed: string, size: Size): readonly Line[];
@@ -72,7 +72,7 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
       const size = { width, height: height - 1 };
       chosen = clamp(chosen, 0, all.length - 1);
       const entry = all[chosen];
-      const prompt = spread(
+      const prompt = justify(
         [span(' > ', 'key'), ...fieldLine(field, width - 4)],
         [span(`${hint} `, 'muted')],
         width,
@@ -92,7 +92,7 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
       screen.connection.polls.isLoading('palette') || (below?.isLoading?.() ?? false),
     actions: () => {
       const entry = found()[chosen];
-      const run: Action['run'] = (signal) => {
+      const run: ScreenAction['run'] = (signal) => {
         screen.close();
         return entry?.run(signal);
       };
@@ -111,7 +111,7 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
           key: 'nextPane',
           label: 'complete',
           inFooter: !!entry?.name,
-          run: () => entry?.name && setField(fieldOf(entry.name)),
+          run: () => entry?.name && setField(textFieldOf(entry.name)),
         },
         ...(entry ? moveActions(10, move) : scrolling),
       ];
@@ -120,23 +120,24 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
   screen.open({ isDialog: true, layout: (area) => [[pane, area]] });
 }
 
-const keysText = ({ key }: Pick<Action, 'key'>): string => keysOf(key).map(keyLabel).join(' ');
+const keysText = ({ key }: Pick<ScreenAction, 'key'>): string =>
+  keysOf(key).map(keyLabel).join(' ');
 const dimIfRefused = ({ refusal }: FinderEntry) => (refusal === undefined ? undefined : 'muted');
-const keysColumn: Column<FinderEntry> = {
+const keysColumn: ListColumn<FinderEntry> = {
   title: '',
   text: ({ keys }) => keys,
   token: (entry) => dimIfRefused(entry) ?? 'key',
 };
-const moveKeys = new Set<Action['key']>([
+const moveKeys = new Set<ScreenAction['key']>([
   ...moveActions(0, () => {}).map(({ key }) => key),
   'back',
   'palette',
 ]);
 const recentCommands = (): string[] => [];
 
-const webhookAction = (screen: Screen): Action =>
-  verbAction(screen, {
-    verb: 'queue create',
+const webhookAction = (screen: Screen): ScreenAction =>
+  commandAction(screen, {
+    command: 'queue create',
     name: 'webhook create',
     label: 'Create a queue that pushes its messages to a URL',
     form: {
@@ -149,14 +150,19 @@ const webhookAction = (screen: Screen): Action =>
 
 /**
  * Everything that has a name: the actions of this page, then those of all views, the remaining
- * verbs, and options.
+ * commands, and options.
  */
-function namedEntries(screen: Screen, here: readonly Action[], typed: string): FinderEntry[] {
+function namedEntries(screen: Screen, here: readonly ScreenAction[], typed: string): FinderEntry[] {
   const actions = [
     ...here.filter(({ key }) => !moveKeys.has(key)),
     ...screen.views.flatMap((view) => view.commands?.(screen, typed) ?? []),
-    ...formVerbs.map((verb) =>
-      verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') }),
+    ...formCommands.map((command) =>
+      commandAction(screen, {
+        command,
+        label: command,
+        form: {},
+        isJob: command.endsWith(' redrive'),
+      }),
     ),
     webhookAction(screen),
     ...viewCommandActions(screen, here),
@@ -182,13 +188,13 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): F
 function rank(typed: string, { name, about }: FinderEntry): number {
   const wanted = typed.toLowerCase();
   const text = name.toLowerCase();
-  const matches = matcher(typed);
+  const matches = compileSearch(typed);
   let position = 0;
   const hasLettersInOrder = [...wanted].every((letter) => {
     position = text.indexOf(letter, position) + 1;
     return position > 0;
   });
-  const names = namesOf(text);
+  const names = synonymsOf(text);
   return [
     text === wanted || (wanted === 'q' && text === 'quit'),
     text.endsWith(` ${wanted}`),
@@ -201,7 +207,7 @@ function rank(typed: string, { name, about }: FinderEntry): number {
   ].indexOf(true);
 }
 
-export function openPalette(screen: Screen, here: () => readonly Action[]): void {
+export function openPalette(screen: Screen, here: () => readonly ScreenAction[]): void {
   const recent = screen.keep(recentCommands);
   // Until the user types, the entries that cannot run now come last.
   const recency = ({ name, refusal }: FinderEntry): number =>
@@ -209,7 +215,7 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
   const remembered = (entry: FinderEntry): FinderEntry => ({
     ...entry,
     run: (signal) => {
-      remember(recent, entry.name);
+      addToHistory(recent, entry.name);
       return entry.run(signal);
     },
   });
@@ -242,7 +248,7 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
   });
 }
 
-export function openHelp(screen: Screen, here: () => readonly Action[]): void {
+export function openHelp(screen: Screen, here: () => readonly ScreenAction[]): void {
   const all = (): FinderEntry[] => {
     const actions = here();
     const elsewhere = { name: '', refusal: 'This key does nothing here.', run: () => {} };
@@ -275,7 +281,7 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
     ],
     entries: (typed) => {
       const isKey = ({ keys }: FinderEntry) => Number(keys.split(' ').includes(typed));
-      const matches = matcher(typed);
+      const matches = compileSearch(typed);
       return typed === ''
         ? []
         : all()

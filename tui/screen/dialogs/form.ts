@@ -1,10 +1,10 @@
 import { type CommandField, FieldError, type FormValues } from '../../commands/verb.ts';
-import { aimCommands } from '../../text/command-line.ts';
+import { addConnectionFlags } from '../../text/command-line.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isJson } from '../../text/payload-text.ts';
 import { errorText } from '../broker-connection.ts';
-import type { Action, Page, Pane } from '../page.ts';
-import type { Reading } from '../polls.ts';
+import type { Page, Pane, ScreenAction } from '../page.ts';
+import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, centered, clamp, type Size } from '../terminal/box.ts';
 import { editInEditor } from '../terminal/external-programs.ts';
@@ -13,14 +13,14 @@ import {
   editField,
   fieldLine,
   fieldLines,
-  fieldOf,
   oneLine,
   proposedField,
   type TextEdit,
   type TextField,
+  textFieldOf,
 } from '../terminal/text-field.ts';
 import { fitText, truncateName, wrapText } from '../terminal/text-width.ts';
-import type { PayloadRecall } from './payload-history.ts';
+import type { PayloadHistoryCursor } from './payload-history.ts';
 import { questionArea, questionWidth } from './question.ts';
 
 export interface FormField extends CommandField {
@@ -42,11 +42,11 @@ export interface FormSpec {
   /** Whether text that is left with Esc comes back when the same form is opened again. */
   readonly keepsDraft?: boolean;
   /** The earlier texts of the field `payload`. */
-  readonly recall?: PayloadRecall | undefined;
+  readonly recall?: PayloadHistoryCursor | undefined;
   /** Returns the shell command for these values. It may throw while they are incomplete. */
   command?(values: FormValues): string;
   /** Reads a text of two lines that says what these values would do. */
-  readonly preview?: ((values: FormValues) => Reading<string>) | undefined;
+  readonly preview?: ((values: FormValues) => PollResult<string>) | undefined;
   /**
    * Does the work. If it throws, the form stays open and shows the error. A `FieldError` also moves
    * the cursor.
@@ -54,7 +54,7 @@ export interface FormSpec {
   submit(values: FormValues, signal: AbortSignal): unknown;
 }
 
-/** A field for a form that no verb defines. */
+/** A field for a form that no command defines. */
 export function formField(
   name: string,
   label: string,
@@ -106,7 +106,9 @@ class Form implements Pane {
       const value = draft?.[field.name] ?? this.#initial(field);
       this.#texts.set(
         field.name,
-        field.kind === 'multiline' || value.endsWith('/') ? fieldOf(value) : proposedField(value),
+        field.kind === 'multiline' || value.endsWith('/')
+          ? textFieldOf(value)
+          : proposedField(value),
       );
     }
     const common = spec.fields.filter(
@@ -168,7 +170,7 @@ class Form implements Pane {
     const text = this.#text(field);
     this.#error = undefined;
     if (field.kind === 'choice') {
-      this.#texts.set(field.name, fieldOf(choose(field.choices ?? [], text.value, edit)));
+      this.#texts.set(field.name, textFieldOf(choose(field.choices ?? [], text.value, edit)));
     } else {
       this.#texts.set(
         field.name,
@@ -177,9 +179,9 @@ class Form implements Pane {
     }
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const { length } = this.#fields;
-    const multiline: Action[] = [
+    const multiline: ScreenAction[] = [
       {
         key: 'newLine',
         label: 'new line',
@@ -209,7 +211,7 @@ class Form implements Pane {
     ];
   }
 
-  #recallActions(): Action[] {
+  #recallActions(): ScreenAction[] {
     const { recall } = this.#spec;
     if (recall === undefined) {
       return [];
@@ -218,7 +220,7 @@ class Form implements Pane {
     const move = (by: number) => (): void => {
       this.#goTo(this.#fields.findIndex(({ name }) => name === 'payload'));
       const recalled = recall.move(by, this.#text(this.#field).value);
-      this.#texts.set('payload', fieldOf(recalled));
+      this.#texts.set('payload', textFieldOf(recalled));
       this.#error = undefined;
     };
     return [
@@ -280,7 +282,7 @@ class Form implements Pane {
     const field = this.#field;
     this.#texts.set(
       field.name,
-      fieldOf(await editInEditor(this.#screen.terminal, this.#text(field).value)),
+      textFieldOf(await editInEditor(this.#screen.terminal, this.#text(field).value)),
     );
   }
 
@@ -314,7 +316,7 @@ class Form implements Pane {
       if (index >= 0) {
         this.#goTo(index);
       }
-      this.#error = aimCommands(errorText(error), this.#screen.connection.target);
+      this.#error = addConnectionFlags(errorText(error), this.#screen.connection.target);
       return false;
     }
   }

@@ -1,6 +1,6 @@
 // The first page of the help: the keys of the current pane, under the headings of their groups.
 import { keyGroups, keysOf } from '../keys.ts';
-import type { Action } from '../page.ts';
+import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import type { Size } from '../terminal/box.ts';
 import { keyLabel } from '../terminal/input.ts';
@@ -35,7 +35,7 @@ const headingWidth = 10;
 const gapWidth = 2;
 
 /** Draws the keys in the first layout that fits. If none fits, the caller must scroll. */
-export function keyOverview(screen: Screen, actions: readonly Action[], size: Size): Line[] {
+export function keyOverview(screen: Screen, actions: readonly ScreenAction[], size: Size): Line[] {
   const groups = shownGroups(screen, actions);
   const drawn = layouts.map((layout) =>
     groups.flatMap((group) => groupLines(group, layout, size.width)),
@@ -43,8 +43,8 @@ export function keyOverview(screen: Screen, actions: readonly Action[], size: Si
   return drawn.find(({ length }) => length <= size.height) ?? drawn.at(-1)!;
 }
 
-function shownGroups(screen: Screen, actions: readonly Action[]): ShownGroup[] {
-  const works = (action: Action): boolean => screen.refusalOf(action) === undefined;
+function shownGroups(screen: Screen, actions: readonly ScreenAction[]): ShownGroup[] {
+  const works = (action: ScreenAction): boolean => screen.refusalOf(action) === undefined;
   const shownKey = (meaning: string): ShownKey[] => {
     const bound = actions.filter(({ key }) => key === meaning);
     const action = bound.find(works) ?? bound[0];
@@ -62,7 +62,7 @@ function shownGroups(screen: Screen, actions: readonly Action[]): ShownGroup[] {
 }
 
 /** The first key of an action, and its further keys of one character. */
-function shortKeysText({ key }: Action): string {
+function shortKeysText({ key }: ScreenAction): string {
   const labels = keysOf(key).map(keyLabel);
   const short = labels.filter((label, index) => index === 0 || label.length === 1);
   return short.join(' ').replace('Shift-', '⇧');

@@ -2,13 +2,13 @@ import { timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { type LogEntry, toneSigns } from '../activity.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
-import { type Page, place } from '../page.ts';
+import { type Page, placePanes } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { splitRows } from '../terminal/box.ts';
 import { paragraph, span } from '../terminal/line.ts';
 
 /** Opens `@`: the user's actions as shell commands. */
-export function openLog(screen: Screen): void {
+export function openActivityLog(screen: Screen): void {
   const page = screen.keep(logPage);
   screen.close(page);
   screen.open(page);
@@ -48,5 +48,5 @@ function logPage(screen: Screen): Page {
     ];
     return { title: [span('Result', 'title')], lines };
   });
-  return { layout: (area) => place([list, result], splitRows(area, area.height - 7)) };
+  return { layout: (area) => placePanes([list, result], splitRows(area, area.height - 7)) };
 }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { pathField } from './path-field.ts';
+import { topicPathField } from './path-field.ts';
 
 const given = (client: Chasqui) => client.topics.create({ name: 'notes', private: true });
 const addressesIn = async ({ topics }: Chasqui, topic: string) =>
@@ -10,7 +10,7 @@ const addressesIn = async ({ topics }: Chasqui, topic: string) =>
 
 test('a suggested address is unchanged until the user edits its path', () => {
   for (const address of ['a', 'a/b', 'a/', 'a//b', 'a/a/b', '@mqtt//a', '@mqtt/küche/a']) {
-    const { complete, initial } = pathField('address', address);
+    const { complete, initial } = topicPathField('address', address);
     assert.is(complete(initial), address);
   }
 });

@@ -10,15 +10,15 @@ const hints = {
 };
 const mqttHint = 'An MQTT name that does not begin with a topic, like /devices/1';
 
-/** A form field that stands in for a verb's argument of the same name. */
-export interface PathField extends FormField {
+/** A form field that stands in for a command's argument of the same name. */
+export interface TopicPathField extends FormField {
   readonly topic: string;
   /** Builds the whole address or filter from the typed path. @throws FieldError */
   complete(typed: string): string;
 }
 
 /** Creates the field for an argument. The first level of `suggested` is the fixed topic. */
-export function pathField(name: keyof typeof hints, suggested: string): PathField {
+export function topicPathField(name: keyof typeof hints, suggested: string): TopicPathField {
   const topic = firstLevel(suggested);
   const isMqtt = topic === reservedTopic;
   // The user may type the slash after the topic. In an MQTT name, a leading slash is part of the name.

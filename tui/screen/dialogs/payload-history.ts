@@ -1,6 +1,6 @@
 // The payloads that a login has sent, for the send form. They are never written to disk.
 import { sumOf } from '../../../proto/sum.ts';
-import { remember } from '../lists/search.ts';
+import { addToHistory } from '../lists/search.ts';
 
 const bytesMax = 8 * 1024 * 1024;
 
@@ -9,14 +9,14 @@ export const payloadHistory = (): string[] => [];
 
 /** Adds a payload to a history, and drops the oldest ones beyond its limits. */
 export function rememberPayload(history: string[], payload: string): void {
-  remember(history, payload);
+  addToHistory(history, payload);
   while (sumOf(history, (each) => Buffer.byteLength(each)) > bytesMax) {
     history.pop();
   }
 }
 
 /** One form's position in the history. It keeps typed and edited text while the user browses. */
-export class PayloadRecall {
+export class PayloadHistoryCursor {
   /** The form's own text, then the earlier payloads. */
   readonly #texts: string[];
   #position = 0;

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText } from '../terminal/line.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
-import { ask } from './question.ts';
+import { askQuestion } from './question.ts';
 
 const numbered = (word: string, length: number) => Array.from({ length }, (_, n) => `${word}${n}.`);
 
@@ -16,7 +16,7 @@ function askWith({ screen }: TestScreen, length: number): string[] {
     run: () => {},
   }));
 
-  ask(screen, { title: 'Postpone', text: text.join(' '), answers });
+  askQuestion(screen, { title: 'Postpone', text: text.join(' '), answers });
   return [...text, ...note];
 }
 

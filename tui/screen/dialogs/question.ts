@@ -1,23 +1,23 @@
 import { TextPane } from '../lists/text-pane.ts';
-import { type Action, moveActions, type Pane } from '../page.ts';
+import { moveActions, type Pane, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, centered, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 
-export interface Choice {
+export interface QuestionChoice {
   readonly label: string;
   /** Replaces the question's text while the cursor is on this answer. */
   readonly text?: string;
   /** Dim text below the answers, such as the shell command. */
   readonly note?: string;
-  readonly run: Action['run'];
+  readonly run: ScreenAction['run'];
 }
 
 export interface Question {
   readonly title: string;
   readonly text?: string;
-  readonly answers: readonly Choice[];
+  readonly answers: readonly QuestionChoice[];
   /** The index of the answer on which the cursor starts. */
   readonly chosen?: number;
   /**
@@ -33,7 +33,11 @@ export interface Question {
  * The answer that changes nothing. It drops the keys that were typed ahead, because they may be
  * pasted text.
  */
-export const declining = ({ activity }: Screen, label: string, onCancel?: () => void): Choice => ({
+export const cancelChoice = (
+  { activity }: Screen,
+  label: string,
+  onCancel?: () => void,
+): QuestionChoice => ({
   label,
   note: 'Changes nothing. ↓ goes to the next answer.',
   run: async () => {
@@ -48,7 +52,7 @@ export const protectedText = 'This context is protected.';
 /** Makes a change at once, or after a question if the context is protected. */
 export function askIfProtected(
   screen: Screen,
-  change: Choice,
+  change: QuestionChoice,
   signal: AbortSignal,
   onCancel?: () => void,
 ): unknown {
@@ -56,8 +60,8 @@ export function askIfProtected(
     return change.run(signal);
   }
   const { text = `${change.label}?`, ...answer } = change;
-  const answers = [declining(screen, 'Cancel', onCancel), answer];
-  return ask(screen, {
+  const answers = [cancelChoice(screen, 'Cancel', onCancel), answer];
+  return askQuestion(screen, {
     title: change.label,
     text: `${protectedText} ${text}`,
     answers,
@@ -68,7 +72,7 @@ export function askIfProtected(
 
 /** Draws a row for each choice, with the cursor on `chosen`. A click calls `move`. */
 export function choiceLines(
-  choices: readonly Choice[],
+  choices: readonly QuestionChoice[],
   chosen: number,
   move: (by: number) => void,
   width: number,
@@ -98,13 +102,13 @@ const spaced = (lines: readonly Line[]): Line[] => (lines.length > 0 ? [[], ...l
  * Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a
  * question.
  */
-export function ask(screen: Screen, question: Question): void {
+export function askQuestion(screen: Screen, question: Question): void {
   const { title, text, answers, chosen: first = 0, isRisky = false, onCancel } = question;
   let chosen = Math.max(0, first);
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
   };
-  const partsOf = (answer: Choice, width: number) => {
+  const partsOf = (answer: QuestionChoice, width: number) => {
     const asked = answer.text ?? text;
     const note = truncateText(answer.note ?? '', commandWidthMax);
     return {
@@ -113,7 +117,7 @@ export function ask(screen: Screen, question: Question): void {
       below: note === '' ? [] : paragraph(note, width, 'muted'),
     };
   };
-  const wholeLines = (answer: Choice, width: number): Line[] => {
+  const wholeLines = (answer: QuestionChoice, width: number): Line[] => {
     const { above, choices, below } = partsOf(answer, width);
     return [...spaced(above), ...spaced(choices), ...spaced(below)].slice(1);
   };
@@ -139,13 +143,13 @@ export function ask(screen: Screen, question: Question): void {
     canScroll = foot.length > 0;
     return { title: heading, foot, lines: [...lines, ...choices.slice(top, top + choiceRows)] };
   };
-  const scrollActions = (): Action[] =>
+  const scrollActions = (): ScreenAction[] =>
     scrolled
       .actions()
       .filter(({ key }) => canScroll && (key === 'pageDown' || key === 'pageUp'))
       .map((action) => ({ ...action, inFooter: action.key === 'pageDown' }));
 
-  const confirm: Action['run'] = (signal) => {
+  const confirm: ScreenAction['run'] = (signal) => {
     screen.close();
     return answers[chosen]!.run(signal);
   };

@@ -1,7 +1,7 @@
 import { TextPane } from '../lists/text-pane.ts';
-import { type Action, pageOf } from '../page.ts';
+import { pageOf, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { showAlone } from '../terminal/external-programs.ts';
+import { showOnBlankScreen } from '../terminal/external-programs.ts';
 import { paragraph, span } from '../terminal/line.ts';
 import { exportActions } from './export.ts';
 
@@ -43,11 +43,11 @@ export function showSecret(
     isSecret: true,
     bytes: () => Buffer.from(value),
   };
-  const alone: Action = {
+  const alone: ScreenAction = {
     key: 'showAlone',
     label: 'select',
     inFooter: true,
-    run: () => showAlone(screen.terminal, value),
+    run: () => showOnBlankScreen(screen.terminal, value),
   };
   const actions = () => [alone, ...exportActions(screen, file)];
   screen.open(

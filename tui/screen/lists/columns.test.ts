@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText } from '../terminal/line.ts';
-import { type Column, countColumn, nameColumn, tableLines } from './columns.ts';
+import { countColumn, type ListColumn, nameColumn, tableLines } from './columns.ts';
 
 interface Row {
   readonly name: string;
@@ -9,7 +9,7 @@ interface Row {
   readonly note?: string;
 }
 
-const columns: Column<Row>[] = [
+const columns: ListColumn<Row>[] = [
   nameColumn(({ name }) => name),
   countColumn('leased', ({ leased }) => leased, { drop: 1 }),
   { title: 'note', drop: 2, text: ({ note = '' }) => note },

@@ -1,18 +1,18 @@
 import { sumOf } from '../../../proto/sum.ts';
-import { shortRateText, shortText, thousandsText } from '../../text/numbers.ts';
+import { shortNumberText, shortRateText, thousandsText } from '../../text/numbers.ts';
 import { fitLine, type Line, span } from '../terminal/line.ts';
 import { fitText, textWidth, truncateName, truncateText } from '../terminal/text-width.ts';
-import type { Token } from '../terminal/theme.ts';
-import { underlined } from './search.ts';
+import type { StyleToken } from '../terminal/theme.ts';
+import { underlineMatches } from './search.ts';
 
 /** A column of a list. It is as wide as the widest cell that the list has shown. */
-export interface Column<Row> {
+export interface ListColumn<Row> {
   readonly title: string;
   text(row: Row): string;
   /** Draws the cell in its final width, if cutting `text` is not good enough. */
   line?(row: Row, width: number): Line;
-  token?(row: Row): Token | undefined;
-  readonly titleToken?: Token;
+  token?(row: Row): StyleToken | undefined;
+  readonly titleToken?: StyleToken;
   /** The text for a screen reader, if the cell is a sign. */
   spoken?(row: Row): string;
   readonly align?: 'right';
@@ -33,22 +33,22 @@ export interface Column<Row> {
 }
 
 /** The dim sign for zero. */
-export const nothing = '·';
+export const zeroSign = '·';
 const gap = 2;
 
-export const countText = (count: number): string =>
-  count === 0 ? nothing : count < 1e6 ? thousandsText(count) : shortText(count);
+export const countCell = (count: number): string =>
+  count === 0 ? zeroSign : count < 1e6 ? thousandsText(count) : shortNumberText(count);
 
 export function countColumn<Row>(
   title: string,
   count: (row: Row) => number,
-  more: Partial<Column<Row>> = {},
-): Column<Row> {
+  more: Partial<ListColumn<Row>> = {},
+): ListColumn<Row> {
   return {
     title,
     align: 'right',
     minWidth: 5,
-    text: (row) => countText(count(row)),
+    text: (row) => countCell(count(row)),
     sort: count,
     ...more,
   };
@@ -57,23 +57,23 @@ export function countColumn<Row>(
 export function rateColumn<Row>(
   title: string,
   rate: (row: Row) => number,
-  more: Partial<Column<Row>> = {},
-): Column<Row> {
+  more: Partial<ListColumn<Row>> = {},
+): ListColumn<Row> {
   return countColumn(title, rate, {
-    text: (row) => shortRateText(rate(row)).replace(/^0$/, nothing),
+    text: (row) => shortRateText(rate(row)).replace(/^0$/, zeroSign),
     ...more,
   });
 }
 
 export function nameColumn<Row>(
   name: (row: Row) => string,
-  more: Partial<Column<Row>> = {},
-): Column<Row> {
+  more: Partial<ListColumn<Row>> = {},
+): ListColumn<Row> {
   return { title: 'name', cut: 'middle', minWidth: 12, text: name, sort: name, ...more };
 }
 
 interface Fitted<Row> {
-  readonly column: Column<Row>;
+  readonly column: ListColumn<Row>;
   readonly cells: readonly string[];
   width: number;
 }
@@ -83,7 +83,7 @@ interface Fitted<Row> {
  * column shrinks or returns.
  */
 export function tableLines<Row>(
-  columns: readonly Column<Row>[],
+  columns: readonly ListColumn<Row>[],
   rows: readonly Row[],
   width: number,
   { search = '', order = '', widths = new Map<string, number>() } = {},
@@ -96,13 +96,13 @@ export function tableLines<Row>(
   const rowLine = (row: Row, index: number): Line =>
     joined(({ column, cells, width: wide }) => {
       if (column.line) {
-        return underlined(fitLine(column.line(row, wide), wide), search);
+        return underlineMatches(fitLine(column.line(row, wide), wide), search);
       }
       const text = column.cut === 'middle' ? truncateName(cells[index]!, wide) : cells[index]!;
       const cell = [
-        span(fitText(text, wide, column.align), text === nothing ? 'muted' : column.token?.(row)),
+        span(fitText(text, wide, column.align), text === zeroSign ? 'muted' : column.token?.(row)),
       ];
-      return column.align === 'right' ? cell : underlined(cell, search);
+      return column.align === 'right' ? cell : underlineMatches(cell, search);
     });
   const headings = joined(({ column: { title, align, titleToken = 'muted' }, width: wide }) => [
     span(fitText(title, wide, align), title === order ? 'title' : titleToken),
@@ -114,7 +114,7 @@ const plainRowsMax = 200;
 
 /** A table without a cursor, inside another pane. */
 export function plainTable<Row>(
-  columns: readonly Column<Row>[],
+  columns: readonly ListColumn<Row>[],
   rows: readonly Row[],
   width: number,
 ): Line[] {
@@ -144,7 +144,7 @@ function distinctWidth(names: readonly string[], tableWidth: number): number {
  * not fit at all.
  */
 function fitColumns<Row>(
-  columns: readonly Column<Row>[],
+  columns: readonly ListColumn<Row>[],
   rows: readonly Row[],
   width: number,
   order: string,

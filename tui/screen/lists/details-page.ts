@@ -1,7 +1,7 @@
-import { type Action, type Page, type Pane, place, withSpare } from '../page.ts';
+import { type Page, type Pane, placePanes, type ScreenAction, withSpareRows } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { clamp, splitColumns, splitRows } from '../terminal/box.ts';
-import { type Facts, factLines } from '../terminal/facts.ts';
+import { factLines, type LabelledValues } from '../terminal/facts.ts';
 import type { Line } from '../terminal/line.ts';
 import { List, type ListSpec } from './list.ts';
 import { TextPane } from './text-pane.ts';
@@ -11,8 +11,8 @@ const sideBySideWidth = 180;
 
 interface Parts<Row> {
   readonly list: ListSpec<Row>;
-  details(screen: Screen, row: Row): { title: Line; facts: Facts };
-  actions(screen: Screen, row: Row | undefined): Action[];
+  details(screen: Screen, row: Row): { title: Line; facts: LabelledValues };
+  actions(screen: Screen, row: Row | undefined): ScreenAction[];
   /** The pane for the rows that the list and the details do not need. */
   spare?(screen: Screen, row: Row): Pane;
 }
@@ -42,12 +42,12 @@ export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
       const spare = parts.spare?.(screen, row);
       const factRows =
         factLines(parts.details(screen, row).facts, Math.min(74, area.width - 2)).length + 2;
-      const beside = place([list, details], splitColumns(area, area.width - 76));
+      const beside = placePanes([list, details], splitColumns(area, area.width - 76));
       if (area.width >= sideBySideWidth) {
-        return withSpare(beside, Math.max(listRows, factRows), spare);
+        return withSpareRows(beside, Math.max(listRows, factRows), spare);
       }
       const [upper, lower] = splitRows(area, clamp(listRows, 6, Math.floor(area.height / 2)));
-      return [[list, upper], ...withSpare([[details, lower]], factRows, spare)];
+      return [[list, upper], ...withSpareRows([[details, lower]], factRows, spare)];
     },
     actions: () => parts.actions(screen, list.selected),
     select: (name) => list.select(name),

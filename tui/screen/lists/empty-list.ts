@@ -10,7 +10,7 @@ interface EmptyList {
 }
 
 /** Draws the explanation of a list that has no rows. */
-export function emptyLines(list: EmptyList, { width, height }: Size): Line[] {
+export function emptyListLines(list: EmptyList, { width, height }: Size): Line[] {
   const lines = paragraphsOf(list).flatMap((text): Line[] => {
     const [, key, rest] = /^(\S+)( {2}.*)/.exec(text) ?? [];
     return key === undefined

@@ -2,18 +2,18 @@ import type { ListWindow } from '../../operations/lists-and-totals.ts';
 import type { HiddenCount } from '../../text/hidden-text.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
-import { ask } from '../dialogs/question.ts';
-import { type Action, moveActions, type Pane, reactionMs } from '../page.ts';
-import type { PollCall, Reading } from '../polls.ts';
+import { askQuestion } from '../dialogs/question.ts';
+import { moveActions, type Pane, reactionMs, type ScreenAction } from '../page.ts';
+import type { PollCall, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
-import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
+import { clickable, fitLine, type Line, paragraph, span, type TextSpan } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
-import type { Token } from '../terminal/theme.ts';
-import { type Column, nothing, tableLines } from './columns.ts';
-import { emptyLines } from './empty-list.ts';
-import { Marks } from './marks.ts';
-import { matcher, openPrompt, underlined } from './search.ts';
+import type { StyleToken } from '../terminal/theme.ts';
+import { type ListColumn, tableLines, zeroSign } from './columns.ts';
+import { emptyListLines } from './empty-list.ts';
+import { MarkedRows } from './marks.ts';
+import { compileSearch, openPrompt, underlineMatches } from './search.ts';
 
 export interface RowsQuery {
   readonly search: string;
@@ -30,7 +30,7 @@ type ListSource<Row> =
        * All rows, usually from `screen.read`. A source that loads page by page must supply `wanted`
        * rows.
        */
-      rows(query: { readonly search: string; readonly wanted: number }): Reading<readonly Row[]>;
+      rows(query: { readonly search: string; readonly wanted: number }): PollResult<readonly Row[]>;
       /** The text that the list searches. Without it, `rows` must apply the search. */
       searchText?(row: Row): string;
     }
@@ -54,10 +54,12 @@ export type ListSpec<Row> = ListSource<Row> & {
   /** The row in a message to the user. The default is its id. */
   name?(row: Row): string;
   /** A list is a table with `columns`, or else has `lines`. */
-  readonly columns?: readonly Column<Row>[] | ((visible: readonly Row[]) => readonly Column<Row>[]);
+  readonly columns?:
+    | readonly ListColumn<Row>[]
+    | ((visible: readonly Row[]) => readonly ListColumn<Row>[]);
   readonly lines?: RowLines<Row>;
   /** The colour of a whole row, such as that of its sign. */
-  rowToken?(row: Row): Token | undefined;
+  rowToken?(row: Row): StyleToken | undefined;
   /** The name of the order in which the source delivers rows, such as `name`. */
   readonly order?: string;
   /**
@@ -65,7 +67,7 @@ export type ListSpec<Row> = ListSource<Row> & {
    * hidden. One that starts with a key and two spaces teaches that key.
    */
   empty(): readonly string[];
-  actions?(row: Row | undefined): readonly Action[];
+  actions?(row: Row | undefined): readonly ScreenAction[];
   /**
    * The content that `y` copies, and its name in the status message. The default for both is the
    * id.
@@ -105,7 +107,7 @@ export class List<Row> implements Pane {
   readonly #spec: ListSpec<Row>;
   #scope: string | undefined;
   #search = '';
-  #order: Column<Row> | undefined;
+  #order: ListColumn<Row> | undefined;
   #window: ListWindow<Row> = noRows;
   /** The source's response that `#window` was made from. */
   #response: unknown;
@@ -130,7 +132,7 @@ export class List<Row> implements Pane {
    * The time at which the cursor went to another row by itself. Infinity while that row is loading.
    */
   #jumpedAt = -Infinity;
-  readonly marks = new Marks();
+  readonly marks = new MarkedRows();
 
   constructor(screen: Screen, spec: ListSpec<Row>) {
     this.#screen = screen;
@@ -217,14 +219,14 @@ export class List<Row> implements Pane {
     }
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const { actions, id, noun, copy = (each: Row) => [id(each), id(each)] as const } = this.#spec;
     const canMark =
       typeof this.#spec.canMark === 'function' ? this.#spec.canMark() : this.#spec.canMark;
     const row = this.selected;
     const refusal = row === undefined && `No ${noun} is selected.`;
     const inFooter = row !== undefined;
-    const offered: (Action | false | undefined)[] = [
+    const offered: (ScreenAction | false | undefined)[] = [
       this.#search !== '' && {
         key: 'back',
         label: 'clear filter',
@@ -272,11 +274,11 @@ export class List<Row> implements Pane {
   draw({ width, height }: Size, isFocused: boolean): Box {
     const headingRows = this.#spec.lines ? 0 : 1;
     this.#height = Math.max(1, height - headingRows);
-    const reading = this.#load();
+    const polled = this.#load();
     const { items, start, total } = this.#window;
     const title = this.#title(width);
     if (items.length === 0) {
-      return { title, lines: this.#emptyLines(reading, { width, height }) };
+      return { title, lines: this.#emptyLines(polled, { width, height }) };
     }
     const cursor = start + this.#index;
     this.#top = clamp(
@@ -297,7 +299,7 @@ export class List<Row> implements Pane {
     return {
       title,
       foot: [
-        reading.error === undefined
+        polled.error === undefined
           ? span(position, 'muted')
           : span(`not current · ${position}`, 'warn'),
       ],
@@ -313,7 +315,7 @@ export class List<Row> implements Pane {
     const { lines } = this.#spec;
     if (lines !== undefined) {
       const cells = this.#visible.map((row) =>
-        underlined(fitLine(lines.line(row, width), width), this.#search),
+        underlineMatches(fitLine(lines.line(row, width), width), this.#search),
       );
       return { headings: [], cells };
     }
@@ -329,13 +331,13 @@ export class List<Row> implements Pane {
     return { headings: [[span('  '), ...titles!]], cells };
   }
 
-  get #columns(): readonly Column<Row>[] {
+  get #columns(): readonly ListColumn<Row>[] {
     const { columns = [] } = this.#spec;
     return typeof columns === 'function' ? columns(this.#visible) : columns;
   }
 
   /** Reads the source, and takes over its response if that is new. */
-  #load(): Reading<unknown> {
+  #load(): PollResult<unknown> {
     const scope = this.#spec.scope?.();
     if (scope !== this.#scope) {
       this.#scope = scope;
@@ -345,13 +347,13 @@ export class List<Row> implements Pane {
       this.#take(noRows);
       this.#reload('first');
     }
-    const reading = this.#read();
-    const { value, error, isLoading } = reading;
+    const polled = this.#read();
+    const { value, error, isLoading } = polled;
     // A target is looked up only in a fresh response: the row may just have been created.
     const isTooEarly = isLoading && typeof this.#target === 'object';
     if (value !== undefined && value !== this.#response && !isTooEarly) {
       this.#response = value;
-      this.#applyResponse(value, reading.isUnasked);
+      this.#applyResponse(value, polled.isUnasked);
       if (this.#target !== undefined) {
         return this.#load();
       }
@@ -362,7 +364,7 @@ export class List<Row> implements Pane {
     if (end !== undefined) {
       this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
     }
-    return reading;
+    return polled;
   }
 
   /**
@@ -398,7 +400,7 @@ export class List<Row> implements Pane {
     this.#reload('first');
   }
 
-  #read(): Reading<ListWindow<Row> | readonly Row[]> {
+  #read(): PollResult<ListWindow<Row> | readonly Row[]> {
     const spec = this.#spec;
     const search = this.#search;
     if ('rows' in spec) {
@@ -414,7 +416,7 @@ export class List<Row> implements Pane {
   #arrange(all: readonly Row[]): ListWindow<Row> {
     const searchText =
       'rows' in this.#spec && this.#search !== '' ? this.#spec.searchText : undefined;
-    const matches = matcher(this.#search);
+    const matches = compileSearch(this.#search);
     const items = all.filter((row) => searchText === undefined || matches(searchText(row)));
     const sort = this.#order?.sort;
     if (typeof sort === 'function') {
@@ -505,7 +507,7 @@ export class List<Row> implements Pane {
         this.#reload('first');
       },
     }));
-    ask(this.#screen, {
+    askQuestion(this.#screen, {
       title: 'Sort by',
       answers,
       chosen: columns.findIndex((each) => each?.title === this.#order?.title),
@@ -535,9 +537,9 @@ export class List<Row> implements Pane {
         ...cells,
       ],
       width,
-    ).map((each): Span => ({ ...each, rowToken }));
+    ).map((each): TextSpan => ({ ...each, rowToken }));
     const styled = line.map(
-      (each): Span =>
+      (each): TextSpan =>
         isFocused
           ? { ...each, isSelected }
           : { ...each, token: each.token ?? 'selected-elsewhere' },
@@ -550,7 +552,7 @@ export class List<Row> implements Pane {
     });
   }
 
-  #emptyLines({ value, error }: Reading<unknown>, size: Size): Line[] {
+  #emptyLines({ value, error }: PollResult<unknown>, size: Size): Line[] {
     const { width } = size;
     if (error !== undefined) {
       return paragraph(errorText(error), width, 'danger');
@@ -559,14 +561,14 @@ export class List<Row> implements Pane {
       return paragraph('Loading …', width, 'muted');
     }
     const { noun, empty } = this.#spec;
-    return emptyLines({ noun, empty, search: this.#search, hidden: this.#window.hidden }, size);
+    return emptyListLines({ noun, empty, search: this.#search, hidden: this.#window.hidden }, size);
   }
 }
 
 const hiddenLabel = (hidden: HiddenCount = 0): string =>
   hidden === 'unknown' || hidden === 0 ? '' : `${thousandsText(hidden)} hidden from you · `;
 
-function marksLabel({ size, lost }: Marks): string {
+function marksLabel({ size, lost }: MarkedRows): string {
   const gone = lost === 0 ? '' : `, ${thousandsText(lost)} gone`;
   return size + lost === 0 ? '' : `${thousandsText(size)} marked${gone} · `;
 }
@@ -579,13 +581,13 @@ function compare(a: string | number, b: string | number): number {
 }
 
 /** A row for a screen reader: `name orders, ready 40, dead 2`. */
-function spokenRow<Row>(columns: readonly Column<Row>[], row: Row): string {
+function spokenRow<Row>(columns: readonly ListColumn<Row>[], row: Row): string {
   const cells = columns.map(({ title, text, spoken = text }) => ({
     title,
     value: truncateText(spoken(row), 200),
   }));
   return cells
-    .filter(({ value }) => value !== nothing && /[\p{L}\p{N}]/u.test(value))
+    .filter(({ value }) => value !== zeroSign && /[\p{L}\p{N}]/u.test(value))
     .map(({ title, value }) => `${title} ${value}`)
     .join(', ');
 }

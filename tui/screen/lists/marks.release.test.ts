@@ -3,8 +3,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { actionsHere } from '../actions.ts';
-import { keyGroups, keysOf, type Meaning } from '../keys.ts';
+import { pageActions } from '../actions.ts';
+import { type KeyMeaning, keyGroups, keysOf } from '../keys.ts';
 import { givenDeadLetters, givenQueue, givenRetrying, orders } from '../messages/test/given.ts';
 import { lineText } from '../terminal/line.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
@@ -75,7 +75,7 @@ const withMarks = (
   });
 
 /** Presses a key, and returns its dialog or else its status message. */
-async function outcomeOf(ui: TestScreen, key: Meaning): Promise<string> {
+async function outcomeOf(ui: TestScreen, key: KeyMeaning): Promise<string> {
   const name = keysOf(key)[0]!;
   await ui.press(name.length === 1 ? name : `<${name}>`);
   if (!ui.screen.page.isDialog) {
@@ -87,9 +87,9 @@ async function outcomeOf(ui: TestScreen, key: Meaning): Promise<string> {
 
 for (const [name, listCase] of Object.entries(listCases)) {
   test(`in ${name}, each key acts on both marked messages, or says that it cannot`, async () => {
-    const working: Meaning[] = [];
+    const working: KeyMeaning[] = [];
     await withMarks(listCase, async (ui) => {
-      for (const [key, bound] of Map.groupBy(actionsHere(ui.screen), (action) => action.key)) {
+      for (const [key, bound] of Map.groupBy(pageActions(ui.screen), (action) => action.key)) {
         if (typeof key !== 'string' || independent.has(key)) {
           continue;
         }

@@ -3,13 +3,13 @@
 // A key may be bound by the list, by its page or by the screen, and a refused action falls through
 // to the next one. So the rule is applied once, to all actions of a page. An action passes only if
 // its `targets` contain every mark, and one that names no targets is refused.
-import { counted, thousandsText } from '../../text/numbers.ts';
-import { keysOf, type Meaning } from '../keys.ts';
-import type { Action, ActionGuard } from '../page.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import { type KeyMeaning, keysOf } from '../keys.ts';
+import type { ActionGuard, ScreenAction } from '../page.ts';
 import { keyLabel } from '../terminal/input.ts';
 
 /** The keys that act on existing messages, whichever pane has the focus. */
-const keysOnMessages: readonly Meaning[] = [
+const keysOnMessages: readonly KeyMeaning[] = [
   'ack',
   'nack',
   'reject',
@@ -28,9 +28,9 @@ const keysOnMessages: readonly Meaning[] = [
   'pipe',
 ];
 /** The keys that act on the row of the focused pane, which may be a queue. */
-const keysOnRows: readonly Meaning[] = ['copy', 'delete'];
+const keysOnRows: readonly KeyMeaning[] = ['copy', 'delete'];
 
-export class Marks implements ActionGuard {
+export class MarkedRows implements ActionGuard {
   readonly #ids = new Set<string>();
   /** The marked messages that the user's last action may remove from the list. */
   #handled = new Set<string>();
@@ -78,7 +78,7 @@ export class Marks implements ActionGuard {
     }
   }
 
-  guard(action: Action, hasFocus: boolean): Action {
+  guard(action: ScreenAction, hasFocus: boolean): ScreenAction {
     if (this.size + this.#lost === 0 || action.refusal || !actsOnMessages(action, hasFocus)) {
       return action;
     }
@@ -93,7 +93,7 @@ export class Marks implements ActionGuard {
     return { ...action, run: (signal) => this.#run(action, signal) };
   }
 
-  #run(action: Action, signal: AbortSignal): unknown {
+  #run(action: ScreenAction, signal: AbortSignal): unknown {
     this.#handled = new Set(action.changes ? this.#ids : []);
     if (action.changes) {
       this.#lost = 0;
@@ -103,18 +103,18 @@ export class Marks implements ActionGuard {
 
   /** Stops a key that was meant for the lost marks, and would now hit other messages. */
   #reportLoss(): never {
-    const lost = counted(this.#lost, 'marked message');
+    const lost = commaCountText(this.#lost, 'marked message');
     this.clear();
     throw new Error(`${lost} left the list, so nothing was done. No message is marked now.`);
   }
 
-  #refusalOf({ key }: Action, covered: number): string {
+  #refusalOf({ key }: ScreenAction, covered: number): string {
     const name = keyLabel(keysOf(key)[0]!);
-    const marked = counted(this.size, 'marked message');
+    const marked = commaCountText(this.size, 'marked message');
     const limit = covered === 0 ? '' : `, only on ${thousandsText(covered)}`;
     return `${name} cannot act on the ${marked} here${limit}. In the list, Space unmarks one, and * marks or unmarks all.`;
   }
 }
 
-const actsOnMessages = ({ key }: Action, hasFocus: boolean): boolean =>
+const actsOnMessages = ({ key }: ScreenAction, hasFocus: boolean): boolean =>
   key !== undefined && (keysOnMessages.includes(key) || (hasFocus && keysOnRows.includes(key)));

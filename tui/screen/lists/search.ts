@@ -1,6 +1,6 @@
-import type { Action, Pane } from '../page.ts';
+import type { Pane, ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Line, type Span, span, spread } from '../terminal/line.ts';
+import { justify, type Line, span, type TextSpan } from '../terminal/line.ts';
 import { editField, fieldLine, oneLine, proposedField } from '../terminal/text-field.ts';
 
 /** Splits a search into lower-case words. Text in double quotes is one word. */
@@ -10,7 +10,7 @@ const wordsOf = (search: string): string[] =>
     .filter((word) => !/^!?$/.test(word));
 
 /** Compiles a search: a text must contain every word, and no word that is written as `!word`. */
-export function matcher(search: string): (text: string) => boolean {
+export function compileSearch(search: string): (text: string) => boolean {
   const words = wordsOf(search);
   return (text) => {
     const lower = text.toLowerCase();
@@ -21,7 +21,7 @@ export function matcher(search: string): (text: string) => boolean {
 }
 
 /** Underlines the words of a search in a line. */
-export function underlined(line: Line, search: string): Line {
+export function underlineMatches(line: Line, search: string): Line {
   const words = wordsOf(search).filter((word) => !word.startsWith('!'));
   if (words.length === 0) {
     return line;
@@ -30,7 +30,7 @@ export function underlined(line: Line, search: string): Line {
     `(${words.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')})`,
     'i',
   );
-  return line.flatMap((each): Span[] =>
+  return line.flatMap((each): TextSpan[] =>
     each.text.split(pattern).map((text, index) => ({ ...each, text, isMatch: index % 2 === 1 })),
   );
 }
@@ -56,14 +56,14 @@ const historyMax = 50;
 const lengthMax = 1_000;
 
 /** Puts an entry at the start of a history. */
-export function remember(history: string[], entry: string): void {
+export function addToHistory(history: string[], entry: string): void {
   const others = history.filter((each) => each !== entry).slice(0, historyMax - 1);
   if (entry !== '') {
     history.splice(0, history.length, entry, ...others);
   }
 }
 
-/** Asks for one line of text, in the place of the status line. */
+/** Asks for one line of text, in place of the status line. */
 export function openPrompt(screen: Screen, prompt: Prompt): void {
   const { sign, hint, history, initial } = prompt;
   let field = proposedField(initial);
@@ -73,15 +73,15 @@ export function openPrompt(screen: Screen, prompt: Prompt): void {
     field = proposedField(history[position] ?? '');
     prompt.onChange?.(field.value);
   };
-  const closing = (then: Action['run']) => (signal: AbortSignal) => {
+  const closing = (then: ScreenAction['run']) => (signal: AbortSignal) => {
     screen.close();
-    remember(history, field.value.trim());
+    addToHistory(history, field.value.trim());
     return then(signal);
   };
   const pane: Pane = {
     draw: ({ width }) => {
       const typed = [span(` ${sign} `, 'key'), ...fieldLine(field, width - sign.length - 3)];
-      return { title: [], lines: [spread(typed, [span(`${hint} `, 'muted')], width)] };
+      return { title: [], lines: [justify(typed, [span(`${hint} `, 'muted')], width)] };
     },
     edit: (edit) => {
       const edited = editField(field, oneLine(edit));

@@ -1,5 +1,5 @@
 import { thousandsText } from '../../text/numbers.ts';
-import { type Action, moveActions, type Pane } from '../page.ts';
+import { moveActions, type Pane, type ScreenAction } from '../page.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { type Line, span } from '../terminal/line.ts';
 
@@ -18,9 +18,9 @@ export class TextPane implements Pane {
   #height = 1;
   #topMax = Infinity;
   readonly #content: Content;
-  readonly #actions: () => readonly Action[];
+  readonly #actions: () => readonly ScreenAction[];
 
-  constructor(content: Content, actions: () => readonly Action[] = () => []) {
+  constructor(content: Content, actions: () => readonly ScreenAction[] = () => []) {
     this.#content = content;
     this.#actions = actions;
   }
@@ -38,7 +38,7 @@ export class TextPane implements Pane {
     return { foot, ...box, lines: box.lines.slice(this.top, end) };
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const scroll = (by: number): void => {
       this.top = by === -Infinity ? 0 : clamp(this.top + by, 0, this.#topMax);
     };

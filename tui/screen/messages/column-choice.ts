@@ -1,11 +1,11 @@
 import { thousandsText } from '../../text/numbers.ts';
-import { nothing } from '../lists/columns.ts';
+import { zeroSign } from '../lists/columns.ts';
 import type { List } from '../lists/list.ts';
-import type { Action } from '../page.ts';
-import { type Line, lineWidth, span, spread } from '../terminal/line.ts';
+import type { ScreenAction } from '../page.ts';
+import { justify, type Line, lineWidth, span } from '../terminal/line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 import { notSearchedText, otherSearchText } from './decoded-search.ts';
-import type { Message } from './message.ts';
+import type { ShownMessage } from './message.ts';
 import { contentOf, decodedOf, fieldsOf, hasFields, isEncoded, jsonOf } from './payload.ts';
 import { fieldColumn, type MessageColumn } from './payload-columns.ts';
 
@@ -19,14 +19,18 @@ const barWidth = 8;
  * The column that the user has chosen in a list of messages. Its values are counted, and a key
  * filters by its cell.
  */
-export class ColumnChoice {
+export class ColumnSelector {
   chosen: MessageColumn | undefined;
-  readonly #list: List<Message>;
+  readonly #list: List<ShownMessage>;
   #counted:
-    | { rows: readonly Message[]; column: MessageColumn; counts: [value: string, count: number][] }
+    | {
+        rows: readonly ShownMessage[];
+        column: MessageColumn;
+        counts: [value: string, count: number][];
+      }
     | undefined;
 
-  constructor(list: List<Message>) {
+  constructor(list: List<ShownMessage>) {
     this.#list = list;
   }
 
@@ -47,7 +51,7 @@ export class ColumnChoice {
       if (!isSame(column, chosen)) {
         return column;
       }
-      const token = (row: Message) => (row === selected ? 'tab' : column.token?.(row));
+      const token = (row: ShownMessage) => (row === selected ? 'tab' : column.token?.(row));
       return { ...column, drop: undefined, titleToken: 'tab', token };
     });
   }
@@ -55,7 +59,7 @@ export class ColumnChoice {
   /**
    * The actions that choose among `fixed` and the fields of the selected message, and that filter.
    */
-  actions(fixed: readonly MessageColumn[]): Action[] {
+  actions(fixed: readonly MessageColumn[]): ScreenAction[] {
     const { chosen } = this;
     const { selected } = this.#list;
     const columns = selected === undefined ? [] : choosableColumns(fixed, selected);
@@ -122,11 +126,11 @@ export class ColumnChoice {
           ...sampleLabel,
         ]) + 2;
       if (index > 0 && needed > width) {
-        return spread([...line, others], sampleLabel, width);
+        return justify([...line, others], sampleLabel, width);
       }
       line.push(...part);
     }
-    return spread(line, sampleLabel, width);
+    return justify(line, sampleLabel, width);
   }
 
   #filter(column: MessageColumn): void {
@@ -144,10 +148,10 @@ export class ColumnChoice {
   }
 }
 
-function choosableColumns(fixed: readonly MessageColumn[], message: Message): MessageColumn[] {
+function choosableColumns(fixed: readonly MessageColumn[], message: ShownMessage): MessageColumn[] {
   const fields = jsonOf(contentOf(message)) ? [...fieldsOf(message).keys()] : [];
   const filled = fixed.filter(
-    ({ term, text }) => term !== undefined && !['', nothing].includes(text(message)),
+    ({ term, text }) => term !== undefined && !['', zeroSign].includes(text(message)),
   );
   return [...filled, ...fields.map((field) => fieldColumn(field))];
 }

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { listWindow } from '../../operations/lists-and-totals.ts';
+import { fetchListWindow } from '../../operations/lists-and-totals.ts';
 import type { Screen } from '../screen.ts';
 import { TestScreen, withScreen } from '../test/with-screen.ts';
 import { groupActions, queuesView } from '../views/queues/queues.ts';
@@ -132,7 +132,12 @@ test('a user without the permission is refused before the question', () =>
 
 test('a view without a list of messages receives and acks in place, and shares its leases with the queues', () =>
   withOrders(2, async (_, client) => {
-    const { items } = await listWindow(client, 'queue', { search: '', sort: 'name', limit: 1 }, {});
+    const { items } = await fetchListWindow(
+      client,
+      'queue',
+      { search: '', sort: 'name', limit: 1 },
+      {},
+    );
     const open = (screen: Screen) => ({
       layout: () => [],
       actions: () => groupActions(screen, 'queue', items[0]),

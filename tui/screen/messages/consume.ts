@@ -2,17 +2,17 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { accessDeniedText } from '../../../proto/text/refusal-text.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import { writeCommand } from '../../text/command-line.ts';
-import { counted, thousandsText } from '../../text/numbers.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import { formatCommand } from '../../text/command-line.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
-import { ask, declining, protectedText } from '../dialogs/question.ts';
-import type { Meaning } from '../keys.ts';
-import type { Action } from '../page.ts';
+import { askQuestion, cancelChoice, protectedText } from '../dialogs/question.ts';
+import type { KeyMeaning } from '../keys.ts';
+import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/line.ts';
-import { type Leases, leasesOf } from './leases.ts';
-import type { GroupName, Message } from './message.ts';
+import { type HeldLeases, heldLeasesOf } from './leases.ts';
+import type { GroupName, ShownMessage } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 
 /** The most messages that wait for the user's ack. */
@@ -26,7 +26,7 @@ const ackedMax = 100;
 const waitMs = 1_000;
 
 /** The ways to settle a message that make no sense on this page, each with the reason. */
-const needless: Partial<Record<Meaning, string>> = {
+const needless: Partial<Record<KeyMeaning, string>> = {
   release: 'The message would come back at once. Esc gives all messages back.',
   extend: 'The leases are extended automatically here.',
 };
@@ -54,12 +54,12 @@ export async function askToConsume(
     }
     new Consumer(screen, group, acksAll).open(leaseMs);
   };
-  ask(screen, {
+  askQuestion(screen, {
     title: 'Consume',
     text: `Consume ${group.name}? Its messages arrive here until you press Esc. Other consumers do not get them.`,
     isRisky: true,
     answers: [
-      ...(isProtected ? [declining(screen, 'Cancel')] : []),
+      ...(isProtected ? [cancelChoice(screen, 'Cancel')] : []),
       {
         label: 'Ack each by key',
         note: 'Esc gives back the messages that you have not acked.',
@@ -78,8 +78,8 @@ class Consumer {
   readonly #screen: Screen;
   readonly #group: GroupName;
   readonly #acksAll: boolean;
-  readonly #leases: Leases;
-  #acked: Message[] = [];
+  readonly #leases: HeldLeases;
+  #acked: ShownMessage[] = [];
   #ackedCount = 0;
   #error: string | undefined;
   #isStopped = false;
@@ -88,7 +88,7 @@ class Consumer {
     this.#screen = screen;
     this.#group = group;
     this.#acksAll = acksAll;
-    this.#leases = screen.keep(leasesOf);
+    this.#leases = screen.keep(heldLeasesOf);
   }
 
   open(leaseMs: number): void {
@@ -104,7 +104,7 @@ class Consumer {
       const count = await this.#leases.releaseAll(this.#group);
       activity.report(
         'ok',
-        `Stopped consuming ${name}.${count > 0 ? ` Gave back ${counted(count, 'message')}.` : ''}`,
+        `Stopped consuming ${name}.${count > 0 ? ` Gave back ${commaCountText(count, 'message')}.` : ''}`,
       );
     };
     const onClose = (): void => {
@@ -117,15 +117,19 @@ class Consumer {
       connection.onLeave.add(ended);
       void ended().then(() => connection.onLeave.delete(ended));
     };
-    const cancel: Action = {
+    const cancel: ScreenAction = {
       key: 'back',
       label: 'stop consuming',
       inFooter: true,
       run: () => this.#screen.close(),
     };
-    this.#screen.open({ layout: (area) => list.place(area), actions: () => [cancel], onClose });
+    this.#screen.open({
+      layout: (area) => list.placePanes(area),
+      actions: () => [cancel],
+      onClose,
+    });
     const options = ['--follow', ...(this.#acksAll ? ['--ack'] : [])];
-    const command = writeCommand(connection.target, `${noun} receive`, [name], options);
+    const command = formatCommand(connection.target, `${noun} receive`, [name], options);
     activity.report('ok', `Consuming ${name}.`, { command });
   }
 
@@ -185,7 +189,8 @@ class Consumer {
   /** Shows an error in the title. A deletion also goes to the status line, which has space. */
   #showError(error: unknown): void {
     const text = errorText(error);
-    const isDeleted = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
+    const isDeleted =
+      hasErrorCode(error, 'queue_not_found') || hasErrorCode(error, 'subscription_not_found');
     if (isDeleted && text !== this.#error && !this.#isStopped) {
       this.#screen.activity.report('error', text);
     }

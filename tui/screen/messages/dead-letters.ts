@@ -1,14 +1,14 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/diagnosis/words.ts';
 import { listedByName } from '../../commands/verbs.ts';
-import { reasonText } from '../../text/event-text.ts';
-import { counted, thousandsText } from '../../text/numbers.ts';
-import type { Action, Page, Placed } from '../page.ts';
-import type { VerbUse } from '../run-verb.ts';
+import { deadReasonText } from '../../text/event-text.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import type { Page, PlacedPane, ScreenAction } from '../page.ts';
+import type { CommandUse } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/line.ts';
-import { errorOf, type GroupName, groupClient, type Message } from './message.ts';
+import { errorOf, type GroupName, groupClient, type ShownMessage } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
 import {
@@ -34,19 +34,19 @@ export function openDeadLetters(
 }
 
 /** The text by which the node, too, groups a dead letter. */
-const failureOf = ({ error, reason }: Message): string => error || reason || '';
+const failureOf = ({ error, reason }: ShownMessage): string => error || reason || '';
 
 /**
  * The title of a cause. It begins with the reason if all letters share one:
  * `no attempts left: card declined`.
  */
-function titleOf({ error, items }: ErrorGroup<Message>): string {
+function titleOf({ error, items }: ErrorGroup<ShownMessage>): string {
   const { reason, error: firstError } = items[0]!;
   if (!firstError) {
-    return reasonText(reason);
+    return deadReasonText(reason);
   }
   return reason && items.every((letter) => letter.reason === reason)
-    ? `${reasonText(reason)}: ${errorPhrase(error)}`
+    ? `${deadReasonText(reason)}: ${errorPhrase(error)}`
     : error;
 }
 
@@ -64,7 +64,7 @@ class DeadLetters implements Page {
    * The loaded letters by the id of their cause, the most frequent cause first. The key `undefined`
    * has all letters.
    */
-  #byCause = new Map<string | undefined, readonly Message[]>([[undefined, []]]);
+  #byCause = new Map<string | undefined, readonly ShownMessage[]>([[undefined, []]]);
   #titles = new Map<string | undefined, string>();
   #cause: string | undefined;
   /** The number of dead letters on the node. */
@@ -105,13 +105,13 @@ class DeadLetters implements Page {
     });
   }
 
-  layout(area: Area): Placed[] {
+  layout(area: Area): PlacedPane[] {
     const causeRows = this.#list.rows.length === 0 ? 1 : this.#byCause.size;
     const [above, below] = splitRows(area, 2 + Math.min(causeRows, Math.floor(area.height / 4)));
-    return [[{ draw: (size) => this.#drawCauses(size) }, above], ...this.#list.place(below)];
+    return [[{ draw: (size) => this.#drawCauses(size) }, above], ...this.#list.placePanes(below)];
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const causes = [...this.#byCause.keys()];
     const refusal = causes.length <= 2 && 'There is no other cause.';
     const go = (by: number) => () =>
@@ -150,7 +150,7 @@ class DeadLetters implements Page {
     }
     this.#count = counts.dead;
     const search = this.#causeSearch;
-    const reading = this.#loader.read({
+    const polled = this.#loader.read({
       key,
       search: this.#search,
       wanted: loadedMax,
@@ -161,7 +161,7 @@ class DeadLetters implements Page {
       pageToSave: (query, call) =>
         client.browse({ ...query, ...(search && { search }), state: 'dead' }, call),
     });
-    const { value: all } = reading;
+    const { value: all } = polled;
     if (all !== undefined && all !== this.#byCause.get(undefined)) {
       const causes = groupByCause(all, failureOf);
       this.#byCause = new Map([[undefined, all]]);
@@ -173,7 +173,7 @@ class DeadLetters implements Page {
         this.#cause = undefined;
       }
     }
-    return { ...reading, value: all && this.#byCause.get(this.#cause) };
+    return { ...polled, value: all && this.#byCause.get(this.#cause) };
   }
 
   #choose(cause: string | undefined): void {
@@ -199,10 +199,13 @@ class DeadLetters implements Page {
     return this.#isWhole && this.#loader.hasMore ? this.#count : this.#list.rows.length;
   }
 
-  #redriveAll(): Action {
+  #redriveAll(): ScreenAction {
     const { rows } = this.#list;
     const search = this.#search;
-    const count = counted(this.#listedCount, this.#isWhole ? 'dead letter' : 'listed dead letter');
+    const count = commaCountText(
+      this.#listedCount,
+      this.#isWhole ? 'dead letter' : 'listed dead letter',
+    );
     const rest =
       search === ''
         ? `${thousandsText(this.#count - this.#byCause.get(undefined)!.length)} more`
@@ -224,13 +227,13 @@ class DeadLetters implements Page {
     });
   }
 
-  #deleteAll(): VerbUse {
+  #deleteAll(): CommandUse {
     const { noun, name } = this.#group;
     const label = `delete all ${thousandsText(this.#listedCount)}`;
     return this.#isWhole
-      ? { verb: `${noun} purge`, label, values: { name, scope: 'dead' } }
+      ? { command: `${noun} purge`, label, values: { name, scope: 'dead' } }
       : {
-          verb: `${noun} delete`,
+          command: `${noun} delete`,
           label: `${label} listed`,
           values: {
             name,
@@ -255,7 +258,7 @@ class DeadLetters implements Page {
     });
     const notes = [
       hasMore && `first ${thousandsText(causes[0]![1].length)} of ${thousandsText(this.#count)}`,
-      causes.length > 2 && `← → choose among ${counted(causes.length - 1, 'cause')}`,
+      causes.length > 2 && `← → choose among ${commaCountText(causes.length - 1, 'cause')}`,
     ];
     const foot = [span(notes.filter(Boolean).join(' · '), 'muted')];
     return { title: [span(`Dead letters of ${this.#group.name}`, 'title')], foot, lines };

@@ -4,10 +4,10 @@ import { binaryFormats, declaredMessageType, formatNames } from '../../payloads/
 import { type DecodingChoice, decodingText } from '../../payloads/decode-payload.ts';
 import { ProtoSchema } from '../../payloads/proto-schema.ts';
 import { formField, openForm } from '../dialogs/form.ts';
-import type { Action } from '../page.ts';
+import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type Decodings, scopesOf } from './decodings.ts';
-import type { Message } from './message.ts';
+import { type DecodingCache, scopesOf } from './decodings.ts';
+import type { ShownMessage } from './message.ts';
 import { contentOf, decodedOf, formatsOf } from './payload.ts';
 
 const formatFields = [
@@ -29,30 +29,30 @@ const scopeField = formField('scope', 'For this', 'The whole topic, or only this
 });
 
 /** The action that chooses a format for the queue, topic or address of a message. None for JSON. */
-export function decodeActions(screen: Screen, message: Message | undefined): Action[] {
+export function decodeActions(screen: Screen, message: ShownMessage | undefined): ScreenAction[] {
   if (message?.decodings === undefined) {
     return [];
   }
-  const { decodings } = message;
-  const run = () => askFormat(screen, decodings, message);
+  const { decodings: decodingCache } = message;
+  const run = () => askFormat(screen, decodingCache, message);
   return [{ key: 'decode', label: 'decode as', inFooter: mayNeedChoice(message), run }];
 }
 
 /** Whether a payload still shows as bytes, or could use a .proto file. */
-const mayNeedChoice = (message: Message): boolean =>
+const mayNeedChoice = (message: ShownMessage): boolean =>
   formatsOf(contentOf(message))[0] === 'bytes' ||
   decodedOf(message)?.label.endsWith(formatNames.protobuf) === true;
 
-function askFormat(screen: Screen, decodings: Decodings, message: Message): void {
+function askFormat(screen: Screen, decodingCache: DecodingCache, message: ShownMessage): void {
   const scopes = scopesOf(message);
-  const { format = 'none', schema, messageType = '' } = decodings.choiceFor(message);
-  const startScope = decodings.chosenScope(message) ?? scopes.at(-1)!;
+  const { format = 'none', schema, messageType = '' } = decodingCache.choiceFor(message);
+  const startScope = decodingCache.chosenScope(message) ?? scopes.at(-1)!;
 
   const submit = (values: FormValues): void => {
     const scope = scopes.find(({ kind }) => kind === values.scope) ?? startScope;
-    decodings.choose(message, scope, choiceOf(values, message, schema));
+    decodingCache.choose(message, scope, choiceOf(values, message, schema));
 
-    const decoded = decodings.whole(message);
+    const decoded = decodingCache.whole(message);
     const result = decoded === undefined ? 'not decoded' : decodingText(decoded);
     const sentence = `Set for ${scope.kind} ${scope.name}. ${message.id}: ${result}.`;
     screen.activity.report(decoded?.failure === undefined ? 'ok' : 'note', sentence);
@@ -70,7 +70,7 @@ function askFormat(screen: Screen, decodings: Decodings, message: Message): void
 const filesText = (schema: ProtoSchema | undefined): string => schema?.paths.join(', ') ?? '';
 
 /** Checks the form's values. The files are read again, because the user may have edited them. */
-function choiceOf(values: FormValues, message: Message, before?: ProtoSchema): DecodingChoice {
+function choiceOf(values: FormValues, message: ShownMessage, before?: ProtoSchema): DecodingChoice {
   const file = values.file?.trim() ?? '';
   const messageType = values.type?.trim() || undefined;
   const chosenFormat = binaryFormats.find((format) => format === values.format);

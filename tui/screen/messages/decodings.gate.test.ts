@@ -4,8 +4,8 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { orderProto, samples } from '../../payloads/test/samples.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { Decodings } from './decodings.ts';
-import type { Message } from './message.ts';
+import { DecodingCache } from './decodings.ts';
+import type { ShownMessage } from './message.ts';
 import { hasFields, isBinary } from './payload.ts';
 import { givenDeadLetters, givenQueue, readyAndDead } from './test/given.ts';
 
@@ -79,13 +79,13 @@ test('the address tree decodes by the content type, and by a format chosen for t
 
 /** Builds messages for a screen without a node. */
 function messagesOn(steadyNow: () => number) {
-  const decodings = new Decodings({
+  const decodingCache = new DecodingCache({
     options: {} as never,
     read: () => ({ value: undefined }),
     steadyNow,
   });
   return (id: string, bytes: Buffer) =>
-    ({ id, bytes, decodings, contentType: 'application/cbor' }) as Message;
+    ({ id, bytes, decodings: decodingCache, contentType: 'application/cbor' }) as ShownMessage;
 }
 
 test('rows wait for a later frame once the time of this one is used', async () => {

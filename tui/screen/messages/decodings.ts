@@ -4,7 +4,7 @@
 import { topicOfName } from '../../../proto/text/mqtt-names.ts';
 import type { TypedPayload } from '../../payloads/declared-format.ts';
 import {
-  type Decoded,
+  type DecodedPayload,
   type DecodingChoice,
   decodePayload,
   isEncoded,
@@ -63,13 +63,13 @@ export function scopesOf({ address, queue = '' }: Decodable): FormatScope[] {
 type DecodingScreen = Pick<Screen, 'options' | 'read' | 'steadyNow'>;
 
 /** The formats that the user has chosen during one login, and the payloads decoded with them. */
-export class Decodings {
+export class DecodingCache {
   /** The number of choices so far. Anything derived from payloads is stale once it changes. */
   version = 0;
   readonly #screen: DecodingScreen;
   readonly #choices = new Map<string, DecodingChoice>();
   readonly #rows = new Map<string, DecodedRow>();
-  readonly #whole = new Map<string, Decoded>();
+  readonly #whole = new Map<string, DecodedPayload>();
   #isEncoded = new WeakMap<Buffer, boolean>();
   /** The time at which this tick of the event loop began to decode rows. */
   #tickStart: number | undefined;
@@ -108,7 +108,7 @@ export class Decodings {
   }
 
   /** Decodes a whole payload at once. Use it only for the selected message. */
-  whole(message: Decodable): Decoded | undefined {
+  whole(message: Decodable): DecodedPayload | undefined {
     if (!this.isEncoded(message)) {
       return undefined;
     }
@@ -116,7 +116,7 @@ export class Decodings {
   }
 
   /** The row of a payload, or `pendingRow`. Undefined if there is nothing to decode. */
-  row(message: Decodable, toRow: (decoded: Decoded) => DecodedRow): DecodedRow | undefined {
+  row(message: Decodable, toRow: (decoded: DecodedPayload) => DecodedRow): DecodedRow | undefined {
     if (!this.isEncoded(message)) {
       return undefined;
     }
@@ -132,7 +132,7 @@ export class Decodings {
     );
   }
 
-  #decode(message: Decodable): Decoded {
+  #decode(message: Decodable): DecodedPayload {
     return decodePayload(message, this.choiceFor(message))!;
   }
 

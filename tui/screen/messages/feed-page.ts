@@ -1,12 +1,12 @@
 import { thousandsText, zoneSuffix } from '../../text/numbers.ts';
 import { errorText } from '../broker-connection.ts';
-import type { Column } from '../lists/columns.ts';
-import { type Action, type Page, type Pane, type Placed, place } from '../page.ts';
+import type { ListColumn } from '../lists/columns.ts';
+import { type Page, type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
-import { type Line, span, spread } from '../terminal/line.ts';
-import { type Message, messageMatcher, toMessage } from './message.ts';
+import { justify, type Line, span } from '../terminal/line.ts';
+import { messageMatcher, type ShownMessage, toMessage } from './message.ts';
 import { preciseTime } from './message-events.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
 import { editAction } from './repair-actions.ts';
@@ -17,12 +17,12 @@ export function openFeed(screen: Screen, source: FeedSource): void {
   screen.open(new Feed(screen, source));
 }
 
-export function feedAction(screen: Screen, source: FeedSource): Action {
+export function feedAction(screen: Screen, source: FeedSource): ScreenAction {
   return { key: 'feed', label: 'live feed', inFooter: true, run: () => openFeed(screen, source) };
 }
 
 /** The column of addresses in a list of one topic. It does not repeat the topic. */
-export const pathColumn = (screen: Screen): Column<Message> => ({
+export const pathColumn = (screen: Screen): ListColumn<ShownMessage> => ({
   ...messageColumns(screen).address,
   text: ({ address = '' }) => address.slice(address.indexOf('/') + 1),
 });
@@ -47,9 +47,9 @@ class Feed implements Page {
   readonly #list: MessageList;
   readonly #closing = new AbortController();
   readonly #timer = setInterval(() => this.#showArrived(), drawMs);
-  #rows: readonly Message[] = [];
+  #rows: readonly ShownMessage[] = [];
   /** The messages that are not shown yet. */
-  #arrived: Message[] = [];
+  #arrived: ShownMessage[] = [];
   #seen = 0;
   #skipped = 0;
   /** The number of rows that have given way to newer ones. */
@@ -91,12 +91,12 @@ class Feed implements Page {
     });
   }
 
-  layout(area: Area): Placed[] {
+  layout(area: Area): PlacedPane[] {
     const status: Pane = { draw: ({ width }) => ({ title: [], lines: [this.#statusLine(width)] }) };
-    return place([status, this.#list], splitRows(area, 1));
+    return placePanes([status, this.#list], splitRows(area, 1));
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const isPaused = this.#seenAtPause !== undefined;
     return [
       { key: 'pause', label: 'pause', inFooter: !isPaused, run: () => this.#pause(true) },
@@ -217,7 +217,7 @@ class Feed implements Page {
         ? span('none skipped', 'muted')
         : span(skippedText(this.#skipped), 'danger'),
     ];
-    return spread(
+    return justify(
       state,
       rateLine([{ name: 'in', perSecond: samples.at(-1) ?? 0, samples }], chartSeconds),
       width - 1,
@@ -232,7 +232,7 @@ async function latestOf(
   { client, connection }: Screen,
   source: FeedSource,
   signal: AbortSignal,
-): Promise<Message[]> {
+): Promise<ShownMessage[]> {
   const limit = latestMax;
   if ('queue' in source) {
     return (await client.latestMessages({ ...source, limit }, { signal })).messages.map(toMessage);
@@ -252,21 +252,21 @@ async function latestOf(
 }
 
 /** A message that arrives while a feed opens may also be among the latest. */
-const withoutRepeats = (rows: readonly Message[]): Message[] => [
+const withoutRepeats = (rows: readonly ShownMessage[]): ShownMessage[] => [
   ...new Map(rows.map((row) => [row.id + row.publishedAt, row])).values(),
 ];
 
 /** The number of oldest rows that exceed this share of the limits. */
-function excess(rows: readonly Message[], share: number): number {
+function excess(rows: readonly ShownMessage[], share: number): number {
   let bytes = 0;
-  const isOverLimit = (row: Message, index: number): boolean => {
+  const isOverLimit = (row: ShownMessage, index: number): boolean => {
     bytes += row.bytes.length;
     return rows.length - index > share * rowsMax || bytes > share * bytesMax;
   };
   return rows.findLastIndex(isOverLimit) + 1;
 }
 
-const timeColumn: Column<Message> = {
+const timeColumn: ListColumn<ShownMessage> = {
   title: `time${zoneSuffix()}`,
   drop: 1,
   text: ({ publishedAt }) => preciseTime(publishedAt),

@@ -1,9 +1,15 @@
 import type { Queue, Subscription } from '../../client/client.ts';
 import { sleep } from '../../client/internal.ts';
-import { hasCode } from '../../operations/has-code.ts';
-import type { Reading } from '../polls.ts';
+import { hasErrorCode } from '../../operations/has-code.ts';
+import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { type GroupName, groupClient, type Message, messageMatcher, toMessage } from './message.ts';
+import {
+  type GroupName,
+  groupClient,
+  messageMatcher,
+  type ShownMessage,
+  toMessage,
+} from './message.ts';
 
 const rowsMax = 100;
 /**
@@ -33,14 +39,14 @@ export function isFlowing(group: Queue | Subscription, seconds: number): boolean
  * The newest messages that pass through a queue or subscription. They come from its feed, which
  * takes none.
  */
-export class FlowingMessages {
+export class LiveMessages {
   /** Whether messages were skipped, because there were too many. */
   isSample = false;
   /** The last queue or subscription that the user was not allowed to watch. */
   refused: string | undefined;
   readonly #screen: Screen;
   #name = '';
-  #rows: readonly Message[] = [];
+  #rows: readonly ShownMessage[] = [];
   #shown = this.#rows;
   #failures = 0;
   #following = new AbortController();
@@ -55,7 +61,7 @@ export class FlowingMessages {
     perSecond: number,
     search: string,
     isPaused: boolean,
-  ): Reading<readonly Message[]> {
+  ): PollResult<readonly ShownMessage[]> {
     if (group.name !== this.#name) {
       this.#name = group.name;
       this.#rows = [];
@@ -71,7 +77,7 @@ export class FlowingMessages {
           if (!over.aborted) {
             this.#failures += 1;
           }
-          if (hasCode(error, 'forbidden')) {
+          if (hasErrorCode(error, 'forbidden')) {
             this.refused = group.name;
           }
           fail(error);
@@ -100,7 +106,7 @@ export class FlowingMessages {
     }
   }
 
-  #add(message: Message, skipped: number): void {
+  #add(message: ShownMessage, skipped: number): void {
     const older = this.#rows.slice(0, rowsMax - 1);
     if (older[0] !== undefined) {
       older[0] = { ...older[0], skipped };

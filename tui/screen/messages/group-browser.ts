@@ -1,16 +1,22 @@
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
-import { counted, thousandsText, zoneSuffix } from '../../text/numbers.ts';
+import { commaCountText, thousandsText, zoneSuffix } from '../../text/numbers.ts';
 import { advisedPostpone, advisedRetry } from '../diagnosis/advised-actions.ts';
 import { countToken } from '../diagnosis/verdict.ts';
 import { askIfProtected } from '../dialogs/question.ts';
-import type { Action } from '../page.ts';
-import { verbAction } from '../run-verb.ts';
+import type { ScreenAction } from '../page.ts';
+import { commandAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed-page.ts';
-import { FlowingMessages, isFlowing } from './flowing-messages.ts';
-import { type Leases, leasesOf } from './leases.ts';
-import { delayedIn, type GroupName, groupClient, isLeaderless, type Message } from './message.ts';
+import { isFlowing, LiveMessages } from './flowing-messages.ts';
+import { type HeldLeases, heldLeasesOf } from './leases.ts';
+import {
+  delayedCount,
+  type GroupName,
+  groupClient,
+  isLeaderless,
+  type ShownMessage,
+} from './message.ts';
 import { preciseTime } from './message-events.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
@@ -32,7 +38,7 @@ type Counts = Partial<Record<GroupTab, number | undefined>>;
 
 const isPostponed = {
   title: 'postponed',
-  text: ({ postponed }: Message) => (postponed ? 'yes' : ''),
+  text: ({ postponed }: ShownMessage) => (postponed ? 'yes' : ''),
 };
 
 const noMessages = { value: [] };
@@ -43,7 +49,7 @@ export class GroupBrowser {
   readonly #screen: Screen;
   readonly #noun: GroupName['noun'];
   readonly #parent: ParentList<Queue | Subscription>;
-  readonly #leases: Leases;
+  readonly #leases: HeldLeases;
   readonly #loader: MessageLoader;
   /**
    * The user's choice of tab. `received` is the leased tab for as long as the user holds a lease.
@@ -51,7 +57,7 @@ export class GroupBrowser {
   #choice: { readonly name: string; readonly tab: GroupTab | 'received' } | undefined;
   /** The tab that is open while the user has chosen none. */
   #suggested: { readonly name: string; readonly tab: GroupTab } | undefined;
-  readonly #passing: FlowingMessages;
+  readonly #passing: LiveMessages;
   /** Whether the user has moved the cursor from the newest row, which stops the live tab. */
   #hasMoved = false;
 
@@ -59,16 +65,16 @@ export class GroupBrowser {
     this.#screen = screen;
     this.#noun = noun;
     this.#parent = parent;
-    this.#leases = screen.keep(leasesOf);
+    this.#leases = screen.keep(heldLeasesOf);
     this.#loader = new MessageLoader(screen);
-    this.#passing = new FlowingMessages(screen);
+    this.#passing = new LiveMessages(screen);
     const { age, left, consumer, due, cause, error, attempts, address, end } =
       messageColumns(screen);
     const columns = {
       live: [
         {
           title: `time${zoneSuffix()}`,
-          text: ({ publishedAt }: Message) => preciseTime(publishedAt),
+          text: ({ publishedAt }: ShownMessage) => preciseTime(publishedAt),
         },
       ],
       ready: [age, attempts],
@@ -103,14 +109,14 @@ export class GroupBrowser {
   }
 
   /** The actions that also work while the list of queues or subscriptions has the focus. */
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const screen = this.#screen;
     const group = this.#group;
     const { noun } = group;
     const selected = this.#parent.selected;
     const { marked } = this.pane;
     const toSettle = marked.length > 0 ? marked : this.#leases.of(group).slice(0, 1);
-    const actions: Action[] = [
+    const actions: ScreenAction[] = [
       this.#retry(marked),
       ...(this.pane.hasFocus ? [] : this.#leases.actions(group, toSettle)),
       sendAction(screen, group),
@@ -137,7 +143,7 @@ export class GroupBrowser {
   }
 
   /** The actions on all messages that match the tab's search, loaded or not. */
-  #matchActions(): Action[] {
+  #matchActions(): ScreenAction[] {
     const screen = this.#screen;
     const { search } = this.pane;
     const redrive = redriveMany(this.#group, `the dead letters with ${search}`, { search });
@@ -160,7 +166,7 @@ export class GroupBrowser {
   }
 
   /** The actions of the list and of the inspector. Only the inspector passes `onDone`. */
-  #actionsOn(messages: readonly Message[], onDone?: () => void): Action[] {
+  #actionsOn(messages: readonly ShownMessage[], onDone?: () => void): ScreenAction[] {
     const screen = this.#screen;
     const group = this.#group;
     if (!this.#isRepairable) {
@@ -184,7 +190,7 @@ export class GroupBrowser {
    * The action that retries these messages now. Without any, it retries all, or all that match the
    * tab's search.
    */
-  #retry(messages: readonly Message[], onDone = () => this.pane.unmarkAll()): Action {
+  #retry(messages: readonly ShownMessage[], onDone = () => this.pane.unmarkAll()): ScreenAction {
     const isOpen = this.#tab === 'retrying';
     const search = isOpen && messages.length === 0 ? this.pane.search : '';
     if (messages.length === 0 && search === '') {
@@ -192,8 +198,8 @@ export class GroupBrowser {
     }
 
     const { noun, name } = this.#group;
-    return verbAction(this.#screen, {
-      verb: `${noun} retry`,
+    return commandAction(this.#screen, {
+      command: `${noun} retry`,
       key: 'retry',
       label: `retry ${search ? 'matches' : thousandsText(messages.length)} now`,
       inFooter: true,
@@ -214,7 +220,7 @@ export class GroupBrowser {
     const { selected } = this.#parent;
     const known = selected && !isLeaderless(selected) ? selected : undefined;
     const { ready, leased, dead } = known?.counts ?? {};
-    const scheduled = known && delayedIn(known);
+    const scheduled = known && delayedCount(known);
     const retrying = known?.retrying !== undefined && { retrying: known.retrying };
     const hasPostponed = Boolean(known?.postponed) || this.#choice?.tab === 'postponed';
     const postponed = hasPostponed && { postponed: known && (known.postponed ?? 0) };
@@ -313,7 +319,7 @@ export class GroupBrowser {
     if (hidesRetrying && this.#counts.scheduled === 0) {
       return noMessages;
     }
-    const arrange = (listed: Message[], isComplete: boolean) =>
+    const arrange = (listed: ShownMessage[], isComplete: boolean) =>
       this.#leases.merge(group, listed, isComplete || search !== '');
     return this.#loader.read({
       key: `${group.noun} ${group.name} ${state}`,
@@ -361,11 +367,11 @@ export function receiveAction(
   group: GroupName,
   selected: Queue | Subscription | undefined,
   show?: (id: string) => void,
-): Action {
+): ScreenAction {
   const { noun, name } = group;
   // False drops an ack that was typed ahead, so that it does not hit another message.
   const run = async (signal: AbortSignal): Promise<boolean> => {
-    const id = await screen.keep(leasesOf).receive(group, signal, show === undefined);
+    const id = await screen.keep(heldLeasesOf).receive(group, signal, show === undefined);
     if (id !== undefined) {
       show?.(id);
     }
@@ -389,9 +395,9 @@ export function receiveAction(
 const noSelectionText = (noun: GroupName['noun']): string =>
   `No ${noun === 'sub' ? 'subscription' : noun} is selected.`;
 
-export function sendAction(screen: Screen, { noun, name }: GroupName): Action {
-  return verbAction(screen, {
-    verb: 'queue send',
+export function sendAction(screen: Screen, { noun, name }: GroupName): ScreenAction {
+  return commandAction(screen, {
+    command: 'queue send',
     ...(noun === 'sub' && {
       name: 'send',
       refusal: 'A subscription gets its messages from topics. Publish there.',
@@ -409,7 +415,7 @@ export function watchActions(
   screen: Screen,
   noun: GroupName['noun'],
   selected: Queue | Subscription | undefined,
-): Action[] {
+): ScreenAction[] {
   const name = selected?.name ?? '';
   const dead = selected?.counts.dead ?? 0;
   return [
@@ -420,8 +426,8 @@ export function watchActions(
       inFooter: dead > 0,
       run: () => openDeadLetters(screen, noun, name),
     },
-    verbAction(screen, {
-      ...redriveMany({ noun, name }, counted(dead, 'dead letter')),
+    commandAction(screen, {
+      ...redriveMany({ noun, name }, commaCountText(dead, 'dead letter')),
       key: 'redriveAll',
       refusal: dead === 0 && `${name} has no dead letters.`,
     }),
@@ -452,7 +458,7 @@ function emptyTexts(
       'filter' in group
         ? `Messages that are published to ${group.filter} arrive here.`
         : 'p  send one',
-      ...(counts.dead ? [`D  repair ${counted(counts.dead, 'dead letter')}`] : []),
+      ...(counts.dead ? [`D  repair ${commaCountText(counts.dead, 'dead letter')}`] : []),
     ],
     leased: ['No message is leased.', 'r  receive one'],
     scheduled: counts.scheduled
@@ -465,7 +471,7 @@ function emptyTexts(
     ],
     dead: [
       'No dead letters.',
-      `A message becomes a dead letter if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,
+      `A message becomes a dead letter if it is rejected or fails ${commaCountText(options.maxAttempts, 'time')}.`,
     ],
   };
   const others = (['ready', 'leased', 'retrying', 'scheduled', 'postponed'] as const).filter(

@@ -5,14 +5,14 @@ import { optionSummary } from '../../text/option-text.ts';
 import { exportActions } from '../dialogs/export.ts';
 import type { List } from '../lists/list.ts';
 import { type LazyLines, TextPane } from '../lists/text-pane.ts';
-import { type Action, type Pane, place } from '../page.ts';
+import { type Pane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { decodeActions } from './decode-action.ts';
-import { keyOrderText, type Message } from './message.ts';
-import { lifeLines } from './message-events.ts';
+import { keyOrderText, type ShownMessage } from './message.ts';
+import { historyLines } from './message-events.ts';
 import {
   contentOf,
   formatsOf,
@@ -27,12 +27,12 @@ import {
  * `onDone`.
  */
 export type MessageActions = (
-  messages: readonly Message[],
+  messages: readonly ShownMessage[],
   onDone?: () => void,
-) => readonly Action[];
+) => readonly ScreenAction[];
 
 /** The actions that copy, save, page and pipe a payload. */
-export function payloadActions(screen: Screen, message: Message): Action[] {
+export function payloadActions(screen: Screen, message: ShownMessage): ScreenAction[] {
   const { id, bytes } = message;
   return exportActions(screen, {
     name: id,
@@ -47,9 +47,9 @@ export function payloadActions(screen: Screen, message: Message): Action[] {
 }
 
 /** The lines above a payload: the message's history, then its key, headers and other facts. */
-export function headLines(
+export function messageHeadLines(
   screen: Screen,
-  message: Message,
+  message: ShownMessage,
   width: number,
   format = shownFormatsOf(message)[0],
 ): Line[] {
@@ -64,13 +64,13 @@ export function headLines(
     Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
     Payload: `${contentType}, ${bytesText(bytes.length)}, shown ${shown}`,
   };
-  return [...lifeLines(screen, message, width), [], ...factLines(facts, width), []];
+  return [...historyLines(screen, message, width), [], ...factLines(facts, width), []];
 }
 
 /** Opens the selected message of a list in full. A wide screen keeps the list beside it. */
 export function openInspector(
   screen: Screen,
-  list: List<Message>,
+  list: List<ShownMessage>,
   actions: MessageActions,
   drawList: Pane['draw'],
 ): void {
@@ -80,7 +80,7 @@ export function openInspector(
       if (area.width < 160) {
         return [[inspector, area]];
       }
-      return place(
+      return placePanes(
         [{ draw: drawList }, inspector],
         splitColumns(area, Math.floor(0.4 * area.width)),
       );
@@ -95,15 +95,15 @@ export function openInspector(
  */
 class Inspector implements Pane {
   readonly #screen: Screen;
-  readonly #list: List<Message>;
+  readonly #list: List<ShownMessage>;
   readonly #actions: MessageActions;
   readonly #text = new TextPane((size) => this.#content(size));
-  #message: Message;
+  #message: ShownMessage;
   #mayAdvance = false;
   #formatIndex = 0;
   #payload: { readonly key: string; readonly lines: LazyLines } | undefined;
 
-  constructor(screen: Screen, list: List<Message>, actions: MessageActions) {
+  constructor(screen: Screen, list: List<ShownMessage>, actions: MessageActions) {
     this.#screen = screen;
     this.#list = list;
     this.#actions = actions;
@@ -123,7 +123,7 @@ class Inspector implements Pane {
     return this.#text.draw(size);
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     this.#followList();
     const list = this.#list;
     const isGone = this.#isGone;
@@ -133,7 +133,7 @@ class Inspector implements Pane {
     const advance = (): void => {
       this.#mayAdvance = true;
     };
-    const stepAction = (key: 'next' | 'previous', by: number): Action => ({
+    const stepAction = (key: 'next' | 'previous', by: number): ScreenAction => ({
       key,
       label: key,
       inFooter: key === 'next',
@@ -174,7 +174,7 @@ class Inspector implements Pane {
     this.#mayAdvance = false;
   }
 
-  #show(message: Message): void {
+  #show(message: ShownMessage): void {
     if (message.id !== this.#message.id) {
       this.#text.top = 0;
     }
@@ -182,15 +182,15 @@ class Inspector implements Pane {
   }
 
   #content({ width }: Size) {
-    const { id, decodings } = this.#message;
+    const { id, decodings: decodingCache } = this.#message;
     const formats = shownFormatsOf(this.#message);
     const format = formats[this.#formatIndex % formats.length]!;
-    const drawn = `${id} ${format} ${width} ${decodings?.version}`;
+    const drawn = `${id} ${format} ${width} ${decodingCache?.version}`;
     if (this.#payload?.key !== drawn) {
       this.#payload = { key: drawn, lines: linesShownAs(this.#message, format, width) };
     }
     const payload = this.#payload.lines;
-    const head = headLines(this.#screen, this.#message, width, format);
+    const head = messageHeadLines(this.#screen, this.#message, width, format);
     if (format === formats[0]) {
       head.push(...labelLines(this.#message, width));
     }

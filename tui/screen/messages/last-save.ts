@@ -3,11 +3,11 @@
 import { basename } from 'node:path';
 import type { Matches } from '../../client/client.ts';
 import type { FormValues } from '../../commands/verb.ts';
-import { counted } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import type { Screen } from '../screen.ts';
 import { groupClient } from './message.ts';
 
-export interface Save {
+export interface SaveRecord {
   /** The name of the queue, subscription or topic. */
   readonly source: string;
   readonly path: string;
@@ -16,7 +16,7 @@ export interface Save {
 }
 
 /** Creates the record of a login's last save, for `screen.keep`. */
-export const savesOf = (): { last?: Save } => ({});
+export const createSaveState = (): { last?: SaveRecord } => ({});
 
 /** The name of the background job that saves messages. */
 export const saveJobName = 'save messages';
@@ -27,15 +27,18 @@ export function refuseWhileSaving({ activity }: Screen): void {
   }
 }
 
-/** The warning for a verb that deletes from the source of the last save. Undefined if all is saved. */
+/**
+ * The warning for a command that deletes from the source of the last save. Undefined if all is
+ * saved.
+ */
 export async function unsavedWarning(
   screen: Screen,
-  verb: string,
+  commandName: string,
   values: FormValues,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { last } = screen.keep(savesOf);
-  const [, noun, action] = /^(queue|sub|topic) (delete|purge|rm)$/.exec(verb) ?? [];
+  const { last } = screen.keep(createSaveState);
+  const [, noun, action] = /^(queue|sub|topic) (delete|purge|rm)$/.exec(commandName) ?? [];
   if (action === undefined || last === undefined || last.source !== (values.name ?? values.topic)) {
     return undefined;
   }
@@ -45,7 +48,7 @@ export async function unsavedWarning(
     return 'Your last save did not finish, and wrote no file.';
   }
   if (action !== 'delete') {
-    return `Your last save has ${counted(saved.size, 'message')}. This deletes any others too.`;
+    return `Your last save has ${commaCountText(saved.size, 'message')}. This deletes any others too.`;
   }
 
   const group = groupClient(screen, { noun: noun === 'sub' ? 'sub' : 'queue', name: last.source });
@@ -53,7 +56,7 @@ export async function unsavedWarning(
   const unsaved = ids.filter((id) => !saved.has(id)).length;
   return unsaved === 0
     ? undefined
-    : `This deletes ${counted(unsaved, 'message')} that your last save lacks (${basename(path)}).`;
+    : `This deletes ${commaCountText(unsaved, 'message')} that your last save lacks (${basename(path)}).`;
 }
 
 async function idsToDelete(

@@ -1,14 +1,20 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
-import { writeCommand } from '../../text/command-line.ts';
-import { counted, thousandsText, timeLeftText } from '../../text/numbers.ts';
+import { formatCommand } from '../../text/command-line.ts';
+import { commaCountText, thousandsText, timeLeftText } from '../../text/numbers.ts';
 import type { BrokerConnection } from '../broker-connection.ts';
-import type { Action } from '../page.ts';
-import { verbAction } from '../run-verb.ts';
+import type { ScreenAction } from '../page.ts';
+import { commandAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { truncateText } from '../terminal/text-width.ts';
-import { type GroupName, groupClient, type Message, toMessage, withDecoding } from './message.ts';
+import {
+  type GroupName,
+  groupClient,
+  type ShownMessage,
+  toMessage,
+  withDecoding,
+} from './message.ts';
 import { summaryOf } from './payload.ts';
 
 /** The screen's name in the list of consumers. */
@@ -25,7 +31,7 @@ const settlements = {
 
 interface HeldMessage {
   readonly group: GroupName;
-  readonly message: Message;
+  readonly message: ShownMessage;
   readonly expiry: NodeJS.Timeout;
 }
 
@@ -57,13 +63,13 @@ function whyNothingCame({ name, counts, paused, options, why }: Queue | Subscrip
 }
 
 /** Creates the leases that all views share, for `screen.keep`. */
-export const leasesOf = (screen: Screen): Leases => new Leases(screen);
+export const heldLeasesOf = (screen: Screen): HeldLeases => new HeldLeases(screen);
 
 /**
  * The messages that the user has received and not yet settled. They are released when the
  * connection closes.
  */
-export class Leases {
+export class HeldLeases {
   readonly #screen: Screen;
   readonly #connection: BrokerConnection;
   /** The received messages by lease token, oldest first. */
@@ -78,7 +84,7 @@ export class Leases {
   }
 
   /** The received messages of a queue or subscription, newest first. */
-  of({ name }: GroupName): Message[] {
+  of({ name }: GroupName): ShownMessage[] {
     return [...this.#held.values()]
       .flatMap(({ group, message }) => (group.name === name ? [message] : []))
       .reverse();
@@ -89,7 +95,7 @@ export class Leases {
     group: GroupName,
     request: { max: number; waitMs?: number },
     call: CallOptions = {},
-  ): Promise<Message[]> {
+  ): Promise<ShownMessage[]> {
     const { client } = this.#connection.broker;
     const { messages } = group.noun === 'queue' ? client.queues : client.subscriptions;
     return (await messages.receive(group.name, { ...request, consumer }, call)).map((delivery) => {
@@ -123,7 +129,7 @@ export class Leases {
     const { activity, client, connection } = this.#screen;
     const { noun, name } = group;
     const requestId = randomUUID();
-    const command = writeCommand(connection.target, `${noun} receive`, [name]);
+    const command = formatCommand(connection.target, `${noun} receive`, [name]);
     const logged = { command, requestId };
     const [message] = await this.take(group, { max: 1 }, { signal, requestId });
     if (message === undefined) {
@@ -144,8 +150,8 @@ export class Leases {
   async settle(
     group: GroupName,
     how: 'ack' | 'release',
-    messages: readonly Message[],
-  ): Promise<Message[]> {
+    messages: readonly ShownMessage[],
+  ): Promise<ShownMessage[]> {
     if (messages.length === 0) {
       return [];
     }
@@ -187,7 +193,7 @@ export class Leases {
    * Puts the user's messages at the start of the node's list of leases. A complete list also shows
    * which are lost.
    */
-  merge(group: GroupName, listed: readonly Message[], isComplete: boolean): Message[] {
+  merge(group: GroupName, listed: readonly ShownMessage[], isComplete: boolean): ShownMessage[] {
     const own = this.of(group).filter(({ id }) => {
       const row = listed.find((each) => each.id === id);
       return row === undefined ? !isComplete : row.consumer === consumer;
@@ -196,7 +202,7 @@ export class Leases {
   }
 
   /** The actions that settle the message which the user received last, wherever the cursor is. */
-  actionsOnNewest(): Action[] {
+  actionsOnNewest(): ScreenAction[] {
     const newest = [...this.#held.values()].at(-1);
     if (newest === undefined) {
       return [];
@@ -215,10 +221,10 @@ export class Leases {
    */
   actions(
     group: GroupName,
-    messages: readonly Message[],
+    messages: readonly ShownMessage[],
     onDone?: () => void,
     ifNotHeld = 'Receive a message first: press r.',
-  ): Action[] {
+  ): ScreenAction[] {
     if (this.#held.size > 0 && !messages.some(({ state }) => state === 'leased')) {
       return [];
     }
@@ -226,10 +232,10 @@ export class Leases {
     const own = messages.filter(({ lease = '' }) => this.#held.has(lease));
     const holder = messages[0]?.consumer;
     const refusal = holder ? `Only ${holder} can settle this message.` : ifNotHeld;
-    const what = own.length === 1 ? own[0]!.id : counted(own.length, 'message');
+    const what = own.length === 1 ? own[0]!.id : commaCountText(own.length, 'message');
     return (Object.keys(settlements) as (keyof typeof settlements)[]).map((key) =>
-      verbAction(this.#screen, {
-        verb: `${group.noun} ${key}`,
+      commandAction(this.#screen, {
+        command: `${group.noun} ${key}`,
         key,
         label: key,
         inFooter: true,
@@ -257,7 +263,7 @@ export class Leases {
     }
   }
 
-  #hold(group: GroupName, message: Message): void {
+  #hold(group: GroupName, message: ShownMessage): void {
     const { activity } = this.#screen;
     const { id, lease = '', leaseUntil = '' } = message;
     const expire = (): void => {

@@ -1,8 +1,8 @@
 import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/text/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
-import { resultOf } from '../../operations/result-of.ts';
+import { fetchResult } from '../../operations/result-of.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { eventText, progressText, reasonText } from '../../text/event-text.ts';
+import { deadReasonText, messageEventText, progressText } from '../../text/event-text.ts';
 import { hiddenText } from '../../text/hidden-text.ts';
 import {
   dayText,
@@ -15,9 +15,9 @@ import { stateWord } from '../../text/postponement-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { hanging } from '../terminal/facts.ts';
+import { hangingIndent } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
-import { attemptsOf, type Message } from './message.ts';
+import { attemptsOf, type ShownMessage } from './message.ts';
 
 /** A message's state and history in one queue or subscription. */
 type Delivery = MessageStatus['groups'][number];
@@ -42,9 +42,9 @@ export const preciseTime = (instant: string): string =>
  * that got it, and the MQTT clients of its address. `isLatest` is for the newest message of an
  * address: it changes often, so its events are not fetched.
  */
-export function lifeLines(
+export function historyLines(
   screen: Screen,
-  message: Message,
+  message: ShownMessage,
   width: number,
   isLatest = false,
 ): Line[] {
@@ -52,33 +52,38 @@ export function lifeLines(
   const day = dayText(message.publishedAt);
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
-  const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
+  const lines = hangingIndent([span(' ● ', 'accent')], time + senderText(message, now), width);
   const { deliveries, hidden, result, error } = isLatest
     ? readLatest(screen, message)
     : readEvents(screen, message.id);
   const end = span(' └ ', 'muted');
   if (error !== undefined) {
-    return [...lines, ...hanging([end], errorText(error), width)];
+    return [...lines, ...hangingIndent([end], errorText(error), width)];
   }
   const clients = clientTexts(screen, message, isLatest ? 3 : 20);
   const unseen = hiddenText({ subscription: hidden });
   const receivers = [deliveries ?? [], unseen || [], clients ?? []].flat();
   if (receivers.length === 0) {
-    lines.push(...hanging([end], deliveries && clients ? nobodyText(hidden) : '…', width));
+    lines.push(...hangingIndent([end], deliveries && clients ? nobodyText(hidden) : '…', width));
   }
   const linesOf = (receiver: Delivery | string): Line[] => {
     const [branch, stem] =
       receiver === receivers.at(-1) ? [end, '     '] : [span(' ├ ', 'muted'), ' │   '];
     if (typeof receiver === 'string') {
-      return hanging([branch, span('→ ', 'accent')], receiver, width, stem);
+      return hangingIndent([branch, span('→ ', 'accent')], receiver, width, stem);
     }
-    const state = hanging([branch, signs[receiver.state]], stateText(receiver, now), width, stem);
+    const state = hangingIndent(
+      [branch, signs[receiver.state]],
+      stateText(receiver, now),
+      width,
+      stem,
+    );
     return [...state, ...eventLines(receiver, day, stem, width)];
   };
   lines.push(...receivers.flatMap(linesOf));
   if (result) {
     lines.push(
-      ...hanging(
+      ...hangingIndent(
         [span('     result ', 'muted')],
         shortened(readableResult(result)),
         width,
@@ -89,7 +94,7 @@ export function lifeLines(
   return lines;
 }
 
-function senderText({ publishedAt, publishedBy, client }: Message, now: number): string {
+function senderText({ publishedAt, publishedBy, client }: ShownMessage, now: number): string {
   return `${shortDurationText(now - Date.parse(publishedAt))} ago, by ${publishedBy}${client ? `, MQTT client ${client}` : ''}`;
 }
 
@@ -101,7 +106,7 @@ function eventLines(
 ): Line[] {
   const lines = events.flatMap((event) => {
     const time = `${dayText(event.at)} ${preciseTime(event.at)}`.replace(`${day} `, '');
-    return hanging([span(`${stem}${time} `, 'muted')], eventText(event), width, stem);
+    return hangingIndent([span(`${stem}${time} `, 'muted')], messageEventText(event), width, stem);
   });
   return eventsMissing
     ? [[span(`${stem}earlier events are no longer known`, 'muted')], ...lines]
@@ -135,7 +140,7 @@ export function mqttReceivers(screen: Screen, receives: string, limit: number) {
  */
 function clientTexts(
   screen: Screen,
-  { address, publishedAt }: Message,
+  { address, publishedAt }: ShownMessage,
   limit: number,
 ): string[] | undefined {
   if (address === undefined) {
@@ -167,7 +172,7 @@ function clientTexts(
  * Polls the state of an address's newest message. The poll outlives the message, so the pane does
  * not flicker.
  */
-function readLatest(screen: Screen, { id, address }: Message) {
+function readLatest(screen: Screen, { id, address }: ShownMessage) {
   const fetch = (call: PollCall) => screen.client.messages.status(id, call);
   const { value, error } = screen.read(`latest ${address}`, fetch, { delayMs: 100 });
   return {
@@ -210,7 +215,7 @@ function readEvents(screen: Screen, id: string) {
     ).value;
   const result =
     value &&
-    screen.read(`result ${id}`, (call) => resultOf(screen.client, { id, groups: value }, call), {
+    screen.read(`result ${id}`, (call) => fetchResult(screen.client, { id, groups: value }, call), {
       version: value.map(({ state }) => state).join(),
     }).value;
   const deliveries = value
@@ -238,7 +243,7 @@ function stateText(delivery: Delivery, now: number): string {
       ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`
       : state === 'ready' && !events?.length && 'not delivered yet',
     expiresAt && `expires in ${left(expiresAt)}`,
-    !events?.length && reasonText(reason),
+    !events?.length && deadReasonText(reason),
   ];
   return `${kind} ${name}: ${facts.filter(Boolean).join(', ')}`;
 }

@@ -1,30 +1,35 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { searchTerm } from '../../../proto/text/search-term.ts';
-import { reasonText } from '../../text/event-text.ts';
+import { deadReasonText } from '../../text/event-text.ts';
 import {
   bytesText,
   shortDurationText,
-  shortText,
+  shortNumberText,
   thousandsText,
   timeLeftText,
   timeOfDayText,
 } from '../../text/numbers.ts';
-import { type Column, countText } from '../lists/columns.ts';
+import { countCell, type ListColumn } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
-import { underlined } from '../lists/search.ts';
-import { type Action, type Pane, type Placed, place } from '../page.ts';
-import type { Reading } from '../polls.ts';
+import { underlineMatches } from '../lists/search.ts';
+import { type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
+import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
-import type { Token } from '../terminal/theme.ts';
-import { ColumnChoice } from './column-choice.ts';
+import type { StyleToken } from '../terminal/theme.ts';
+import { ColumnSelector } from './column-choice.ts';
 import { decodeActions } from './decode-action.ts';
 import { refusalOfSearch } from './decoded-search.ts';
-import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
-import { attemptsOf, errorOf, keyOrderText, type Message, withDecoding } from './message.ts';
-import { lifeLines } from './message-events.ts';
+import {
+  type MessageActions,
+  messageHeadLines,
+  openInspector,
+  payloadActions,
+} from './inspector.ts';
+import { attemptsOf, errorOf, keyOrderText, type ShownMessage, withDecoding } from './message.ts';
+import { historyLines } from './message-events.ts';
 import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
 import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
@@ -36,13 +41,13 @@ import {
   markedRows,
   type SaveSelection,
 } from './save-selections.ts';
-import { ShownFields } from './typed-search.ts';
+import { SearchFieldResolver } from './typed-search.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
 export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
 
 interface MessageListSpec
-  extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
+  extends Omit<Extract<ListSpec<ShownMessage>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
   readonly loader?: MessageLoader;
   readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
@@ -62,7 +67,7 @@ interface MessageListSpec
 }
 
 /** A list of messages, with the history and payload of the selected one below or beside it. */
-export class MessageList extends List<Message> {
+export class MessageList extends List<ShownMessage> {
   readonly #screen: Screen;
   readonly #spec: MessageListSpec;
   /** The number of rows when the user asked for the last one, until the rest has arrived. */
@@ -70,14 +75,14 @@ export class MessageList extends List<Message> {
   /** The number of rows to load. It never shrinks while rows are marked, so these stay loaded. */
   #wanted = 0;
   /** The last rows that were prepared for decoding. */
-  #preparedRows: readonly Message[] | undefined;
+  #preparedRows: readonly ShownMessage[] | undefined;
   readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
   /** The chosen column and the known fields. They belong to one scope of the list. */
   #table:
     | {
         readonly scope: string | undefined;
-        readonly choice: ColumnChoice;
-        readonly fields: ShownFields;
+        readonly choice: ColumnSelector;
+        readonly fields: SearchFieldResolver;
       }
     | undefined;
 
@@ -123,17 +128,17 @@ export class MessageList extends List<Message> {
   get #current() {
     const scope = this.#spec.scope?.();
     if (this.#table === undefined || this.#table.scope !== scope) {
-      this.#table = { scope, choice: new ColumnChoice(this), fields: new ShownFields() };
+      this.#table = { scope, choice: new ColumnSelector(this), fields: new SearchFieldResolver() };
     }
     return this.#table;
   }
 
   /** Reads the rows, and lets the screen decode their payloads. */
-  #readRows(query: Parameters<MessageListSpec['rows']>[0]): Reading<readonly Message[]> {
+  #readRows(query: Parameters<MessageListSpec['rows']>[0]): PollResult<readonly ShownMessage[]> {
     const error = refusalOfSearch(query.search);
-    const reading = error ? { value: undefined, error } : this.#spec.rows(query);
+    const polled = error ? { value: undefined, error } : this.#spec.rows(query);
 
-    const rows = reading.value ?? [];
+    const rows = polled.value ?? [];
     if (rows !== this.#preparedRows) {
       this.#preparedRows = rows;
       const source = this.#spec.source?.();
@@ -144,7 +149,7 @@ export class MessageList extends List<Message> {
         this.#current.fields.recordDecoded(rows);
       }
     }
-    return reading;
+    return polled;
   }
 
   /** Whether the list takes the node's search terms. Otherwise it only finds words. */
@@ -166,11 +171,11 @@ export class MessageList extends List<Message> {
     return super.isLoading() || this.#spec.parent?.isLoading() === true;
   }
 
-  override actions(): Action[] {
+  override actions(): ScreenAction[] {
     const { isCompact, columns } = this.#spec;
     const { choice, fields } = this.#current;
     // A search waits for the first rows, because it may name their columns.
-    const withFields = (action: Action): Action => ({
+    const withFields = (action: ScreenAction): ScreenAction => ({
       ...action,
       isInstant: this.search !== '',
       run: (signal) => {
@@ -201,11 +206,11 @@ export class MessageList extends List<Message> {
   }
 
   /** Places the list. A wide screen gets a further pane for the selected message. */
-  place(area: Area): Placed[] {
+  placePanes(area: Area): PlacedPane[] {
     if (this.#screen.size.width < 190) {
       return [[this, area]];
     }
-    return place(
+    return placePanes(
       [this, this.#sidePane],
       splitColumns(area, area.width - Math.max(50, Math.floor(0.35 * area.width))),
     );
@@ -235,7 +240,7 @@ export class MessageList extends List<Message> {
     const lines = [
       ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
       [span(` ${`── ${message.id} `.padEnd(width - 2, '─')}`, 'border')],
-      ...this.#details(message, { width, height: height - listHeight - 1 }, lifeLines),
+      ...this.#details(message, { width, height: height - listHeight - 1 }, historyLines),
     ];
     return { ...box, foot, lines };
   }
@@ -259,7 +264,7 @@ export class MessageList extends List<Message> {
     }
     return {
       title: [span(`Message ${message.id}`, 'title')],
-      lines: this.#details(message, size, headLines),
+      lines: this.#details(message, size, messageHeadLines),
     };
   }
 
@@ -268,9 +273,9 @@ export class MessageList extends List<Message> {
    * middle.
    */
   #details(
-    message: Message,
+    message: ShownMessage,
     { width, height }: Size,
-    headOf: (screen: Screen, message: Message, width: number) => Line[],
+    headOf: (screen: Screen, message: ShownMessage, width: number) => Line[],
   ): Line[] {
     const freeWidth =
       height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
@@ -283,7 +288,7 @@ export class MessageList extends List<Message> {
       head.splice(2, head.length - freeWidth + 1, [span('     …', 'muted')]);
     }
     const payload = previewLines(message, { width, height: height - head.length });
-    return [...head, ...payload.map((line) => underlined(line, this.search))];
+    return [...head, ...payload.map((line) => underlineMatches(line, this.search))];
   }
 
   #foot(position: Line): Line {
@@ -311,7 +316,7 @@ export class MessageList extends List<Message> {
     return isAtLimit ? [span('/ searches the rest · ', 'muted'), ...position] : position;
   }
 
-  #actionsOn(message: Message | undefined): Action[] {
+  #actionsOn(message: ShownMessage | undefined): ScreenAction[] {
     const { noun, loader } = this.#spec;
     // After a failed refresh, the list may still show a message that the last action removed.
     const isStale = loader?.hasFailed && this.#spec.streamHint?.() === undefined;
@@ -327,7 +332,13 @@ export class MessageList extends List<Message> {
       openInspector(this.#screen, this, actions, (size) => super.draw(size, false));
     };
     const refusal = message === undefined && `No ${noun} is selected.`;
-    const opening: Action = { key: 'open', label: 'open', inFooter: true, refusal, run: open };
+    const opening: ScreenAction = {
+      key: 'open',
+      label: 'open',
+      inFooter: true,
+      refusal,
+      run: open,
+    };
     if (message === undefined) {
       return [opening, ...actions([]).map((action) => ({ ...action, refusal }))];
     }
@@ -348,7 +359,7 @@ export class MessageList extends List<Message> {
   }
 
   /** The actions that save several messages to one file. With marks, both keys save only these. */
-  #saveActions(chosen: readonly Message[]): Action[] {
+  #saveActions(chosen: readonly ShownMessage[]): ScreenAction[] {
     const run = () => askToSave(this.#screen, this.#spec.source?.() ?? '', this.#toSave());
     if (!this.hasMarks) {
       const label = this.search === '' ? 'save all' : 'save matches';
@@ -392,13 +403,13 @@ function withoutStacks(lines: readonly Line[]): Line[] {
 export const skippedText = (count: number): string =>
   `${Number.isNaN(count) ? 'some' : thousandsText(count)} skipped`;
 
-const isError = ({ text }: Column<Message>): boolean => text === errorOf;
+const isError = ({ text }: ListColumn<ShownMessage>): boolean => text === errorOf;
 
 /**
  * The search for a message's error. The line that stands for a cut-off traceback is no part of its
  * text.
  */
-function errorTerm(message: Message) {
+function errorTerm(message: ShownMessage) {
   const { error = '', reason } = message;
   const line = errorOf(message);
   return error.includes(line)
@@ -406,8 +417,8 @@ function errorTerm(message: Message) {
     : searchTerm('cause', causeIdOf(error));
 }
 
-const idColumn: Column<Message> = { title: 'id', text: ({ id }) => id };
-const sizeColumn: Column<Message> = {
+const idColumn: ListColumn<ShownMessage> = { title: 'id', text: ({ id }) => id };
+const sizeColumn: ListColumn<ShownMessage> = {
   title: 'size',
   align: 'right',
   drop: 4,
@@ -480,7 +491,7 @@ export function messageColumns({ connection }: Screen) {
       title: 'attempts',
       align: 'right',
       drop: 3,
-      text: (message) => countText(attemptsOf(message)),
+      text: (message) => countCell(attemptsOf(message)),
       term: (message) => `attempts:${attemptsOf(message)}`,
     },
     error: {
@@ -494,7 +505,7 @@ export function messageColumns({ connection }: Screen) {
     cause: {
       title: 'cause',
       cut: 'end',
-      text: (message) => errorOf(message) || reasonText(message.reason),
+      text: (message) => errorOf(message) || deadReasonText(message.reason),
       token: () => 'warn',
       term: errorTerm,
     },
@@ -509,7 +520,7 @@ export function messageColumns({ connection }: Screen) {
     end: {
       title: 'end',
       cut: 'end',
-      text: ({ state = '', reason }) => (reason ? `${state}: ${reasonText(reason)}` : state),
+      text: ({ state = '', reason }) => (reason ? `${state}: ${deadReasonText(reason)}` : state),
     },
   } satisfies Record<string, MessageColumn>;
 }
@@ -519,7 +530,7 @@ export function messageTabs<Tab extends string>(
   counts: Partial<Record<Tab, number | undefined>>,
   open: Tab,
   choose: (tab: Tab) => void,
-  tokens: Partial<Record<Tab, Token | undefined>> = {},
+  tokens: Partial<Record<Tab, StyleToken | undefined>> = {},
 ) {
   const tabs = Object.keys(counts) as Tab[];
   const line = (shown: readonly Tab[], format: (count: number) => string): Line =>
@@ -534,12 +545,12 @@ export function messageTabs<Tab extends string>(
     title: (width: number): Line =>
       [
         [span('Messages ', 'title'), ...line(tabs, thousandsText)],
-        line(tabs, shortText),
-        line(used, shortText),
-      ].find((title) => lineWidth(title) <= width) ?? line([open], shortText),
+        line(tabs, shortNumberText),
+        line(used, shortNumberText),
+      ].find((title) => lineWidth(title) <= width) ?? line([open], shortNumberText),
     actions: [
       { key: 'right', label: 'next tab', inFooter: true, run: go(1) },
       { key: 'left', label: 'previous tab', run: go(-1) },
-    ] satisfies Action[],
+    ] satisfies ScreenAction[],
   };
 }

@@ -2,9 +2,9 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { CallOptions } from '../../client/client.ts';
 import { thousandsText } from '../../text/numbers.ts';
-import type { Reading } from '../polls.ts';
+import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { type Message, toMessage } from './message.ts';
+import { type ShownMessage, toMessage } from './message.ts';
 
 /** The most messages, and payload bytes, that one list loads. A search finds the others. */
 export const loadedMax = 2_000;
@@ -31,9 +31,9 @@ interface MessageRequest {
   /** Replaces `page` for a save, if the file has another order or fewer messages. */
   readonly pageToSave?: MessageRequest['page'];
   /** Leaves out some of the node's messages. Without a search, at most `loadedMax` are examined. */
-  isListed?(message: Message): boolean;
+  isListed?(message: ShownMessage): boolean;
   /** Adjusts the fetched rows. */
-  arrange?(messages: Message[], isComplete: boolean): Message[];
+  arrange?(messages: ShownMessage[], isComplete: boolean): ShownMessage[];
 }
 
 /**
@@ -52,14 +52,14 @@ export class MessageLoader {
   #request: MessageRequest | undefined;
   readonly #screen: Screen;
   #partial:
-    | { readonly key: string; readonly found: Message[]; readonly looked: number }
+    | { readonly key: string; readonly found: ShownMessage[]; readonly looked: number }
     | undefined;
 
   constructor(screen: Screen) {
     this.#screen = screen;
   }
 
-  read(request: MessageRequest): Reading<readonly Message[]> {
+  read(request: MessageRequest): PollResult<readonly ShownMessage[]> {
     this.#request = request;
     const { search, total } = request;
     const key = `messages ${request.key} ${search}`;
@@ -69,7 +69,7 @@ export class MessageLoader {
     const isFrozen = search !== '' && total > loadedMax;
     this.frozenAt = isFrozen ? this.#fetchedAt : undefined;
     const version = isFrozen ? '' : request.version;
-    const reading = this.#screen.read(
+    const polled = this.#screen.read(
       key,
       (call) => this.#fetch({ ...request, key, wanted }, call),
       {
@@ -78,12 +78,12 @@ export class MessageLoader {
         ...(wanted === loadedMax && total > 500 && { everyMs: 3_000 }),
       },
     );
-    this.hasFailed = reading.error !== undefined;
-    const partial = reading.isLoading && this.#partial?.key === key ? this.#partial : undefined;
+    this.hasFailed = polled.error !== undefined;
+    const partial = polled.isLoading && this.#partial?.key === key ? this.#partial : undefined;
     this.progress =
       partial && `Searched ${thousandsText(partial.looked)} of ${thousandsText(total)}. Esc stops.`;
-    if (reading.value !== undefined || !partial?.found.length) {
-      return reading;
+    if (polled.value !== undefined || !partial?.found.length) {
+      return polled;
     }
     this.hasMore = true;
     return { value: partial.found };
@@ -95,7 +95,7 @@ export class MessageLoader {
   }
 
   /** Returns a reader of all messages of the current list. It holds one page at a time. */
-  reader(): (signal: AbortSignal) => AsyncGenerator<Message[]> {
+  reader(): (signal: AbortSignal) => AsyncGenerator<ShownMessage[]> {
     const { search, page, pageToSave = page, isListed } = this.#request!;
     return async function* (signal) {
       let cursor: string | undefined;
@@ -112,9 +112,9 @@ export class MessageLoader {
     };
   }
 
-  async #fetch(request: MessageRequest, call: CallOptions): Promise<Message[]> {
+  async #fetch(request: MessageRequest, call: CallOptions): Promise<ShownMessage[]> {
     const { key, search, wanted, total, page, isListed, arrange } = request;
-    let found: Message[] = [];
+    let found: ShownMessage[] = [];
     let looked = 0;
     let cursor: string | undefined;
     this.#partial = undefined;

@@ -9,7 +9,7 @@ import type {
 } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import type { Screen } from '../screen.ts';
-import { Decodings } from './decodings.ts';
+import { DecodingCache } from './decodings.ts';
 
 type MessageJson = Omit<MessageStatus, 'groups'> &
   Partial<Omit<BrowsedMessage, 'state'>> & {
@@ -20,7 +20,7 @@ type MessageJson = Omit<MessageStatus, 'groups'> &
  * A message of a queue, subscription, topic or feed. Its payload is kept as bytes, so long numbers
  * stay exact.
  */
-export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> {
+export interface ShownMessage extends Omit<MessageJson, 'payload' | 'payloadBase64'> {
   readonly bytes: Buffer;
   readonly isJson: boolean;
   /** The lease token, if this screen has received the message. */
@@ -32,19 +32,23 @@ export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> 
   /** The queue that holds the message, if it is known. */
   queue?: string | undefined;
   /** The decoder of a payload that is not JSON. `withDecoding` sets it. */
-  decodings?: Decodings;
+  decodings?: DecodingCache;
 }
 
-export function toMessage(json: MessageJson): Message {
+export function toMessage(json: MessageJson): ShownMessage {
   const { payload: _, payloadBase64, ...fields } = json;
   // The copy lets the rest of the response be freed.
   return { ...fields, bytes: Buffer.from(payloadBytes(json)), isJson: payloadBase64 === undefined };
 }
 
-const createDecodings = (screen: Screen) => new Decodings(screen);
+const createDecodings = (screen: Screen) => new DecodingCache(screen);
 
 /** Makes the screen decode a message wherever it is drawn. `source` names the list that has it. */
-export function withDecoding<M extends Message>(screen: Screen, message: M, source?: string): M {
+export function withDecoding<M extends ShownMessage>(
+  screen: Screen,
+  message: M,
+  source?: string,
+): M {
   if (message.decodings === undefined && !message.isJson) {
     message.decodings = screen.keep(createDecodings);
     message.queue ??= message.address === undefined ? source : undefined;
@@ -69,18 +73,18 @@ export const isLeaderless = ({ why }: Queue | Subscription): boolean =>
  * The number of messages that were sent with a delay, or postponed. The node's count `scheduled`
  * also includes the retrying ones.
  */
-export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): number =>
+export const delayedCount = ({ counts, retrying = 0 }: Queue | Subscription): number =>
   counts.scheduled - retrying;
 
 /** The last error of a message's consumer, in one line and without its stack. */
-export const errorOf = ({ error = '' }: Message): string =>
+export const errorOf = ({ error = '' }: ShownMessage): string =>
   withoutStackFrames(error).trimStart().split('\n', 1)[0]!;
 
 /**
  * A message's position among the messages of its key. Empty unless it waits for another, or others
  * wait for it.
  */
-export function keyOrderText({ blocks, blockedBy }: Message): string {
+export function keyOrderText({ blocks, blockedBy }: ShownMessage): string {
   if (blockedBy !== undefined) {
     return `blocked by ${blockedBy}`;
   }
@@ -100,7 +104,7 @@ export const attemptsOf = ({
  * Compiles a search by the node's rules, for a feed or retained messages. Throws if the search is
  * invalid.
  */
-export function messageMatcher(search: string, now: number): (message: Message) => boolean {
+export function messageMatcher(search: string, now: number): (message: ShownMessage) => boolean {
   const matches = parseSearch(search, now);
   return ({
     id,

@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText, lineWidth } from '../terminal/line.ts';
-import type { Message } from './message.ts';
+import type { ShownMessage } from './message.ts';
 import { summaryLine, summaryOf } from './payload.ts';
 import { PayloadColumns } from './payload-columns.ts';
 
 const message = (payload: string, isJson = true) =>
-  ({ bytes: Buffer.from(payload), isJson }) as Message;
+  ({ bytes: Buffer.from(payload), isJson }) as ShownMessage;
 const plug = (power: number) =>
   message(
     `{"Time":"2026-12-26T21:07:59","ENERGY":{"TotalStartTime":"2025-01-01T00:00:00","Total":3.10,"Power":${power},"Voltage":231}}`,

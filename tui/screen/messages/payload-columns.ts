@@ -1,7 +1,7 @@
 import { searchTerm } from '../../../proto/text/search-term.ts';
-import type { Column } from '../lists/columns.ts';
+import type { ListColumn } from '../lists/columns.ts';
 import { textWidth } from '../terminal/text-width.ts';
-import type { Message } from './message.ts';
+import type { ShownMessage } from './message.ts';
 import {
   decodedRowOf,
   fieldsOf,
@@ -14,11 +14,11 @@ import {
 } from './payload.ts';
 
 /** A column of messages. One with a `term` can be counted and filtered. */
-export interface MessageColumn extends Column<Message> {
+export interface MessageColumn extends ListColumn<ShownMessage> {
   /** The whole path of a payload's field. The title may be shorter. */
   readonly field?: string;
   /** Writes the search term for a message's cell. Undefined if no term can say it. */
-  term?(message: Message): string | undefined;
+  term?(message: ShownMessage): string | undefined;
 }
 
 /** The column of a field of JSON payloads. */
@@ -39,8 +39,8 @@ export const fieldColumn = (field: string, title = field || 'payload'): MessageC
 export const formatColumn = {
   title: 'format',
   drop: 2,
-  text: (message: Message | undefined) => (message && decodedRowOf(message)?.label) ?? '',
-  token: (message: Message | undefined) =>
+  text: (message: ShownMessage | undefined) => (message && decodedRowOf(message)?.label) ?? '',
+  token: (message: ShownMessage | undefined) =>
     message && decodedRowOf(message)?.hasFailed ? 'danger' : 'muted',
 } satisfies MessageColumn;
 
@@ -55,9 +55,10 @@ export class PayloadColumns {
   #paths: readonly string[] | undefined;
 
   /** `drop` lets a narrow list drop all of them. Otherwise the first field stays. */
-  of(visible: readonly Message[], scope: string, drop?: number): MessageColumn[] {
+  of(visible: readonly ShownMessage[], scope: string, drop?: number): MessageColumn[] {
     const version =
-      visible.find(({ decodings }) => decodings)?.decodings?.version ?? this.#decodingsVersion;
+      visible.find(({ decodings: decodingCache }) => decodingCache)?.decodings?.version ??
+      this.#decodingsVersion;
     if (scope !== this.#scope || version !== this.#decodingsVersion) {
       this.#paths = undefined;
     }
@@ -68,7 +69,7 @@ export class PayloadColumns {
     return visible.some(isEncoded) ? [formatColumn, ...columns] : columns;
   }
 
-  #fieldColumns(messages: readonly Message[], drop: number | undefined): MessageColumn[] {
+  #fieldColumns(messages: readonly ShownMessage[], drop: number | undefined): MessageColumn[] {
     for (const fields of messages.map(fieldsOf)) {
       this.#paths ??= [...fields.keys()];
       const isAlike =

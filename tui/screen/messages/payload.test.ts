@@ -3,12 +3,12 @@ import * as assert from 'uvu/assert';
 import { celeryMessage } from '../../../broker/test/rig/celery-message.ts';
 import { payloadSummary } from '../../text/payload-text.ts';
 import { lineText } from '../terminal/line.ts';
-import type { Message } from './message.ts';
+import type { ShownMessage } from './message.ts';
 import { fieldsOf, formatsOf, payloadLines, previewLines } from './payload.ts';
 import { fieldColumn } from './payload-columns.ts';
 
 const message = (payload: string, isJson = true) =>
-  ({ bytes: Buffer.from(payload), isJson }) as Message;
+  ({ bytes: Buffer.from(payload), isJson }) as ShownMessage;
 
 test('the preview indents JSON only if all of it fits', () => {
   const preview = (height: number) =>

@@ -1,36 +1,36 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
 import { prettyJson } from '../../../proto/text/json-format.ts';
 import { jsonTokensOf } from '../../../proto/text/json-text.ts';
-import { type Decoded, decodingText } from '../../payloads/decode-payload.ts';
+import { type DecodedPayload, decodingText } from '../../payloads/decode-payload.ts';
 import { isJsonDocument, isText } from '../../payloads/plain-format.ts';
-import { celeryTaskOf, unwrappedPayload } from '../../text/wrapped-payload.ts';
+import { celeryTaskOf, unwrapPayload } from '../../text/wrapped-payload.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';
 import { fitLine, type Line, lineText, lineWidth, paragraph, span } from '../terminal/line.ts';
 import { truncateText, wrapText, wrapWords } from '../terminal/text-width.ts';
-import type { Token } from '../terminal/theme.ts';
+import type { StyleToken } from '../terminal/theme.ts';
 import { type DecodedRow, pendingRow } from './decodings.ts';
-import type { Message } from './message.ts';
+import type { ShownMessage } from './message.ts';
 
 type PlainFormat = 'JSON' | 'JSON from base64' | 'text' | 'bytes';
-export type Format = PlainFormat | 'decoded';
+export type PayloadFormat = PlainFormat | 'decoded';
 
 /** The bytes of a payload, either as they are stored or after decoding. */
-type Content = Pick<Message, 'bytes' | 'isJson'>;
+type Content = Pick<ShownMessage, 'bytes' | 'isJson'>;
 
 /** Whether a payload has a compression or a binary format. This does not decode it. */
-export const isEncoded = (message: Message): boolean =>
+export const isEncoded = (message: ShownMessage): boolean =>
   message.decodings?.isEncoded(message) ?? false;
 
 /** Decodes the whole payload of the selected message. Undefined if there is nothing to decode. */
-export const decodedOf = (message: Message): Decoded | undefined =>
+export const decodedOf = (message: ShownMessage): DecodedPayload | undefined =>
   message.decodings?.whole(message);
 
 /** The decoded payload of the selected message, or else its stored one. */
-export const contentOf = (message: Message): Content => decodedOf(message)?.content ?? message;
+export const contentOf = (message: ShownMessage): Content => decodedOf(message)?.content ?? message;
 
 /** The label and the fields of a decoded payload. Undefined if there is nothing to decode. */
-export function decodedRowOf(message: Message): DecodedRow | undefined {
+export function decodedRowOf(message: ShownMessage): DecodedRow | undefined {
   return message.decodings?.row(message, ({ label, content }) => ({
     label: content === undefined ? `✖ ${label}` : label,
     hasFailed: content === undefined,
@@ -39,7 +39,7 @@ export function decodedRowOf(message: Message): DecodedRow | undefined {
 }
 
 /** Whether the fields of a payload are known, and do not wait for a later frame. */
-export const hasFields = (message: Message): boolean => decodedRowOf(message) !== pendingRow;
+export const hasFields = (message: ShownMessage): boolean => decodedRowOf(message) !== pendingRow;
 
 const recognised = new WeakMap<Buffer, boolean>();
 
@@ -63,7 +63,7 @@ export function jsonOf(content: Content): Buffer | undefined {
     return bytes;
   }
   if (!unwrapped.has(bytes)) {
-    const json = unwrappedPayload(bytes);
+    const json = unwrapPayload(bytes);
     unwrapped.set(bytes, json && Buffer.from(json));
   }
   return unwrapped.get(bytes);
@@ -81,11 +81,13 @@ export function formatsOf(content: Content): readonly [PlainFormat, ...PlainForm
 }
 
 /** The formats in which a message can be shown, the best first. */
-export const shownFormatsOf = (message: Message): readonly [Format, ...Format[]] =>
+export const shownFormatsOf = (
+  message: ShownMessage,
+): readonly [PayloadFormat, ...PayloadFormat[]] =>
   decodedOf(message)?.content ? ['decoded', 'bytes'] : formatsOf(message);
 
 /** Whether a payload is not text. The bytes of a binary format may look like text. */
-export const isBinary = (message: Message): boolean =>
+export const isBinary = (message: ShownMessage): boolean =>
   ['bytes', 'decoded'].includes(shownFormatsOf(message)[0]);
 
 /** Cuts a JSON token to about `length` characters. A string stays a valid token. */
@@ -121,7 +123,7 @@ const tokensMax = 2_000;
 const valueLengthMax = 600;
 const knownFields = new WeakMap<Buffer, PayloadFields>();
 
-export const fieldsOf = (message: Message): PayloadFields =>
+export const fieldsOf = (message: ShownMessage): PayloadFields =>
   decodedRowOf(message)?.fields ?? plainFieldsOf(message);
 
 function plainFieldsOf(content: Content): PayloadFields {
@@ -233,7 +235,7 @@ export function labelsOf(paths: readonly string[]): string[] {
 }
 
 /** A `name value` pair for each field. Values that differ from those of `before` stand out. */
-function pairsOf(message: Message, valueWidth: number, before = message): Line[] {
+function pairsOf(message: ShownMessage, valueWidth: number, before = message): Line[] {
   const fields = fieldsOf(message);
   const labels = labelsOf([...fields.keys()]);
   return Array.from(fields, ([path, value], at) => [
@@ -247,14 +249,14 @@ function pairsOf(message: Message, valueWidth: number, before = message): Line[]
 }
 
 /** A payload as text: `order 2748 · customer Ada Lovelace · total 216`. */
-export const summaryOf = (message: Message): string =>
+export const summaryOf = (message: ShownMessage): string =>
   lineText(pairsOf(message, valueLengthMax).flat());
 
 /**
  * A payload in at most `width` columns. It ends with the number of fields that do not fit, such as
  * `+3`.
  */
-export function summaryLine(message: Message, width: number, before?: Message): Line {
+export function summaryLine(message: ShownMessage, width: number, before?: ShownMessage): Line {
   const whole = pairsOf(message, width, before);
   if (lineWidth(whole.flat()) <= width) {
     return whole.flat();
@@ -274,13 +276,13 @@ export function summaryLine(message: Message, width: number, before?: Message): 
 }
 
 /** The start of a payload. A decoded or damaged one has its label above it, if there is space. */
-export function previewLines(message: Message, { width, height }: Size): Line[] {
+export function previewLines(message: ShownMessage, { width, height }: Size): Line[] {
   const label = labelLines(message, width).slice(0, Math.max(0, height - 1));
   return [...label, ...startLines(contentOf(message), { width, height: height - label.length })];
 }
 
 /** Says from which format a payload is decoded, or why it is not. Empty for a plain payload. */
-export function labelLines(message: Message, width: number): Line[] {
+export function labelLines(message: ShownMessage, width: number): Line[] {
   const decoded = decodedOf(message);
   if (decoded === undefined) {
     return [];
@@ -309,7 +311,11 @@ function startLines(content: Content, { width, height }: Size): Line[] {
 }
 
 /** The whole payload of a message in one of its `shownFormatsOf`. */
-export function linesShownAs(message: Message, format: Format, width: number): LazyLines {
+export function linesShownAs(
+  message: ShownMessage,
+  format: PayloadFormat,
+  width: number,
+): LazyLines {
   const content = format === 'decoded' ? contentOf(message) : message;
   const plainFormat = format === 'decoded' ? formatsOf(content)[0] : format;
   const bytes = plainFormat === 'JSON from base64' ? jsonOf(content)! : content.bytes;
@@ -369,7 +375,7 @@ function jsonLines(rows: readonly string[]): LazyLines {
   });
 }
 
-function jsonToken(part: string, next = ''): Token | undefined {
+function jsonToken(part: string, next = ''): StyleToken | undefined {
   if (part.startsWith('"')) {
     return next.startsWith(':') ? 'json-name' : 'json-string';
   }

@@ -15,14 +15,14 @@ test('an offered command keeps all its options, and its question counts each mat
   withScreen({ given }, async (_, client) => {
     const options = ['--search', 'big', '--or', 'small text', '--or', 'text', '--when-idle'];
     const values = offeredValues(['queue', 'postpone', 'builds', ...options, '--max-leased', '2']);
-    const verb = commandForms['queue postpone'].prepare({ name: 'builds', ...values });
+    const prepared = commandForms['queue postpone'].prepare({ name: 'builds', ...values });
 
     assert.is(
-      verb.shellText,
+      prepared.shellText,
       "chasqui queue postpone builds --search big --or 'small text' --or text --when-idle --max-leased 2",
     );
     assert.match(
-      (await verb.question(client)) ?? '',
+      (await prepared.question(client)) ?? '',
       /^3 of 4 waiting messages match big or small text or text\. .*at most 2 at once/,
     );
   }));

@@ -2,8 +2,8 @@ import { earlierRulesText } from '../../../proto/diagnosis/postponing.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { ruleText } from '../../text/postponement-text.ts';
-import type { Action } from '../page.ts';
-import { verbAction } from '../run-verb.ts';
+import type { ScreenAction } from '../page.ts';
+import { commandAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type GroupName, groupClient } from './message.ts';
 
@@ -12,9 +12,9 @@ export function postponeAction(
   screen: Screen,
   { noun, name }: GroupName,
   values: { readonly search?: string } = {},
-): Action {
-  return verbAction(screen, {
-    verb: `${noun} postpone`,
+): ScreenAction {
+  return commandAction(screen, {
+    command: `${noun} postpone`,
     key: 'postpone',
     label: 'postpone',
     values: { name },
@@ -34,9 +34,9 @@ export function undoPostponeAction(
   screen: Screen,
   { noun, name }: GroupName,
   group?: Queue | Subscription,
-): Action {
-  return verbAction(screen, {
-    verb: `${noun} retry`,
+): ScreenAction {
+  return commandAction(screen, {
+    command: `${noun} retry`,
     name: `${noun} retry --postponed`,
     key: 'undoPostpone',
     label: 'undo postpone',

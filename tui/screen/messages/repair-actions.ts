@@ -2,16 +2,16 @@
 
 import type { FormValues } from '../../commands/verb.ts';
 import { commandForms, messageValues, publishTimeName } from '../../commands/verbs.ts';
-import { idleTermsText } from '../../operations/idle-terms.ts';
-import { counted } from '../../text/numbers.ts';
+import { ineffectiveTermsText } from '../../operations/idle-terms.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import { hiddenReceiversText } from '../../text/route-text.ts';
-import type { Action } from '../page.ts';
-import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
+import type { ScreenAction } from '../page.ts';
+import { type CommandUse, commandAction, runCommandForm } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import type { GroupName, Message } from './message.ts';
+import type { GroupName, ShownMessage } from './message.ts';
 import { isBinary } from './payload.ts';
 
-type NamedMessage = Pick<Message, 'id' | 'publishedAt'>;
+type NamedMessage = Pick<ShownMessage, 'id' | 'publishedAt'>;
 
 export const targetsOf = (messages: readonly NamedMessage[]): string[] =>
   messages.map(({ id }) => id);
@@ -19,8 +19,8 @@ export const targetsOf = (messages: readonly NamedMessage[]): string[] =>
 export const idsOf = (messages: readonly NamedMessage[]): string => targetsOf(messages).join('\n');
 
 /**
- * The values that name messages to a verb that deletes them. The publish times tell them from later
- * ones with their ids.
+ * The values that name messages to a command that deletes them. The publish times tell them from
+ * later ones with their ids.
  */
 export const selectionOf = (messages: readonly NamedMessage[]): FormValues => ({
   id: idsOf(messages),
@@ -33,14 +33,14 @@ export function redriveMany(
   what: string,
   values: FormValues = {},
   note = '',
-): VerbUse {
+): CommandUse {
   const form = {
     title: 'Redrive',
     text: `Redrive ${what} of ${name}?${note && `\n${note}`}`,
     fields: ['rate'],
   };
   return {
-    verb: `${noun} redrive`,
+    command: `${noun} redrive`,
     label: 'redrive all',
     values: { name, ...values },
     form,
@@ -57,15 +57,19 @@ export function redriveMatchesAction(
   screen: Screen,
   { noun, name }: GroupName,
   search: string,
-  use: VerbUse & Omit<Action, 'run'>,
-): Action {
-  const run: Action['run'] = async (signal) => {
+  use: CommandUse & Omit<ScreenAction, 'run'>,
+): ScreenAction {
+  const run: ScreenAction['run'] = async (signal) => {
     const { messages } = noun === 'queue' ? screen.client.queues : screen.client.subscriptions;
-    const warning = await idleTermsText(messages, { name, search, state: 'dead' }, { signal });
+    const warning = await ineffectiveTermsText(
+      messages,
+      { name, search, state: 'dead' },
+      { signal },
+    );
     const text = [warning, use.form?.text].filter(Boolean).join('\n');
-    return runVerb(screen, { ...use, form: { ...use.form, text } }, signal);
+    return runCommandForm(screen, { ...use, form: { ...use.form, text } }, signal);
   };
-  return { ...verbAction(screen, use), run };
+  return { ...commandAction(screen, use), run };
 }
 
 /**
@@ -75,12 +79,12 @@ export function redriveMatchesAction(
 export function repairActions(
   screen: Screen,
   group: GroupName,
-  messages: readonly Message[],
+  messages: readonly ShownMessage[],
   {
     onDone = () => {},
     alternatives = [],
-  }: { onDone?: (() => void) | undefined; alternatives?: readonly VerbUse[] },
-): Action[] {
+  }: { onDone?: (() => void) | undefined; alternatives?: readonly CommandUse[] },
+): ScreenAction[] {
   const { noun, name } = group;
   const isDead = messages[0]?.state === 'dead';
   const common = {
@@ -88,22 +92,22 @@ export function repairActions(
     targets: targetsOf(messages),
     inFooter: true,
   };
-  const redrive: VerbUse =
+  const redrive: CommandUse =
     messages.length > 1
-      ? redriveMany(group, counted(messages.length, 'marked dead letter'), common.values)
-      : { verb: `${noun} redrive`, label: 'redrive', isConfirmed: true, onDone };
+      ? redriveMany(group, commaCountText(messages.length, 'marked dead letter'), common.values)
+      : { command: `${noun} redrive`, label: 'redrive', isConfirmed: true, onDone };
   return [
     { ...editAction(screen, messages, group, onDone), inFooter: true },
-    verbAction(screen, {
+    commandAction(screen, {
       ...common,
       ...redrive,
       key: 'redrive',
       label: 'redrive',
       refusal: !isDead && 'Only dead letters can be redriven.',
     }),
-    verbAction(screen, {
+    commandAction(screen, {
       ...common,
-      verb: `${noun} delete`,
+      command: `${noun} delete`,
       values: { ...common.values, ifDead: isDead ? 'yes' : 'no' },
       key: 'delete',
       label: 'delete',
@@ -116,11 +120,11 @@ export function repairActions(
 export function takeBackAction(
   screen: Screen,
   { noun, name }: GroupName,
-  messages: readonly Message[],
-): Action {
+  messages: readonly ShownMessage[],
+): ScreenAction {
   const values = { name, ...selectionOf(messages) };
-  return verbAction(screen, {
-    verb: `${noun} take-back`,
+  return commandAction(screen, {
+    command: `${noun} take-back`,
     key: 'release',
     label: 'take back',
     targets: targetsOf(messages),
@@ -138,9 +142,9 @@ export function deleteMatchesAction(
   { noun, name }: GroupName,
   state: string,
   search: string,
-): Action {
-  return verbAction(screen, {
-    verb: `${noun} delete`,
+): ScreenAction {
+  return commandAction(screen, {
+    command: `${noun} delete`,
     key: 'deleteMatches',
     label: 'delete matches',
     name: `${noun} delete --search`,
@@ -158,17 +162,17 @@ export function deleteMatchesAction(
  */
 export function editAction(
   screen: Screen,
-  messages: readonly Message[],
+  messages: readonly ShownMessage[],
   group?: GroupName,
   onDone = () => {},
-): Action {
-  const run: Action['run'] = async (signal) => {
+): ScreenAction {
+  const run: ScreenAction['run'] = async (signal) => {
     const message = messages[0]!;
     const replacement = group && (await replacementOf(screen, group, message, signal));
     const use = replacement
       ? { ...replacement, onDone }
       : await copyOf(screen, message, group?.name ?? '', signal);
-    return runVerb(screen, use, signal);
+    return runCommandForm(screen, use, signal);
   };
   const name = group ? `${group.noun} resend` : 'edit and send a copy';
   return {
@@ -189,14 +193,14 @@ export function editAction(
 async function replacementOf(
   { client }: Screen,
   group: GroupName,
-  message: Message,
+  message: ShownMessage,
   signal: AbortSignal,
 ) {
   const { noun, name } = group;
   const { id, address } = message;
-  const verb = `${noun} resend` as const;
+  const command = `${noun} resend` as const;
   const use = {
-    verb,
+    command,
     key: 'resend',
     label: 'replace',
     values: { name, ...selectionOf([message]), waiting: 'no' },
@@ -213,29 +217,29 @@ async function replacementOf(
     return { ...use, form: { title: `Edit and resend ${id}`, text } };
   }
   const isWaiting = address === undefined && (state === 'ready' || state === 'scheduled');
-  if (!isWaiting || (await commandForms[verb].refusal(client, use.values)) !== undefined) {
+  if (!isWaiting || (await commandForms[command].refusal(client, use.values)) !== undefined) {
     return undefined;
   }
   const values = { ...use.values, waiting: 'yes' };
-  const overtaking = await commandForms[verb].prepare(values).question(client);
+  const overtaking = await commandForms[command].prepare(values).question(client);
   const text = `Replaces it with a new message, which ${keptText(message)}.${overtaking ? `\n${overtaking}` : ''}`;
   return { ...use, values, form: { title: `Edit and replace ${id}`, text } };
 }
 
-function keptText({ attempts, postponed }: Message): string {
+function keptText({ attempts, postponed }: ShownMessage): string {
   if (postponed) {
     return 'keeps the expiry. A running rule may postpone it again';
   }
   return attempts ? 'keeps the expiry, and is ready at once' : 'keeps the due time and the expiry';
 }
 
-/** The use of the verb that sends a copy, to the message's topic address or else to `queue`. */
+/** The use of the command that sends a copy, to the message's topic address or else to `queue`. */
 async function copyOf(
   { client }: Screen,
-  message: Message,
+  message: ShownMessage,
   queue: string,
   signal: AbortSignal,
-): Promise<VerbUse> {
+): Promise<CommandUse> {
   const { id, address, bytes } = message;
   const route =
     address === undefined
@@ -252,11 +256,11 @@ async function copyOf(
     text: `${receivers} gets the copy${such}. The original stays as it is.`,
     values: messageValues({ ...message, payloadText: bytes.toString() }),
   };
-  const verb = address === undefined ? 'queue send' : 'topic publish';
-  return { verb, label: 'send a copy', form, values: address ? { address } : { queue } };
+  const command = address === undefined ? 'queue send' : 'topic publish';
+  return { command, label: 'send a copy', form, values: address ? { address } : { queue } };
 }
 
-function editRefusal(messages: readonly Message[]): string | false {
+function editRefusal(messages: readonly ShownMessage[]): string | false {
   return (
     messages.length === 1 &&
     isBinary(messages[0]!) &&

@@ -1,13 +1,13 @@
 // Saves many messages to one file: the form, the background job and the report.
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { savedLine } from '../../operations/saved-messages.ts';
-import { counted } from '../../text/numbers.ts';
+import { encodeSavedLine } from '../../operations/saved-messages.ts';
+import { commaCountText } from '../../text/numbers.ts';
 import type { BackgroundJob } from '../activity.ts';
 import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
-import { refuseWhileSaving, type Save, saveJobName, savesOf } from './last-save.ts';
+import { createSaveState, refuseWhileSaving, type SaveRecord, saveJobName } from './last-save.ts';
 import { checkNewFile, writePrivateFile } from './private-file.ts';
 import type { SaveSelection } from './save-selections.ts';
 
@@ -24,10 +24,10 @@ export function askToSave(screen: Screen, source: string, selection: SaveSelecti
     title: `Save ${selection.title}`,
     fields: [formField('file', 'File', fileHint, { initial: suggestedName(source) })],
     submit: async ({ file = '' }, signal) => {
-      const save: Save = { source, path: pathOf(file.trim()) };
+      const save: SaveRecord = { source, path: pathOf(file.trim()) };
       await checkNewFile(save.path);
 
-      screen.keep(savesOf).last = save;
+      screen.keep(createSaveState).last = save;
       if (selection.isFetched) {
         saveInBackground(screen, save, selection);
       } else {
@@ -50,7 +50,7 @@ function pathOf(typed: string): string {
   return typed.startsWith('~/') ? resolve(homedir(), typed.slice(2)) : resolve(typed);
 }
 
-function saveInBackground(screen: Screen, save: Save, selection: SaveSelection): void {
+function saveInBackground(screen: Screen, save: SaveRecord, selection: SaveSelection): void {
   screen.activity.start(saveJobName, 0, async (job) => {
     const { signal } = job.stop;
     try {
@@ -66,7 +66,7 @@ function saveInBackground(screen: Screen, save: Save, selection: SaveSelection):
 
 async function saveNow(
   screen: Screen,
-  save: Save,
+  save: SaveRecord,
   selection: SaveSelection,
   signal: AbortSignal,
   job?: BackgroundJob,
@@ -79,10 +79,10 @@ async function saveNow(
       }
       if (ids.size > savedMax) {
         throw new Error(
-          `A file takes at most ${counted(savedMax, 'message')}. Narrow the list with /.`,
+          `A file takes at most ${commaCountText(savedMax, 'message')}. Narrow the list with /.`,
         );
       }
-      yield page.map(savedLine).join('');
+      yield page.map(encodeSavedLine).join('');
 
       if (job !== undefined) {
         const { total = 0 } = selection;
@@ -98,6 +98,6 @@ async function saveNow(
   const leftOut = selection.leftOut(ids);
   // A message that left the list before its page was fetched cannot be counted.
   const none = selection.isFetched ? 'none that stayed in the list' : 'none';
-  const text = `Saved ${counted(ids.size, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
+  const text = `Saved ${commaCountText(ids.size, 'message')}, left out ${leftOut ?? none}: ${save.path}`;
   screen.activity.report(leftOut === undefined ? 'ok' : 'note', text);
 }

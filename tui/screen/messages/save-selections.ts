@@ -1,6 +1,6 @@
 // The sets of messages that can be saved. Each knows which messages its file leaves out.
-import { counted, thousandsText } from '../../text/numbers.ts';
-import type { Message } from './message.ts';
+import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import type { ShownMessage } from './message.ts';
 
 export interface SaveSelection {
   /** The messages in a title, such as `4 marked messages`. */
@@ -9,19 +9,21 @@ export interface SaveSelection {
   readonly total: number | undefined;
   /** Whether the messages must be fetched, which is done in the background. */
   readonly isFetched: boolean;
-  pages(signal: AbortSignal): AsyncIterable<readonly Message[]> | Iterable<readonly Message[]>;
+  pages(
+    signal: AbortSignal,
+  ): AsyncIterable<readonly ShownMessage[]> | Iterable<readonly ShownMessage[]>;
   /** Describes the messages that a file with these ids lacks. Undefined if it lacks none. */
   leftOut(saved: ReadonlySet<string>): string | undefined;
 }
 
 const byNumber = new Intl.Collator('en', { numeric: true });
 
-const oldestFirst = (a: Message, b: Message): number =>
+const oldestFirst = (a: ShownMessage, b: ShownMessage): number =>
   Date.parse(a.publishedAt) - Date.parse(b.publishedAt) || byNumber.compare(a.id, b.id);
 
-function inMemory(rows: readonly Message[], noun: string, leftOut?: string): SaveSelection {
+function inMemory(rows: readonly ShownMessage[], noun: string, leftOut?: string): SaveSelection {
   return {
-    title: counted(rows.length, noun),
+    title: commaCountText(rows.length, noun),
     total: rows.length,
     isFetched: false,
     pages: () => [rows.toSorted(oldestFirst)],
@@ -30,17 +32,18 @@ function inMemory(rows: readonly Message[], noun: string, leftOut?: string): Sav
 }
 
 /** The marked rows. `lost` further ones had left the list before the save. */
-export function markedRows(rows: readonly Message[], lost: number): SaveSelection {
+export function markedRows(rows: readonly ShownMessage[], lost: number): SaveSelection {
   const leftOut = lost === 0 ? undefined : `${thousandsText(lost)} marked that had left the list`;
   return inMemory(rows, 'marked message', leftOut);
 }
 
 /** The rows of a list that is completely loaded. */
-export const loadedRows = (rows: readonly Message[]): SaveSelection => inMemory(rows, 'message');
+export const loadedRows = (rows: readonly ShownMessage[]): SaveSelection =>
+  inMemory(rows, 'message');
 
 /** The rows of a feed that lacks `missed` messages. That number is NaN if nobody has counted them. */
 export function feedRows(
-  rows: readonly Message[],
+  rows: readonly ShownMessage[],
   missed: number,
   isSearched: boolean,
 ): SaveSelection {
@@ -54,7 +57,7 @@ export function feedRows(
 
 /** All messages of a list that has loaded only the `shown` ones. */
 export function fetchedRows(
-  shown: readonly Message[],
+  shown: readonly ShownMessage[],
   total: number | undefined,
   pages: SaveSelection['pages'],
 ): SaveSelection {

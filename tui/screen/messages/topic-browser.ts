@@ -1,9 +1,9 @@
 import type { Topic } from '../../client/client.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { formField, openForm } from '../dialogs/form.ts';
-import { pathField } from '../dialogs/path-field.ts';
-import type { Action } from '../page.ts';
-import { type VerbForm, verbAction } from '../run-verb.ts';
+import { topicPathField } from '../dialogs/path-field.ts';
+import type { ScreenAction } from '../page.ts';
+import { type CommandFormOptions, commandAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { feedAction, pathColumn } from './feed-page.ts';
 import { messageMatcher, toMessage } from './message.ts';
@@ -19,15 +19,15 @@ const noMessages = { value: [] };
 export function publishAction(
   screen: Screen,
   address: string,
-  start: Pick<VerbForm, 'values' | 'focus'> = {},
-): Action {
-  const path = pathField('address', address);
+  start: Pick<CommandFormOptions, 'values' | 'focus'> = {},
+): ScreenAction {
+  const path = topicPathField('address', address);
   const form =
     address === ''
       ? { title: 'Publish' }
       : { title: `Publish to ${path.topic}`, path, focus: 'payload', ...start };
-  return verbAction(screen, {
-    verb: 'topic publish',
+  return commandAction(screen, {
+    command: 'topic publish',
     key: 'send',
     label: 'publish',
     inFooter: true,
@@ -70,7 +70,7 @@ export class TopicBrowser {
   }
 
   /** The actions that also work while the list of topics has the focus. */
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const name = this.#name;
     return [
       publishAction(this.#screen, name),

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Message } from './message.ts';
-import { ShownFields } from './typed-search.ts';
+import type { ShownMessage } from './message.ts';
+import { SearchFieldResolver } from './typed-search.ts';
 
 const payload = {
   order_id: 1,
@@ -10,8 +10,8 @@ const payload = {
   shop: { id: 2 },
   'a.b': 1,
 };
-const fields = new ShownFields();
-fields.add([{ bytes: Buffer.from(JSON.stringify(payload)), isJson: true } as Message]);
+const fields = new SearchFieldResolver();
+fields.add([{ bytes: Buffer.from(JSON.stringify(payload)), isJson: true } as ShownMessage]);
 
 test("a column's name in a search becomes the term of its field", () => {
   for (const [typed, search] of [

@@ -1,7 +1,7 @@
 import { guessJsonTerm, jsonField } from '../../../proto/text/search-term.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { notSearchedText, searchesPayloads, withNegationsRefused } from './decoded-search.ts';
-import type { Message } from './message.ts';
+import type { ShownMessage } from './message.ts';
 import { fieldsOf, isEncoded, jsonFieldsOf } from './payload.ts';
 
 const fieldsMax = 200;
@@ -16,7 +16,7 @@ const termPattern =
   /(!?)(?:"([^"\s]+)":\s*|([^\s":=<>!]+)(:|==?|(?=[<>])))("(?:[^"\\]|\\.)*"|[^\s"]+)|!?"(?:[^"\\]|\\.)*"|\S+/g;
 
 /** The names and paths of a payload's fields. The row of a decoded payload keeps only the names. */
-function namedPathsOf(message: Message): { name: string; path: readonly string[] }[] {
+function namedPathsOf(message: ShownMessage): { name: string; path: readonly string[] }[] {
   return isEncoded(message)
     ? Array.from(fieldsOf(message).keys(), (name) => ({ name, path: name.split('.') }))
     : jsonFieldsOf(message);
@@ -26,12 +26,12 @@ function namedPathsOf(message: Message): { name: string; path: readonly string[]
  * The payload fields that a list has shown. It turns a column's name in a typed search into its
  * `json.` term.
  */
-export class ShownFields {
+export class SearchFieldResolver {
   readonly #paths = new Map<string, readonly string[]>();
   #hasDecoded = false;
 
   /** Records whether the list has decoded payloads, which a search cannot read. */
-  recordDecoded(messages: readonly Message[]): void {
+  recordDecoded(messages: readonly ShownMessage[]): void {
     this.#hasDecoded ||= messages.some(isEncoded);
   }
 
@@ -42,7 +42,7 @@ export class ShownFields {
       : [];
   }
 
-  add(messages: readonly Message[]): void {
+  add(messages: readonly ShownMessage[]): void {
     for (const message of messages) {
       const isKnown = [...fieldsOf(message).keys()].every(
         (name) => name === '' || this.#paths.has(name),

@@ -5,14 +5,14 @@ import { dotsOf } from './braille.ts';
 import {
   type Chart,
   chartLines,
-  inAndOut,
+  inAndOutSeries,
   minuteSparkline,
   rateLine,
   sparkLine,
 } from './charts.ts';
 import { lineText, lineWidth } from './line.ts';
 
-const series = inAndOut(
+const series = inAndOutSeries(
   { inPerSecond: 25, outPerSecond: 5 },
   { in: [0, 100, 0, null, 0], out: [0, 50, 1, null, 0] },
 );

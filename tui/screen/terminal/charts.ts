@@ -1,16 +1,16 @@
 import type { ChartMeasure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.ts';
 import { formatRunTime } from '../../../proto/diagnosis/words.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { shortRateText, shortText } from '../../text/numbers.ts';
+import { shortNumberText, shortRateText } from '../../text/numbers.ts';
 import { clamp, type Size } from './box.ts';
 import {
+  type AxisLabel,
   curveRows,
-  type Label,
   labelLine,
   type Stroke,
   scaleLabel,
   timeTicks,
-  unknown,
+  unknownSign,
   zoneName,
 } from './curves.ts';
 import { fitLine, type Line, span } from './line.ts';
@@ -49,7 +49,7 @@ const levelOf = (sample: number, top: number, highestLevel: number): number =>
  */
 const bars = (samples: Samples, top: number): string =>
   samples
-    .map((sample) => (sample === null ? unknown : '▁▂▂▃▄▅▆▇'[levelOf(sample, top, 7)]))
+    .map((sample) => (sample === null ? unknownSign : '▁▂▂▃▄▅▆▇'[levelOf(sample, top, 7)]))
     .join('');
 
 /**
@@ -174,12 +174,12 @@ function describe(chart: Chart, series: Series) {
   const onScale = isThroughput(series) ? chart.series.filter(isThroughput) : [series];
   const peak = highest(onScale.flatMap((each) => each.samples));
   const top = roundUp(Math.max(peak, isRate ? 0 : backlogTopMin) || 1);
-  const nowText = now === null ? '?' : shortText(now, isRate) + unit;
+  const nowText = now === null ? '?' : shortNumberText(now, isRate) + unit;
   return {
     label: isRate ? name : 'backlog',
     now: isRate ? nowText : (waitingText ?? nowText),
     top,
-    topText: (top < 1 ? String(top) : shortText(top).replace('.0', '')) + unit,
+    topText: (top < 1 ? String(top) : shortNumberText(top).replace('.0', '')) + unit,
     token: highest(samples) === 0 ? 'muted' : tokens[name],
   } as const;
 }
@@ -323,9 +323,9 @@ const markerGap = 3;
 function markerLabels(
   markers: readonly { column: number; text: string }[],
   width: number,
-): Label[] {
+): AxisLabel[] {
   const older = markers.toSorted((a, b) => a.column - b.column);
-  const labels: Label[] = [];
+  const labels: AxisLabel[] = [];
   while (older.length > 0) {
     const { column, text } = older.pop()!;
     const end = labels.length === 0 ? width : labels.at(-1)!.column - markerGap;
@@ -344,7 +344,7 @@ function markerLabels(
  * An arrow at `column` with the words of its markers: after it if they end before `end`, else
  * before it.
  */
-function markerLabel(texts: readonly string[], column: number, end: number): Label {
+function markerLabel(texts: readonly string[], column: number, end: number): AxisLabel {
   const freeWidth = Math.min(40, Math.max(end - column, column) - 2);
   const all = texts.join(', ');
   const more = texts.length > 1 ? ` +${texts.length - 1} more` : '';
@@ -362,7 +362,7 @@ interface Rates {
   readonly outPerSecond: number;
 }
 
-export const inAndOut = (
+export const inAndOutSeries = (
   rates: Rates,
   traffic: Record<'in' | 'out', Samples> | undefined,
 ): ChartSeries[] => [

@@ -3,7 +3,7 @@
 
 import { timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { dotBits, emptyCell } from './braille.ts';
-import { type Line, overlayLine, type Span, span } from './line.ts';
+import { type Line, overlayLine, span, type TextSpan } from './line.ts';
 import { textWidth } from './text-width.ts';
 
 /**
@@ -13,7 +13,7 @@ import { textWidth } from './text-width.ts';
 export type Stroke = readonly [low: number, high: number] | null;
 
 /** The sign at the bottom of a chart for a time about which nothing is known. */
-export const unknown = '·';
+export const unknownSign = '·';
 
 /** Draws two strokes in each cell, the top row first. A row is four dots high. */
 export function curveRows(strokes: readonly Stroke[], height: number): string[] {
@@ -29,7 +29,7 @@ export function curveRows(strokes: readonly Stroke[], height: number): string[] 
     }
   }
   const blank = (row: number, x: number) =>
-    row === height - 1 && !strokes[2 * x] && !strokes[2 * x + 1] ? unknown : ' ';
+    row === height - 1 && !strokes[2 * x] && !strokes[2 * x + 1] ? unknownSign : ' ';
   return cells.map((bits, row) =>
     bits
       .map((dots, x) => (dots === 0 ? blank(row, x) : String.fromCharCode(emptyCell + dots)))
@@ -38,13 +38,13 @@ export function curveRows(strokes: readonly Stroke[], height: number): string[] 
 }
 
 /** One row of the bracket at the right of a curve, with the values at its ends. */
-export function scaleLabel(row: number, height: number, top: string, bottom: string): Span {
+export function scaleLabel(row: number, height: number, top: string, bottom: string): TextSpan {
   return span(row === 0 ? `┌ ${top}` : row === height - 1 ? `└ ${bottom}` : '│', 'muted');
 }
 
 /** A text, and the column at which it begins. */
-export interface Label {
-  readonly text: Span;
+export interface AxisLabel {
+  readonly text: TextSpan;
   readonly column: number;
 }
 
@@ -56,12 +56,12 @@ const tickSteps = [
 /**
  * The round local times from `from` to `until`, spread over `columns`. A tick moves with its time.
  */
-export function timeTicks(from: number, until: number, columns: number): Label[] {
+export function timeTicks(from: number, until: number, columns: number): AxisLabel[] {
   const columnMs = Math.max(1, until - from) / columns;
   const fits = (seconds: number) => (1_000 * seconds) / columnMs >= (seconds < 60 ? 13 : 8);
   const stepMs = 1_000 * (tickSteps.find(fits) ?? 86_400 * Math.ceil((8 * columnMs) / 86_400_000));
   const offsetMs = 60_000 * new Date(until).getTimezoneOffset();
-  const ticks: Label[] = [];
+  const ticks: AxisLabel[] = [];
   for (
     let at = Math.ceil((from - offsetMs) / stepMs) * stepMs + offsetMs;
     at < until;
@@ -80,9 +80,9 @@ export const zoneName = (at: number): string => zoneSuffix(new Date(at)).trim() 
 /**
  * Puts labels into one row. A label that would touch an earlier one, or leave the row, is left out.
  */
-export function labelLine(labels: readonly Label[], width: number): Line {
-  const endOf = ({ text, column }: Label) => column + textWidth(text.text);
-  const placed: Label[] = [];
+export function labelLine(labels: readonly AxisLabel[], width: number): Line {
+  const endOf = ({ text, column }: AxisLabel) => column + textWidth(text.text);
+  const placed: AxisLabel[] = [];
   for (const label of labels) {
     const isFree = placed.every(
       (other) => endOf(other) < label.column || endOf(label) < other.column,

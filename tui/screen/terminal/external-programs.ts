@@ -17,7 +17,7 @@ const clearScreen = '\u001b[H\u001b[J';
  * selection has no borders or line breaks in it. The alternate screen keeps the text out of the
  * scrollback.
  */
-export function showAlone(terminal: Terminal, text: string): Promise<void> {
+export function showOnBlankScreen(terminal: Terminal, text: string): Promise<void> {
   return terminal.lend(async () => {
     process.stdout.write(
       `\u001b[?1049h${clearScreen}${safeLines(text)}\n\nSelect and copy it. Enter goes back. `,

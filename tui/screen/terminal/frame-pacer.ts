@@ -1,4 +1,4 @@
-import type { Frame } from '../frame.ts';
+import type { ScreenFrame } from '../frame.ts';
 
 /** The time that a frame waits for a newer one. */
 const frameWaitMs = {
@@ -26,7 +26,7 @@ const receiptLostMs = 10_000;
 /** A terminal that has not responded to the first query within this time is not waited for. */
 const firstReceiptMs = 3_000;
 
-type PacedFrame = Pick<Frame, 'moment' | 'isLoading'>;
+type PacedFrame = Pick<ScreenFrame, 'moment' | 'isLoading'>;
 
 interface Output {
   readonly bytesWritten: number;
@@ -41,7 +41,7 @@ interface Output {
  * each frame is followed by a query, and the response is its receipt. While receipts are missing,
  * only the latest frame is kept. A terminal that has never responded gets every frame.
  */
-export class FramePacer<T extends PacedFrame = Frame> {
+export class FramePacer<T extends PacedFrame = ScreenFrame> {
   readonly #output: Output;
   readonly #draw: (frame: T) => Promise<void>;
   #latest: T | undefined;

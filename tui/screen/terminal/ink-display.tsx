@@ -1,6 +1,6 @@
 import { type Instance, render, Text, useApp, useIsScreenReaderEnabled } from 'ink';
 import { useRef } from 'react';
-import type { Frame } from '../frame.ts';
+import type { ScreenFrame } from '../frame.ts';
 import { FullScreen } from './components/full-screen.tsx';
 import { TerminalStyleContext } from './components/row.tsx';
 import { detectTerminalStyle, type TerminalStyle } from './look.ts';
@@ -54,7 +54,7 @@ export class InkDisplay {
    * Draws a frame, or an empty screen. Resolves when it is written, which a change of React's state
    * would not report.
    */
-  async show(frame: Frame | undefined): Promise<void> {
+  async show(frame: ScreenFrame | undefined): Promise<void> {
     if (this.#hasEnded) {
       return;
     }
@@ -75,7 +75,7 @@ export class InkDisplay {
 }
 
 interface AppProps {
-  readonly frame: Frame | undefined;
+  readonly frame: ScreenFrame | undefined;
   readonly terminalStyle: TerminalStyle;
   readonly parts: InkParts;
 }

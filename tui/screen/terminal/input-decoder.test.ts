@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Input } from './input.ts';
+import type { TerminalInput } from './input.ts';
 import { InputDecoder } from './input-decoder.ts';
 
 /** Decodes chunks that arrive `gapMs` apart. `^` stands for Esc. */
 function decode(chunks: readonly string[], gapMs = 300) {
-  const inputs: Input[] = [];
+  const inputs: TerminalInput[] = [];
   const responses: string[] = [];
   const decoder = new InputDecoder({
     onInput: (more) => inputs.push(...more),
@@ -23,7 +23,7 @@ function decode(chunks: readonly string[], gapMs = 300) {
   return { inputs, responses, names: inputs.map(nameOf).join(' ') };
 }
 
-function nameOf(input: Input): string {
+function nameOf(input: TerminalInput): string {
   if ('name' in input) {
     return input.name;
   }

@@ -1,11 +1,11 @@
 // biome-ignore-all lint/suspicious/noControlCharactersInRegex: the patterns describe escape sequences
-import { type Input, undoEscape } from './input.ts';
-import { eventOf, keyOf } from './key-sequences.ts';
+import { type TerminalInput, undoEscape } from './input.ts';
+import { keyEventOf, parseSequence } from './key-sequences.ts';
 import { graphemes } from './text-width.ts';
 
 /** The receiver of a terminal's input, and of its responses to the screen's queries. */
 export interface InputListener {
-  onInput(inputs: readonly Input[]): void;
+  onInput(inputs: readonly TerminalInput[]): void;
   /** The terminal has drawn everything up to a question of `FramePacer`. */
   onReceipt(): void;
   /** The brightness of the background, from 0 to 255. */
@@ -62,7 +62,7 @@ export class InputDecoder {
   }
 
   write(chunk: string, now = performance.now()): void {
-    const inputs: Input[] = [];
+    const inputs: TerminalInput[] = [];
     if (this.#pasted !== undefined && now - this.#writtenAt > pasteWaitMs) {
       this.#rest += pasteEnd;
     }
@@ -101,7 +101,7 @@ export class InputDecoder {
     if (rest === esc) {
       this.#escapeAt = now;
     }
-    this.#listener.onInput([rest === esc ? keyOf(esc) : keyOf('O', true)]);
+    this.#listener.onInput([rest === esc ? keyEventOf(esc) : keyEventOf('O', true)]);
   }
 
   /** Forgets incomplete input, whose rest another program will read. */
@@ -153,7 +153,7 @@ export class InputDecoder {
   }
 
   /** Decodes the first piece of the rest. Returns undefined if that needs more input. */
-  #take(): Input[] | undefined {
+  #take(): TerminalInput[] | undefined {
     const rest = this.#rest;
     if (this.#pasted !== undefined) {
       return this.#takePaste(this.#pasted);
@@ -162,7 +162,7 @@ export class InputDecoder {
       return undefined;
     }
     if (!rest.startsWith(esc)) {
-      return graphemes(this.#cut(rest.split(esc, 1)[0]!)).map((each) => keyOf(each));
+      return graphemes(this.#cut(rest.split(esc, 1)[0]!)).map((each) => keyEventOf(each));
     }
     if (rest.startsWith(pasteStart)) {
       this.#cut(pasteStart);
@@ -171,12 +171,12 @@ export class InputDecoder {
     }
     const sequence = wholeSequence.exec(rest)?.[0];
     if (sequence !== undefined) {
-      const event = eventOf(this.#cut(sequence).slice(1));
+      const event = parseSequence(this.#cut(sequence).slice(1));
       return event === undefined ? [] : [event];
     }
     const arrow = altArrow.exec(rest);
     if (arrow !== null) {
-      return [eventOf(`[1;3${this.#cut(arrow[0]).at(-1)}`)!];
+      return [parseSequence(`[1;3${this.#cut(arrow[0]).at(-1)}`)!];
     }
     // A sequence that another key has interrupted is dropped.
     const broken = /^\u001b(?:\[[ -?]*|\]11;[\w:/#]*)/.exec(rest)?.[0];
@@ -186,13 +186,13 @@ export class InputDecoder {
     }
     const [, second = ''] = rest;
     if (second === esc) {
-      return [keyOf(this.#cut(esc))];
+      return [keyEventOf(this.#cut(esc))];
     }
     this.#cut(esc + second);
-    return [keyOf(second, true)];
+    return [keyEventOf(second, true)];
   }
 
-  #takePaste(before: string): Input[] | undefined {
+  #takePaste(before: string): TerminalInput[] | undefined {
     const end = this.#rest.indexOf(pasteEnd);
     if (end < 0) {
       // The last characters may be the start of the end marker.

@@ -12,7 +12,7 @@ export interface MouseEvent {
   readonly row: number;
 }
 
-export type Input = KeyEvent | MouseEvent | { readonly pasted: string };
+export type TerminalInput = KeyEvent | MouseEvent | { readonly pasted: string };
 
 /** Says that the last Esc was the first byte of another key. */
 export const undoEscape: KeyEvent = { name: 'undo-escape', text: '' };

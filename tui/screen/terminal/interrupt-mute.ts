@@ -5,7 +5,7 @@ const ignore = (): void => {};
  * Ctrl-C to the whole process group, and this process may get its signal any time after the program
  * has ended. npm also forwards a copy.
  */
-export class InterruptMute {
+export class SigintSuppressor {
   #listeners: ((signal: 'SIGINT') => void)[] | undefined;
   #ending: NodeJS.Immediate | undefined;
 

@@ -13,7 +13,7 @@ const controls: Readonly<Record<string, string>> = {
 };
 
 /** The key that types a grapheme or a control character. */
-export function keyOf(grapheme: string, hasAlt = false): KeyEvent {
+export function keyEventOf(grapheme: string, hasAlt = false): KeyEvent {
   const prefix = hasAlt ? 'alt-' : '';
   const control = controls[grapheme];
   if (control !== undefined) {
@@ -78,7 +78,7 @@ interface Modifiers {
  * The event for a whole sequence, given without its Esc. It is undefined if the screen has no use
  * for the sequence.
  */
-export function eventOf(sequence: string): KeyEvent | MouseEvent | undefined {
+export function parseSequence(sequence: string): KeyEvent | MouseEvent | undefined {
   const odd = oddNames[sequence];
   if (odd !== undefined) {
     return { name: odd, text: '' };
@@ -132,9 +132,9 @@ function modifiedCharacter(code: number, { shift, alt, ctrl }: Modifiers): KeyEv
     return { name: 'shift-tab', text: '' };
   }
   if (ctrl && /[a-z[ ]/i.test(character)) {
-    return keyOf(String.fromCharCode(code & 0x1f), alt);
+    return keyEventOf(String.fromCharCode(code & 0x1f), alt);
   }
-  return keyOf(shift ? character.toUpperCase() : character, alt);
+  return keyEventOf(shift ? character.toUpperCase() : character, alt);
 }
 
 function mouseEventOf(sequence: string): MouseEvent | undefined {

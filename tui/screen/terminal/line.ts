@@ -1,11 +1,11 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { toAscii } from './ascii.ts';
 import type { TerminalStyle } from './look.ts';
-import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text-width.ts';
-import { type Styled, showsOnBlanks, styleChange, styleOf, type Token } from './theme.ts';
+import { graphemes, safeRowText, textWidth, truncateText, wrapWords } from './text-width.ts';
+import { type Styled, type StyleToken, showsOnBlanks, styleChange, styleOf } from './theme.ts';
 
 /** A piece of one row. */
-export interface Span extends Styled {
+export interface TextSpan extends Styled {
   readonly text: string;
   readonly onClick?: () => void;
   /** The key that the span's row teaches. The row is left blank while that key does not work. */
@@ -13,10 +13,10 @@ export interface Span extends Styled {
 }
 
 /** One row of the screen. */
-export type Line = readonly Span[];
+export type Line = readonly TextSpan[];
 
-export function span(text: string, token?: Token): Span {
-  return { text: rowText(text), token };
+export function span(text: string, token?: StyleToken): TextSpan {
+  return { text: safeRowText(text), token };
 }
 
 export function lineWidth(line: Line): number {
@@ -24,8 +24,8 @@ export function lineWidth(line: Line): number {
 }
 
 /** Cuts or pads a line to exactly `width` columns. */
-export function fitLine(line: Line, width: number, padding?: Token): Line {
-  const fitted: Span[] = [];
+export function fitLine(line: Line, width: number, padding?: StyleToken): Line {
+  const fitted: TextSpan[] = [];
   let left = width;
   for (const each of line) {
     const wide = textWidth(each.text);
@@ -63,8 +63,8 @@ export function overlayLine(line: Line, left: number, over: Line): Line {
 }
 
 /** The part of a line between two columns. */
-export function sliceLine(line: Line, from: number, to: number): Span[] {
-  const kept: Span[] = [];
+export function sliceLine(line: Line, from: number, to: number): TextSpan[] {
+  const kept: TextSpan[] = [];
   let column = 0;
   for (const each of line) {
     const start = column;
@@ -118,7 +118,7 @@ export function paintLine(line: Line, terminalStyle: TerminalStyle): string {
     }
     painted +=
       styleChange(last, style) +
-      (terminalStyle.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
+      (terminalStyle.isAscii ? toAscii(safeRowText(each.text)) : safeRowText(each.text));
     last = style;
   }
   return painted + styleChange(last, []) + blanks;
@@ -130,13 +130,13 @@ export const clickable = (line: Line, onClick: () => void): Line =>
   line.map((each) => ({ ...each, onClick }));
 
 /** Wraps prose to `width` columns, with a margin of one column on both sides. */
-export const paragraph = (text: string, width: number, token?: Token): Line[] =>
+export const paragraph = (text: string, width: number, token?: StyleToken): Line[] =>
   wrapWords(text, width - 2).map((row) => [span(` ${row}`, token)]);
 
 /** Wraps prose like `paragraph`, and makes the first occurrence of `stressed` stand out. */
 export function paragraphWith(text: string, width: number, stressed: string | undefined): Line[] {
   const rows = wrapWords(text, width - 2);
-  const phrase = rowText(stressed ?? '');
+  const phrase = safeRowText(stressed ?? '');
   const found = phrase === '' ? -1 : rows.join(' ').indexOf(phrase);
   if (found < 0) {
     return paragraph(text, width);
@@ -156,7 +156,7 @@ export function paragraphWith(text: string, width: number, stressed: string | un
 }
 
 /** Puts `right` at the end of the line, if both parts fit. */
-export function spread(left: Line, right: Line, width: number): Line {
+export function justify(left: Line, right: Line, width: number): Line {
   const gap = width - lineWidth(left) - lineWidth(right);
   return gap < 2 ? left : [...left, span(' '.repeat(gap)), ...right];
 }

@@ -5,7 +5,7 @@ import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { FramePacer } from './frame-pacer.ts';
 import { InkDisplay } from './ink-display.tsx';
-import { InterruptMute } from './interrupt-mute.ts';
+import { SigintSuppressor } from './interrupt-mute.ts';
 import { TerminalModes } from './terminal-modes.ts';
 import { WindowTitle } from './window-title.ts';
 
@@ -21,7 +21,7 @@ const { stdin, stdout, stderr } = process;
 export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'keep'> {
   const ending = Promise.withResolvers<'quit' | 'keep'>();
   const closing = new AbortController();
-  const mute = new InterruptMute();
+  const mute = new SigintSuppressor();
   const title = new WindowTitle(stdout, process.env);
   const pacer: FramePacer = new FramePacer(stdout, (frame) => ink.show(frame));
   const terminal: Terminal = {
@@ -90,7 +90,7 @@ function readSize(): void {
 interface TerminalParts {
   readonly ink: InkDisplay;
   readonly modes: TerminalModes;
-  readonly mute: InterruptMute;
+  readonly mute: SigintSuppressor;
   readonly pacer: FramePacer;
   /** Aborted when the screen begins to close. */
   readonly closing: AbortSignal;

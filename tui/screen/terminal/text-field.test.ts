@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
+  type CursorMotion,
   editField,
   emptyField,
-  type Motion,
   proposedField,
   type TextEdit,
   type TextField,
@@ -16,9 +16,9 @@ function field(drawn: string): TextField {
 }
 const draw = ({ value, cursor }: TextField): string =>
   `${value.slice(0, cursor)}|${value.slice(cursor)}`;
-const move = (drawn: string, by: Motion): string =>
+const move = (drawn: string, by: CursorMotion): string =>
   draw(editField(field(drawn), { kind: 'move', by }));
-const remove = (drawn: string, span: Motion): string =>
+const remove = (drawn: string, span: CursorMotion): string =>
   draw(editField(field(drawn), { kind: 'delete', span }));
 
 test('text goes in at the cursor', () => {
@@ -75,7 +75,7 @@ test('typing replaces a suggestion, and moving the cursor keeps it', () => {
 });
 
 test('whatever is typed, the cursor stays inside the text and on a character', () => {
-  const motions: Motion[] = [
+  const motions: CursorMotion[] = [
     'character-left',
     'character-right',
     'word-left',

@@ -1,5 +1,5 @@
 import { type Line, span } from './line.ts';
-import { graphemes, headOf, rowText, tailOf, textWidth, wrapText } from './text-width.ts';
+import { graphemes, headOf, safeRowText, tailOf, textWidth, wrapText } from './text-width.ts';
 
 /** A text being edited. `cursor` is a UTF-16 index that never splits a grapheme. */
 export interface TextField {
@@ -11,11 +11,11 @@ export interface TextField {
 
 export type TextEdit =
   | { readonly kind: 'insert'; readonly text: string }
-  | { readonly kind: 'delete'; readonly span: Motion }
-  | { readonly kind: 'move'; readonly by: Motion };
+  | { readonly kind: 'delete'; readonly span: CursorMotion }
+  | { readonly kind: 'move'; readonly by: CursorMotion };
 
 /** A distance from the cursor. A line is a line of the text, not of the screen. */
-export type Motion =
+export type CursorMotion =
   | 'character-left'
   | 'character-right'
   | 'word-left'
@@ -31,12 +31,12 @@ const graphemeReach = 64;
 
 export const emptyField: TextField = { value: '', cursor: 0 };
 
-export function fieldOf(value: string): TextField {
+export function textFieldOf(value: string): TextField {
   return { value, cursor: value.length };
 }
 
 export function proposedField(value: string): TextField {
-  return { ...fieldOf(value), isProposed: true };
+  return { ...textFieldOf(value), isProposed: true };
 }
 
 export function editField(before: TextField, edit: TextEdit): TextField {
@@ -59,7 +59,7 @@ function replace({ value }: TextField, from: number, to: number, text: string): 
   return { value: value.slice(0, from) + text + value.slice(to), cursor: from + text.length };
 }
 
-function target(field: TextField, motion: Motion): number {
+function target(field: TextField, motion: CursorMotion): number {
   const { value, cursor } = field;
   switch (motion) {
     case 'character-left':
@@ -160,12 +160,12 @@ export interface FieldKey {
   readonly edit: TextEdit;
 }
 
-const move = (by: Motion, help: string, ...keys: string[]): FieldKey => ({
+const move = (by: CursorMotion, help: string, ...keys: string[]): FieldKey => ({
   keys,
   help,
   edit: { kind: 'move', by },
 });
-const remove = (span: Motion, help: string, ...keys: string[]): FieldKey => ({
+const remove = (span: CursorMotion, help: string, ...keys: string[]): FieldKey => ({
   keys,
   help,
   edit: { kind: 'delete', span },
@@ -188,8 +188,14 @@ export const fieldKeys: readonly FieldKey[] = [
 
 /** Draws a field in one row, scrolled to its cursor. */
 export function fieldLine({ value, cursor, isProposed }: TextField, width: number): Line {
-  const before = tailOf(rowText(value.slice(Math.max(0, cursor - 8 * width), cursor)), width - 2);
-  const after = headOf(rowText(value.slice(cursor, cursor + 8 * width)), width - textWidth(before));
+  const before = tailOf(
+    safeRowText(value.slice(Math.max(0, cursor - 8 * width), cursor)),
+    width - 2,
+  );
+  const after = headOf(
+    safeRowText(value.slice(cursor, cursor + 8 * width)),
+    width - textWidth(before),
+  );
   return isProposed ? [span(before, 'proposed'), span(' ', 'cursor')] : withCursor(before, after);
 }
 

@@ -7,10 +7,12 @@ const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 const oneColumnEach = /^[\x20-\x7e\xc0-\u024f\u0400-\u045f\u2500-\u25fc\u2800-\u28ff·…‖•★✔✖←↑→↓]*$/;
 
 /** Whether each character takes one column. Such text skips the slow split into graphemes. */
-export const isPlain = (text: string): boolean => oneColumnEach.test(text);
+export const isSingleWidth = (text: string): boolean => oneColumnEach.test(text);
 
 export function graphemes(text: string): string[] {
-  return isPlain(text) ? [...text] : Array.from(segmenter.segment(text), ({ segment }) => segment);
+  return isSingleWidth(text)
+    ? [...text]
+    : Array.from(segmenter.segment(text), ({ segment }) => segment);
 }
 
 /** The widths of texts that were measured lately. Most of them occur again in the next frame. */
@@ -18,7 +20,7 @@ const widths = new Map<string, number>();
 
 /** Measures text in terminal columns. */
 export function textWidth(text: string): number {
-  if (isPlain(text)) {
+  if (isSingleWidth(text)) {
     return text.length;
   }
   if (widths.size > 5_000) {
@@ -39,13 +41,13 @@ const pictureParts =
  * Makes text safe for one row. Control characters become visible. Combined emoji are split, because
  * terminals disagree about their width.
  */
-export function rowText(text: string): string {
-  return isPlain(text) ? text : safeText(text.replace(pictureParts, ''));
+export function safeRowText(text: string): string {
+  return isSingleWidth(text) ? text : safeText(text.replace(pictureParts, ''));
 }
 
 /** The longest beginning of `text` that takes at most `width` columns. */
 export function headOf(text: string, width: number): string {
-  if (isPlain(text)) {
+  if (isSingleWidth(text)) {
     return text.slice(0, Math.max(0, width));
   }
   let head = '';
@@ -63,7 +65,9 @@ export function headOf(text: string, width: number): string {
 /** Cuts text to at most `width` columns. A final `…` marks the cut. */
 export function truncateText(text: string, width: number): string {
   // A payload may be a mebibyte long, so only its start is examined.
-  const clean = rowText(text.length > 32 * (width + 1) ? text.slice(0, 32 * (width + 1)) : text);
+  const clean = safeRowText(
+    text.length > 32 * (width + 1) ? text.slice(0, 32 * (width + 1)) : text,
+  );
   if (headOf(clean, width) === clean) {
     return clean;
   }
@@ -91,7 +95,7 @@ export function tailOf(text: string, width: number): string {
 
 /** Cuts a name in the middle, because similar names usually differ at their start or their end. */
 export function truncateName(name: string, width: number): string {
-  const clean = rowText(name);
+  const clean = safeRowText(name);
   if (textWidth(clean) <= width || width < 3) {
     return truncateText(clean, width);
   }
@@ -119,7 +123,7 @@ export function wrapText(text: string, width: number): WrappedRow[] {
 
 function wrapLine(line: string, lineStart: number, width: number, rows: WrappedRow[]): void {
   // A payload may be a line of a mebibyte.
-  if (isPlain(line)) {
+  if (isSingleWidth(line)) {
     for (let at = 0; at === 0 || at < line.length; at += width) {
       const text = line.slice(at, at + width);
       rows.push({ text, start: lineStart + at, end: lineStart + at + text.length });
@@ -131,7 +135,7 @@ function wrapLine(line: string, lineStart: number, width: number, rows: WrappedR
   let start = lineStart;
   let end = lineStart;
   for (const grapheme of graphemes(line)) {
-    const visible = rowText(grapheme);
+    const visible = safeRowText(grapheme);
     const columns = textWidth(visible);
     if (used + columns > width && used > 0) {
       rows.push({ text: shown, start, end });

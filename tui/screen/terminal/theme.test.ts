@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Styled, styleOf, type Token, tokens } from './theme.ts';
+import { type Styled, type StyleToken, styleOf, tokens } from './theme.ts';
 
 type Rgb = readonly number[];
 
@@ -148,7 +148,8 @@ test('all text in a row has the colour of the row, also under the cursor', () =>
         styleOf({ ...styled, isSelected }, terminalStyle)
           .filter((parameter) => parameter !== '1')
           .join();
-      const colorsIn = (rowToken: Token) => tokens.map((token) => colorOf({ token, rowToken }));
+      const colorsIn = (rowToken: StyleToken) =>
+        tokens.map((token) => colorOf({ token, rowToken }));
 
       const colors = new Set([...colorsIn('danger'), ...colorsIn('warn'), colorOf({})]);
       assert.is(colors.size, 3, [...colors].join(' '));

@@ -49,18 +49,18 @@ const styles = {
 };
 
 /** The role of a piece of text, which decides its style. */
-export type Token = keyof typeof styles;
-export const tokens = Object.keys(styles) as Token[];
+export type StyleToken = keyof typeof styles;
+export const tokens = Object.keys(styles) as StyleToken[];
 
 /** The properties of a text that decide its style. */
 export interface Styled {
-  readonly token?: Token | undefined;
+  readonly token?: StyleToken | undefined;
   /** Whether the text matches the search. Matches are underlined. */
   readonly isMatch?: boolean;
   /** Whether the text is in the selected row. It keeps its colour, on a tinted background. */
   readonly isSelected?: boolean;
   /** The token of the text's row. If it has a colour, the text takes that and keeps its weight. */
-  readonly rowToken?: Token | undefined;
+  readonly rowToken?: StyleToken | undefined;
   /**
    * The height of the text in its chart, from 0 to below 1. It chooses a colour of the gradient.
    */
@@ -111,7 +111,7 @@ const badges: Readonly<Record<number, readonly string[]>> = {
 };
 
 /** The gradients of the charts in the palette of 256 colours, from the bottom to the top. */
-const gradients: Partial<Record<Token, Record<'dark' | 'light', readonly number[]>>> = {
+const gradients: Partial<Record<StyleToken, Record<'dark' | 'light', readonly number[]>>> = {
   'chart-backlog': { dark: [32, 38, 44, 45, 87], light: [32, 31, 25, 24, 19] },
   'chart-in': { dark: [35, 41, 77, 113, 155], light: [65, 64, 29, 28, 22] },
   'chart-out': { dark: [67, 68, 104, 110, 111], light: [67, 62, 61, 60, 18] },
@@ -136,7 +136,7 @@ function ownStyleOf(styled: Styled, terminalStyle: TerminalStyle): string[] {
     : usualStyleOf(styled, terminalStyle);
 }
 
-const parametersOf = (token: Token = 'plain'): readonly number[] => styles[token];
+const parametersOf = (token: StyleToken = 'plain'): readonly number[] => styles[token];
 
 /** The style of a text in a row that has a colour. Undefined in any other row. */
 function rowStyleOf({ token, rowToken, isSelected = false }: Styled, terminalStyle: TerminalStyle) {
@@ -203,7 +203,7 @@ function styleIn256({ token = 'plain', shade }: Styled, theme: 'dark' | 'light')
  * The style in the selected row: on a grey near the background, or inverse if the terminal has no
  * such grey.
  */
-function selectedStyleOf(token: Token, terminalStyle: TerminalStyle): string[] {
+function selectedStyleOf(token: StyleToken, terminalStyle: TerminalStyle): string[] {
   // An inverse chart would look upside down.
   if (terminalStyle.colors !== 256) {
     return token.startsWith('chart') ? usualStyleOf({ token }, terminalStyle) : [String(inverse)];
@@ -221,7 +221,7 @@ function selectedStyleOf(token: Token, terminalStyle: TerminalStyle): string[] {
   return hasColor ? [tint, ...style] : [tint, '97', ...style];
 }
 
-function inPalette(token: Token, palette: Palette): string[] {
+function inPalette(token: StyleToken, palette: Palette): string[] {
   return styles[token].flatMap((parameter) =>
     isHue(parameter) ? (palette[parameter] ?? []) : String(parameter),
   );

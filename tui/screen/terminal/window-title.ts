@@ -1,6 +1,6 @@
 import { toAscii } from './ascii.ts';
 import { detectTerminalStyle } from './look.ts';
-import { rowText, truncateText } from './text-width.ts';
+import { safeRowText, truncateText } from './text-width.ts';
 
 const titleWidthMax = 120;
 
@@ -50,7 +50,7 @@ export class WindowTitle {
   }
 
   #show(): void {
-    const text = truncateText(rowText(this.#text), titleWidthMax);
+    const text = truncateText(safeRowText(this.#text), titleWidthMax);
     this.#write(`\u001b]2;${this.#isAscii ? toAscii(text) : text}\u001b\\`);
   }
 }

@@ -16,7 +16,7 @@ const fieldsOf = (message: ReceivedMessage) => message.json() as Record<string, 
 const jobs = (count: number, payloadOf: (n: number) => unknown = (n) => ({ n })) =>
   Array.from({ length: count }, (_, n) => ({ payload: payloadOf(n) }));
 
-export class BadDay implements AsyncDisposable {
+export class FailureScenario implements AsyncDisposable {
   /** Whether the workers' bugs are fixed, so that a retry succeeds. */
   areBugsFixed = false;
   readonly #scene: Scene;

@@ -4,18 +4,18 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-node.ts';
-import type { Frame } from '../frame.ts';
+import type { ScreenFrame } from '../frame.ts';
 import { reactionMs } from '../page.ts';
 import type { Screen, ScreenOptions, ScreenView } from '../screen.ts';
 import { ScreenSession } from '../screen-session.ts';
 import type { CopyResult } from '../terminal/clipboard.ts';
-import { plainText, styledText } from '../terminal/components/picture-text.tsx';
+import { renderPlainText, renderStyledText } from '../terminal/components/picture-text.tsx';
 import type { KeyEvent } from '../terminal/input.ts';
 import { lineText, lineWidth } from '../terminal/line.ts';
 import { views } from '../views/views.ts';
 import { inTimeZone } from './in-time-zone.ts';
 
-export interface Setup extends Partial<ScreenOptions> {
+export interface ScreenSetup extends Partial<ScreenOptions> {
   readonly views?: readonly ScreenView[];
   /**
    * Replaces times, rates and ports in the node's responses with fixed ones, for recorded frames.
@@ -32,7 +32,7 @@ const framesDirectory = resolve('tui/screen/test/frames');
 const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace(/0-\d switch/, '');
 
 /** The text of the rows in which a click is looked up. */
-export const clickableText = ({ rows }: Frame): string =>
+export const clickableText = ({ rows }: ScreenFrame): string =>
   rows.map((line) => lineText(line).trimEnd()).join('\n');
 
 /** The words in home's details of the selected incident, without line breaks. */
@@ -56,7 +56,7 @@ export class TestScreen implements AsyncDisposable {
   quitReason: string | undefined;
   title = '';
   rings = 0;
-  frame!: Frame;
+  frame!: ScreenFrame;
   /**
    * The picture that Ink drew last, as JSON, and its text. Ink is slow, and most frames repeat the
    * one before.
@@ -64,9 +64,9 @@ export class TestScreen implements AsyncDisposable {
   #drawn = { content: '', text: '' };
   #steadyMs = 0;
   /** The steps of `withPollsPaused`, for which every poll waits. */
-  #absence = Promise.resolve();
+  #pollsResumed = Promise.resolve();
 
-  constructor(client: Chasqui, setup: Setup = {}) {
+  constructor(client: Chasqui, setup: ScreenSetup = {}) {
     const terminal = {
       copy: async (bytes: Uint8Array) => {
         this.copied.push(Buffer.from(bytes).toString());
@@ -94,7 +94,7 @@ export class TestScreen implements AsyncDisposable {
       this.frame = frame;
     });
     wrapPolls(this.screen, async (fetch) => {
-      await this.#absence;
+      await this.#pollsResumed;
       return fetch();
     });
     if (setup.isSteady) {
@@ -113,7 +113,7 @@ export class TestScreen implements AsyncDisposable {
     const { picture } = this.frame;
     const content = JSON.stringify(picture);
     if (content !== this.#drawn.content) {
-      this.#drawn = { content, text: plainText(picture) };
+      this.#drawn = { content, text: renderPlainText(picture) };
     }
     return this.#drawn.text;
   }
@@ -145,11 +145,11 @@ export class TestScreen implements AsyncDisposable {
    * clock, so one of them could otherwise fall between two steps.
    */
   async withPollsPaused(steps: () => Promise<unknown>): Promise<void> {
-    const absence = Promise.withResolvers<void>();
-    this.#absence = absence.promise;
+    const pollsResumed = Promise.withResolvers<void>();
+    this.#pollsResumed = pollsResumed.promise;
     this.screen.connection.polls.refresh(); // Drops the requests that are on their way.
 
-    await steps().finally(absence.resolve);
+    await steps().finally(pollsResumed.resolve);
   }
 
   /** Clicks on the last occurrence of a text, or turns the wheel there. */
@@ -213,7 +213,7 @@ export class TestScreen implements AsyncDisposable {
       if (FRAME_PICTURES) {
         writeFileSync(
           join(FRAME_PICTURES, `${name}-${size}.ansi`),
-          styledText(frame.picture, { colors: 256 }),
+          renderStyledText(frame.picture, { colors: 256 }),
         );
       }
       expectFrame(`${name}-${size}`, withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')));
@@ -231,7 +231,7 @@ export class TestScreen implements AsyncDisposable {
  * opens.
  */
 export function withScreen(
-  setup: Setup & { given?(client: Chasqui): Promise<unknown> },
+  setup: ScreenSetup & { given?(client: Chasqui): Promise<unknown> },
   body: (ui: TestScreen, client: Chasqui, node: NodeUnderTest) => Promise<void>,
 ): Promise<void> {
   return withNodeAndClient(async (client, node) => {

@@ -5,40 +5,44 @@ import {
   parseListSearch,
   trafficSecondsMax,
 } from '../../../proto/text/list-search.ts';
-import { type Listed, type ListWindow, listWindow } from '../../operations/lists-and-totals.ts';
+import {
+  fetchListWindow,
+  type ListedByNoun,
+  type ListWindow,
+} from '../../operations/lists-and-totals.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { advisedKeys, worstFirst, worstStyle } from '../diagnosis/verdict.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
-import type { Meaning } from '../keys.ts';
-import { type Column, nameColumn, nothing } from '../lists/columns.ts';
+import type { KeyMeaning } from '../keys.ts';
+import { type ListColumn, nameColumn, zeroSign } from '../lists/columns.ts';
 import type { List, RowsQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { MessageList } from '../messages/message-list.ts';
-import type { Action, Page, Placed } from '../page.ts';
+import type { Page, PlacedPane, ScreenAction } from '../page.ts';
 import type { PollCall } from '../polls.ts';
-import { type VerbForm, verbAction } from '../run-verb.ts';
+import { type CommandFormOptions, commandAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';
 import { minuteSparkline } from '../terminal/charts.ts';
-import { type Details, detailsBox } from './queues/details.ts';
+import { type ResourceDetails, resourceDetailsBox } from './queues/details.ts';
 
-export type { Details };
+export type { ResourceDetails };
 
-export type Noun = keyof Listed;
-type ListedResource = Listed[Noun];
+export type ResourceNoun = keyof ListedByNoun;
+type ListedResource = ListedByNoun[ResourceNoun];
 
-export const words = { queue: 'queue', sub: 'subscription', topic: 'topic' } as const;
+export const nounLabels = { queue: 'queue', sub: 'subscription', topic: 'topic' } as const;
 
-export const showResource = (screen: Screen, noun: Noun, name: string | undefined): void =>
-  screen.show(`${words[noun]}s`, name);
+export const showResource = (screen: Screen, noun: ResourceNoun, name: string | undefined): void =>
+  screen.show(`${nounLabels[noun]}s`, name);
 
 /** Fetches a part of a list. Names sort upwards, and everything else downwards. */
-export async function fetchWindow<N extends Noun>(
+export async function fetchWindow<N extends ResourceNoun>(
   screen: Screen,
   noun: N,
   query: RowsQuery,
   call: PollCall,
-): Promise<ListWindow<Listed[N]>> {
+): Promise<ListWindow<ListedByNoun[N]>> {
   const { problem } = parseListSearch(query.search);
   if (problem) {
     throw new Error(problem);
@@ -46,7 +50,12 @@ export async function fetchWindow<N extends Noun>(
   const sort = (query.sort ?? (noun === 'topic' ? 'name' : 'severity')) as ListSort;
   const seconds = screen.size.width > 160 || screen.zoomed ? trafficSecondsMax : 60;
   const order = sort === 'name' ? 'asc' : 'desc';
-  const window = await listWindow(screen.client, noun, { ...query, sort, order, seconds }, call);
+  const window = await fetchListWindow(
+    screen.client,
+    noun,
+    { ...query, sort, order, seconds },
+    call,
+  );
   return sort === 'severity' ? bySigns(window) : window;
 }
 
@@ -72,7 +81,7 @@ export const resourceColumns = {
     align: 'right',
     minWidth: 7,
     sort: 'bytes',
-    text: ({ bytes }) => (bytes ? bytesText(bytes) : nothing),
+    text: ({ bytes }) => (bytes ? bytesText(bytes) : zeroSign),
   },
   lastMinute: {
     title: 'last 60 s',
@@ -90,11 +99,15 @@ export const resourceColumns = {
     text: ({ options }) => options.description ?? '',
     token: () => 'muted',
   },
-} satisfies Record<string, Column<ListedResource>>;
+} satisfies Record<string, ListColumn<ListedResource>>;
 
-export const createAction = (screen: Screen, noun: Noun, form: VerbForm = {}): Action =>
-  verbAction(screen, {
-    verb: `${noun} create`,
+export const createAction = (
+  screen: Screen,
+  noun: ResourceNoun,
+  form: CommandFormOptions = {},
+): ScreenAction =>
+  commandAction(screen, {
+    command: `${noun} create`,
     label: 'create',
     form,
     onDone: (_, typed) => {
@@ -111,13 +124,17 @@ export const createAction = (screen: Screen, noun: Noun, form: VerbForm = {}): A
  * The names that fit the text in `:`, after an optional noun. The exact name is among them if it
  * exists.
  */
-export function namesFor(screen: Screen, noun: Noun, typed: string): readonly string[] {
-  const search = typed.replace(new RegExp(`^(${noun}|${words[noun]}) +`), '');
+export function matchingNames(
+  screen: Screen,
+  noun: ResourceNoun,
+  typed: string,
+): readonly string[] {
+  const search = typed.replace(new RegExp(`^(${noun}|${nounLabels[noun]}) +`), '');
   if (!/^[\w. -]+$/.test(search)) {
     return [];
   }
   const find = async (call: PollCall): Promise<string[]> => {
-    const { items, total } = await listWindow(
+    const { items, total } = await fetchListWindow(
       screen.client,
       noun,
       { search, sort: 'name', limit: 20 },
@@ -125,7 +142,7 @@ export function namesFor(screen: Screen, noun: Noun, typed: string): readonly st
     );
     const exact =
       total > items.length
-        ? await screen.client[`${words[noun]}s`].info(search, call).catch(() => undefined)
+        ? await screen.client[`${nounLabels[noun]}s`].info(search, call).catch(() => undefined)
         : undefined;
     return [...items, ...(exact ? [exact] : [])].map(({ name }) => name);
   };
@@ -133,12 +150,16 @@ export function namesFor(screen: Screen, noun: Noun, typed: string): readonly st
 }
 
 /** The entries of `:` that create a resource or go to one. */
-export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Action[] => [
+export const resourceCommands = (
+  screen: Screen,
+  noun: ResourceNoun,
+  typed: string,
+): ScreenAction[] => [
   createAction(screen, noun),
-  ...namesFor(screen, noun, typed).map((name) => ({
+  ...matchingNames(screen, noun, typed).map((name) => ({
     // A command of the same name would hide the entry.
     name: `${isCommandName(`${noun} ${name}`) ? 'go to ' : ''}${noun} ${name}`,
-    label: `Go to this ${words[noun]}`,
+    label: `Go to this ${nounLabels[noun]}`,
     run: () => showResource(screen, noun, name),
   })),
 ];
@@ -155,15 +176,15 @@ export function resourcePage<Row extends ListedResource>(
   parts: {
     list: List<Row>;
     messages: MessageList;
-    details(row: Row, width: number): Details;
-    actions(): readonly Action[];
+    details(row: Row, width: number): ResourceDetails;
+    actions(): readonly ScreenAction[];
   },
 ): Page {
   const { list, messages } = parts;
   const details = new TextPane((size) =>
-    detailsBox(screen, list.selected!, parts.details(list.selected!, size.width), size),
+    resourceDetailsBox(screen, list.selected!, parts.details(list.selected!, size.width), size),
   );
-  const layout = (area: Area): Placed[] => {
+  const layout = (area: Area): PlacedPane[] => {
     const row = list.selected;
     if (row === undefined) {
       return [[list, area]];
@@ -183,12 +204,12 @@ export function resourcePage<Row extends ListedResource>(
               lower.height - 6,
             ),
           );
-    return [[list, upper], ...messages.place(second), [details, first]];
+    return [[list, upper], ...messages.placePanes(second), [details, first]];
   };
-  const open: Action = { key: 'open', label: 'messages', run: () => screen.focus(messages) };
+  const open: ScreenAction = { key: 'open', label: 'messages', run: () => screen.focus(messages) };
   return {
     layout,
-    get footerKeys(): Meaning[] {
+    get footerKeys(): KeyMeaning[] {
       const row = screen.focused(screen.pages[0]) === list ? list.selected : undefined;
       const why = row && 'why' in row ? row.why : [];
       return worstStyle(why) ? [...advisedKeys(why), 'open'] : [];

@@ -1,6 +1,6 @@
 import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
-import type { NodesHere } from '../../../screen/broker-connection.ts';
-import { shellWord } from '../../../text/shell-line.ts';
+import type { LocalNodes } from '../../../screen/broker-connection.ts';
+import { quoteWord } from '../../../text/shell-line.ts';
 import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
@@ -29,8 +29,8 @@ interface MembersOptions {
  * The node processes of a local cluster. Reports their exits, and stops and restarts them on
  * request.
  */
-export class ClusterMembers implements NodesHere {
-  readonly commands: NodesHere['commands'];
+export class ClusterMembers implements LocalNodes {
+  readonly commands: LocalNodes['commands'];
   /** Resolves with the reason when the last node has exited. */
   readonly over: Promise<Error>;
   readonly #options: MembersOptions;
@@ -179,7 +179,7 @@ function restartCommand(settings: ServeSettings, secret: ClusterSecret): string 
   const words = ['chasqui', ...serveArguments(settings)];
 
   if (isDatabaseUrl(settings.store)) {
-    variables.push(`${variableName('store')}=${shellWord(withPlaceholder(settings.store))}`);
+    variables.push(`${variableName('store')}=${quoteWord(withPlaceholder(settings.store))}`);
   }
   if ('file' in secret) {
     words.push(`--cluster-secret-file=${secret.file}`);
@@ -187,7 +187,7 @@ function restartCommand(settings: ServeSettings, secret: ClusterSecret): string 
     variables.push(`${secretVariable}=…`);
   }
 
-  return [...variables, ...words.map(shellWord)].join(' ');
+  return [...variables, ...words.map(quoteWord)].join(' ');
 }
 
 /** A database URL with the word `PASSWORD` in place of its password. */

@@ -3,8 +3,8 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
 import { readFileIfExists } from '../../../client/internal.ts';
-import type { NodesHere } from '../../../screen/broker-connection.ts';
-import { writeCommand } from '../../../text/command-line.ts';
+import type { LocalNodes } from '../../../screen/broker-connection.ts';
+import { formatCommand } from '../../../text/command-line.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import { advertiseWarning } from '../../serve/certificate-hosts.ts';
@@ -26,7 +26,7 @@ const startMs = 120_000;
 /** The local nodes, and ZooKeeper unless it is external. */
 export interface LocalCluster {
   readonly serving: ServingCluster;
-  readonly members: NodesHere & Pick<ClusterMembers, 'over'>;
+  readonly members: LocalNodes & Pick<ClusterMembers, 'over'>;
   /** Ends the nodes, then ZooKeeper; resolves when all are gone. */
   stop(): Promise<void>;
   /** Lets the cluster keep running after this process exits, until `chasqui down`. */
@@ -139,7 +139,7 @@ async function startNodes(
     // The operator needs time to act.
     clearTimeout(late);
     const secretOption = 'file' in secret ? ['--cluster-secret-file', secret.file] : [];
-    const recover = writeCommand(
+    const recover = formatCommand(
       {},
       'cluster recover',
       [],

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { unlessAborted } from '../../../client/internal.ts';
-import type { NodesHere } from '../../../screen/broker-connection.ts';
-import { writeCommand } from '../../../text/command-line.ts';
+import type { LocalNodes } from '../../../screen/broker-connection.ts';
+import { formatCommand } from '../../../text/command-line.ts';
 import { countText } from '../../../text/numbers.ts';
 import type { CommandContext } from '../../command.ts';
 import { refuseOtherClusterStore } from '../../serve/cluster-stores.ts';
@@ -96,7 +96,7 @@ async function* upOwnCluster(
         {
           ...shown,
           nodeNote: `${nodesText(row)} started, the first with ${row.nodes[0]!.mqtt ?? row.nodes[0]!.address}`,
-          nodesHere: cluster.members,
+          localNodes: cluster.members,
           startedHere: 'cluster',
         },
         context,
@@ -131,7 +131,7 @@ async function keepCluster(
 ): Promise<void> {
   await cluster.release();
   note(`The cluster keeps running, and its logs are ${join(data, '*', 'node.log')}.`);
-  note(`To stop it: ${writeCommand({ data }, 'down')}`);
+  note(`To stop it: ${formatCommand({ data }, 'down')}`);
 }
 
 async function stopCluster(
@@ -167,7 +167,7 @@ async function showScreen(
   row: ClusterRow,
   shown: ScreenFlags & {
     readonly nodeNote: string;
-    readonly nodesHere?: NodesHere;
+    readonly localNodes?: LocalNodes;
     readonly startedHere?: 'cluster';
   },
   context: CommandContext,

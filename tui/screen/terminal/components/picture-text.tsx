@@ -6,7 +6,7 @@ import { FullScreen } from './full-screen.tsx';
 import { TerminalStyleContext } from './row.tsx';
 
 /** Draws a picture without a terminal. The text has Ink's escape sequences. */
-export const styledText = (picture: Picture, terminalStyle: TerminalStyle): string =>
+export const renderStyledText = (picture: Picture, terminalStyle: TerminalStyle): string =>
   renderToString(
     <TerminalStyleContext value={terminalStyle}>
       <FullScreen {...picture} />
@@ -15,5 +15,8 @@ export const styledText = (picture: Picture, terminalStyle: TerminalStyle): stri
   );
 
 /** Draws a picture as text without styles. */
-export const plainText = (picture: Picture, terminalStyle: TerminalStyle = { colors: 0 }): string =>
-  stripVTControlCharacters(styledText(picture, terminalStyle)).replace(/ +$/gm, '');
+export const renderPlainText = (
+  picture: Picture,
+  terminalStyle: TerminalStyle = { colors: 0 },
+): string =>
+  stripVTControlCharacters(renderStyledText(picture, terminalStyle)).replace(/ +$/gm, '');

@@ -2,7 +2,7 @@ import { Text, Transform } from 'ink';
 import { createContext, type FunctionComponent, memo, use } from 'react';
 import { fitLine, type Line, paintLine } from '../line.ts';
 import type { TerminalStyle } from '../look.ts';
-import { isPlain } from '../text-width.ts';
+import { isSingleWidth } from '../text-width.ts';
 
 export const TerminalStyleContext = createContext<TerminalStyle>({ colors: 256 });
 
@@ -41,7 +41,7 @@ export const Row = memoByContent(function Row({ line, width, isOpaque }: RowProp
   const fitted = fitLine(line, width);
   const painted = paintLine(fitted, use(TerminalStyleContext));
   const text = isOpaque ? painted : painted.trimEnd() || ' ';
-  if (!fitted.every((each) => isPlain(each.text))) {
+  if (!fitted.every((each) => isSingleWidth(each.text))) {
     return <Text wrap="truncate">{separated(text)}</Text>;
   }
   // Ink cleans and measures a Text in every frame, but not the result of a Transform. A plain row

@@ -1,6 +1,6 @@
 import type { AddressRow } from '../../../client/client.ts';
 import { bytesText, shortDurationText, timeOfDayText } from '../../../text/numbers.ts';
-import type { Message } from '../../messages/message.ts';
+import type { ShownMessage } from '../../messages/message.ts';
 import {
   contentOf,
   decodedRowOf,
@@ -15,7 +15,7 @@ import { type Line, span } from '../../terminal/line.ts';
 import { longestUsualGap, plotLines } from './value-plots.ts';
 
 /** A message of an address. If `size` is more than its bytes, the node has cut the payload. */
-export type AddressValue = Message & { readonly size: number };
+export type AddressValue = ShownMessage & { readonly size: number };
 
 const decoded = new WeakMap<AddressRow, AddressValue[]>();
 

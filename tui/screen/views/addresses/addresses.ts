@@ -1,28 +1,28 @@
 import { limits } from '../../../../proto/limits.ts';
 import { topicOfName } from '../../../../proto/text/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
-import { hasCode } from '../../../operations/has-code.ts';
+import { hasErrorCode } from '../../../operations/has-code.ts';
 import { shortDurationText, slowRateText, thousandsText } from '../../../text/numbers.ts';
 import { incompleteText } from '../../../text/route-text.ts';
-import { type Column, nothing, plainTable } from '../../lists/columns.ts';
+import { type ListColumn, plainTable, zeroSign } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { decodeActions } from '../../messages/decode-action.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { withDecoding } from '../../messages/message.ts';
-import { lifeLines } from '../../messages/message-events.ts';
+import { historyLines } from '../../messages/message-events.ts';
 import { isEncoded, linesShownAs, summaryLine, summaryOf } from '../../messages/payload.ts';
 import { formatColumn } from '../../messages/payload-columns.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
-import type { Action, Page, Placed } from '../../page.ts';
+import type { Page, PlacedPane, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { verbAction } from '../../run-verb.ts';
+import { commandAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
 import { type Line, span } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { chartPane } from '../queues/chart-pane.ts';
-import { explainAction } from '../topics/explain.ts';
+import { explainRoutingAction } from '../topics/explain.ts';
 import { silenceText, valueLines, valuesOf } from './address-values.ts';
 import { rhythmMessages } from './value-plots.ts';
 
@@ -43,7 +43,7 @@ const shownValues = (screen: Screen, row: AddressRow) =>
   valuesOf(row).map((value) => withDecoding(screen, value));
 
 /** `earlier` has the rows of the response before. A value that has changed since then flashes. */
-function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
+function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): ListColumn<AddressRow>[] {
   const { connection } = screen;
   const values = (row: AddressRow) => shownValues(screen, row);
   const before = (row: AddressRow) =>
@@ -87,7 +87,7 @@ function columnsOf(screen: Screen, earlier: readonly AddressRow[] = []): Column<
       title: 'rate',
       align: 'right',
       minWidth: 6,
-      text: (row) => silence(row) ?? (slowRateText(row.inPerSecond) || nothing),
+      text: (row) => silence(row) ?? (slowRateText(row.inPerSecond) || zeroSign),
       token: (row) => (silence(row) && 'warn') || undefined,
     },
     {
@@ -112,13 +112,18 @@ function readRows(screen: Screen, query: AddressesQuery): readonly AddressRow[] 
 }
 
 /** Draws the first rows of a branch, without a cursor. */
-export function treeLines(screen: Screen, under: string, width: number, limit: number): Line[] {
+export function addressTreeLines(
+  screen: Screen,
+  under: string,
+  width: number,
+  limit: number,
+): Line[] {
   const rows = readRows(screen, { under, limit, openUpTo, values: rhythmMessages });
   return rows.length === 0 ? [] : plainTable(columnsOf(screen), rows, width);
 }
 
 /** The entries of `:` that go to an address with the typed text in it. */
-export function addressCommands(screen: Screen, search: string): Action[] {
+export function addressCommands(screen: Screen, search: string): ScreenAction[] {
   const query = { search, limit: 10, values: rhythmMessages };
   const fetch = (call: PollCall) => screen.client.topics.addresses(query, call);
   const { value } = screen.read(`palette addresses ${search}`, fetch, { version: '', delayMs: 60 });
@@ -170,7 +175,7 @@ export class AddressesPage implements Page {
         const response = await screen.client.topics
           .addresses(query, call)
           .catch((error: unknown) => {
-            if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) {
+            if (hasErrorCode(error, 'route_not_found') || hasErrorCode(error, 'upgrade_needed')) {
               onOldNode();
             }
             throw error;
@@ -195,7 +200,7 @@ export class AddressesPage implements Page {
     });
   }
 
-  layout(area: Area): Placed[] {
+  layout(area: Area): PlacedPane[] {
     if (this.list.selected === undefined) {
       return [[this.list, area]];
     }
@@ -215,11 +220,11 @@ export class AddressesPage implements Page {
     ];
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const screen = this.#screen;
     const { address = '', retained = false, open } = this.list.selected ?? {};
     const refusal = !retained && 'The selected address has no retained message.';
-    const clear = { verb: 'topic clear', label: 'clear retained', values: { address } } as const;
+    const clear = { command: 'topic clear', label: 'clear retained', values: { address } } as const;
     return [
       ...this.#payloadActions(),
       publishAction(screen, address, {
@@ -230,8 +235,8 @@ export class AddressesPage implements Page {
         ...feedAction(screen, { filter: `${address}/#` }),
         refusal: address === '' && 'No address is selected.',
       },
-      verbAction(screen, { ...clear, key: 'delete', inFooter: true, refusal }),
-      explainAction(screen, address),
+      commandAction(screen, { ...clear, key: 'delete', inFooter: true, refusal }),
+      explainRoutingAction(screen, address),
     ];
   }
 
@@ -243,7 +248,7 @@ export class AddressesPage implements Page {
   }
 
   /** The actions that choose the format of the selected address, and that show its bytes. */
-  #payloadActions(): Action[] {
+  #payloadActions(): ScreenAction[] {
     const { selected } = this.list;
     const latest = selected && shownValues(this.#screen, selected)[0];
     const actions = decodeActions(this.#screen, latest);
@@ -285,7 +290,7 @@ export class AddressesPage implements Page {
     return search === '' ? { openUpTo, open: chosen(true), closed: chosen(false) } : { search };
   }
 
-  #treeActions({ address, open, depth, name }: AddressRow): Action[] {
+  #treeActions({ address, open, depth, name }: AddressRow): ScreenAction[] {
     const choose = (isOpen: boolean) => () => {
       this.#choose(address, isOpen);
       this.list.search = '';
@@ -331,7 +336,7 @@ export class AddressesPage implements Page {
       screen,
       rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed,
     );
-    const life = lifeLines(screen, known[0]!, width, true);
+    const life = historyLines(screen, known[0]!, width, true);
     const lines =
       this.#showsBytes && isEncoded(known[0]!)
         ? linesShownAs(known[0]!, 'bytes', width).slice(0, byteRowsMax)

@@ -2,19 +2,30 @@
 
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { healthProblemOf } from '../../../operations/cluster-findings.ts';
-import { moveOf, progressText, routeText } from '../../../operations/move-progress.ts';
+import { moveNodesText, moveOf, replicaProgressText } from '../../../operations/move-progress.ts';
 import {
-  isMissing,
+  isReplicaMissing,
   missingStates,
   type ReplicaSyncState,
   replicaSyncState,
 } from '../../../operations/placement.ts';
-import { bytesText, counted, shortDurationText, thousandsText } from '../../../text/numbers.ts';
-import type { Facts } from '../../terminal/facts.ts';
-import { type ClusterNode, isLive, isStandalone, type Partition, troubleOf } from './health.ts';
+import {
+  bytesText,
+  commaCountText,
+  shortDurationText,
+  thousandsText,
+} from '../../../text/numbers.ts';
+import type { LabelledValues } from '../../terminal/facts.ts';
+import {
+  type ClusterNode,
+  type ClusterPartition,
+  isNodeLive,
+  isStandalone,
+  troubleOf,
+} from './health.ts';
 
 /** A partition's name. Partition 0 is the catalog. */
-export const longName = ({ partition }: Pick<Partition, 'partition'>): string =>
+export const partitionName = ({ partition }: Pick<ClusterPartition, 'partition'>): string =>
   `Partition ${partition}${partition === 0 ? ' (catalog)' : ''}`;
 
 export function nodeState(cluster: Cluster, node: ClusterNode) {
@@ -53,14 +64,17 @@ export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
   live && startedAt ? shortDurationText(now - Date.parse(startedAt)) : '';
 
 /** A node's free space. Empty if the node is down, or its store is in memory. */
-export function freeText(cluster: Cluster | undefined, { live, freeBytes }: ClusterNode): string {
+export function freeSpaceText(
+  cluster: Cluster | undefined,
+  { live, freeBytes }: ClusterNode,
+): string {
   if (freeBytes !== undefined) {
     return bytesText(freeBytes);
   }
   return live && cluster?.storage.kind !== 'memory' ? 'unknown' : '';
 }
 
-export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Facts {
+export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): LabelledValues {
   const { name, address, version, startedAt } = node;
   const listed = (...states: ReplicaSyncState[]): string | false => {
     const found = cluster.partitions.filter((partition) =>
@@ -78,7 +92,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     'Cannot reach': node.unreachable?.join(', '),
     Version: version,
     Started: uptime(node, now) && `${uptime(node, now)} ago, at ${startedAt}`,
-    'Free space': [freeText(cluster, node), node.spaceUnknown].filter(Boolean).join('. '),
+    'Free space': [freeSpaceText(cluster, node), node.spaceUnknown].filter(Boolean).join('. '),
     Role: cluster.controller === name && 'controller: it elects leaders and places replicas',
     Leads: listed('leader') || 'no partition',
     Follows: listed('in sync'),
@@ -98,7 +112,7 @@ function movedAwayText({ movedReplicas }: ClusterNode): string | false {
   if (movedReplicas === undefined) {
     return 'unknown';
   }
-  return movedReplicas > 0 && `${counted(movedReplicas, 'replica')}, not deleted yet`;
+  return movedReplicas > 0 && `${commaCountText(movedReplicas, 'replica')}, not deleted yet`;
 }
 
 function clusterText(cluster: Cluster): string {
@@ -109,35 +123,43 @@ function clusterText(cluster: Cluster): string {
   return `${id.slice(0, 8)}, controller ${controller}, coordinator ${coordinator}`;
 }
 
-function lagText({ replicas }: Partition, name: string): string {
+function lagText({ replicas }: ClusterPartition, name: string): string {
   const replica = replicas.find(({ node }) => node === name);
-  const progress = replica && progressText(replica);
+  const progress = replica && replicaProgressText(replica);
   return progress ? ` (${progress})` : '';
 }
 
 /** The state of each replica besides the leader's, such as `n2 catching up (17 behind)`. */
-function replicaTexts({ nodes }: Cluster, partition: Partition): string[] {
+function replicaTexts({ nodes }: Cluster, partition: ClusterPartition): string[] {
   return nodes.flatMap((node) => {
     const state = replicaSyncState(partition, node);
-    const lag = isMissing(state) ? '' : lagText(partition, node.name);
+    const lag = isReplicaMissing(state) ? '' : lagText(partition, node.name);
     return state === 'leader' || state === 'none' ? [] : `${node.name} ${state}${lag}`;
   });
 }
 
 /** A partition in one line. `change` describes a recent change of its leader. */
-export function partitionSummary(cluster: Cluster, partition: Partition, change: string): string {
+export function partitionSummary(
+  cluster: Cluster,
+  partition: ClusterPartition,
+  change: string,
+): string {
   const { leader } = partition;
   const move = moveOf(partition);
   const facts = [
     troubleOf(cluster, partition) === 'below min in sync' && 'refuses messages',
     leader === '' ? 'no leader' : `${leader} leads${change}`,
     ...replicaTexts(cluster, partition),
-    move && `moving ${routeText(move)}`,
+    move && `moving ${moveNodesText(move)}`,
   ];
-  return `${longName(partition)}: ${facts.filter(Boolean).join(' · ')}`;
+  return `${partitionName(partition)}: ${facts.filter(Boolean).join(' · ')}`;
 }
 
-export function partitionFacts(cluster: Cluster, partition: Partition, change: string): Facts {
+export function partitionFacts(
+  cluster: Cluster,
+  partition: ClusterPartition,
+  change: string,
+): LabelledValues {
   const { leader, leaderEpoch, target, minInSync, highWatermark, logEnd } = partition;
   const isShort = troubleOf(cluster, partition) === 'below min in sync';
   return {
@@ -152,9 +174,9 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
   };
 }
 
-function electionText(cluster: Cluster, { replicas }: Partition): string {
+function electionText(cluster: Cluster, { replicas }: ClusterPartition): string {
   const candidates = replicas.filter(({ inSync }) => inSync).map(({ node }) => node);
-  if (!candidates.some((name) => isLive(cluster, name))) {
+  if (!candidates.some((name) => isNodeLive(cluster, name))) {
     return `Waiting for ${candidates.join(' or ') || 'a node'} to return with a complete replica.`;
   }
   return cluster.coordinatorReachable

@@ -4,10 +4,10 @@ import type { Chasqui, Cluster, PartitionContents } from '../../../client/client
 import { causesIn, findingOf } from '../../../operations/cluster-findings.ts';
 import { placementText, placementTexts } from '../../../operations/placement.ts';
 import { toAscii } from '../../terminal/ascii.ts';
-import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
-import { LeaderChanges } from './health.ts';
-import { signs } from './node-map.ts';
-import { safetyOf } from './safety.ts';
+import { type ScreenSetup, TestScreen, withScreen } from '../../test/with-screen.ts';
+import { LeaderChangeTracker } from './health.ts';
+import { cellSigns } from './node-map.ts';
+import { dataSafetyOf } from './safety.ts';
 
 const clusterProblems = (cluster: Cluster) => causesIn(cluster).map(findingOf);
 
@@ -96,7 +96,7 @@ function contentsOf({ partitions }: Cluster): PartitionContents {
 function withStatus(
   cluster: Cluster,
   body: Parameters<typeof withScreen>[1],
-  setup: Setup & { others?: Cluster[] } = {},
+  setup: ScreenSetup & { others?: Cluster[] } = {},
 ) {
   const given = async (client: Chasqui) => {
     client.cluster = async () => structuredClone(cluster);
@@ -194,7 +194,7 @@ test('each node has a row with a cell for each partition, and epochs are behind 
   }));
 
 test('the signs of the map differ in ASCII', () => {
-  const ascii = Object.values(signs).map(({ text }) => toAscii(text));
+  const ascii = Object.values(cellSigns).map(({ text }) => toAscii(text));
   assert.is(new Set(ascii).size, ascii.length);
 });
 
@@ -202,7 +202,7 @@ test('one sentence says whether data is safe', () => {
   const after = (change: (cluster: Cluster) => unknown, nodeCount = 3): string => {
     const cluster = clusterOf(nodeCount, 5);
     change(cluster);
-    return safetyOf(cluster).text;
+    return dataSafetyOf(cluster).text;
   };
   const alone = (cluster: Cluster): void => {
     cluster.coordinator = 'standalone';
@@ -265,7 +265,7 @@ test('one sentence says whether data is safe', () => {
 });
 
 test('a new leader is marked for ten seconds, and the last real leader is named', () => {
-  const changes = new LeaderChanges();
+  const changes = new LeaderChangeTracker();
   const observe = (leader: string, now: number) => {
     const cluster = clusterOf(3, 1);
     cluster.partitions[0]!.leader = leader;
@@ -301,7 +301,7 @@ test('the feedback on a drain stays while leaders change, and a protected contex
 
 test('z stops or kills a local node after a question, and Z starts it, unless the screen may not', async () => {
   const calls: string[] = [];
-  const nodesHere = {
+  const localNodes = {
     commands: new Map([['n1', 'chasqui serve']]),
     runs: () => calls.length % 2 === 0,
     start: async (name: string) => void calls.push(`start ${name}`),
@@ -314,15 +314,15 @@ test('z stops or kills a local node after a question, and Z starts it, unless th
       await ui.press('Z');
       await ui.until(/Started n1/);
       for (const [setup, refusal] of [
-        [{ nodesHere, isReadOnly: true }, 'read-only'],
-        [{ nodesHere, mark: { protected: true } }, 'is protected'],
+        [{ localNodes, isReadOnly: true }, 'read-only'],
+        [{ localNodes, mark: { protected: true } }, 'is protected'],
         [{}, 'Only the screen that started a local cluster'],
       ] as const) {
         await using other = new TestScreen(client, { view: 'cluster', ...setup });
         assert.match(await other.press('z'), refusal);
       }
     },
-    { nodesHere },
+    { localNodes },
   );
   assert.equal(calls, ['kill n1', 'start n1']);
 });

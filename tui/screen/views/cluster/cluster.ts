@@ -1,16 +1,21 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { writeCommand } from '../../../text/command-line.ts';
+import { formatCommand } from '../../../text/command-line.ts';
 import { errorText } from '../../broker-connection.ts';
-import { ask } from '../../dialogs/question.ts';
+import { askQuestion } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { type Action, type Page, type Pane, pageOf, withSpare } from '../../page.ts';
-import { runVerb, verbAction } from '../../run-verb.ts';
+import { type Page, type Pane, pageOf, type ScreenAction, withSpareRows } from '../../page.ts';
+import { commandAction, runCommandForm } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Box, type Size, splitRows } from '../../terminal/box.ts';
-import { type Facts, factLines } from '../../terminal/facts.ts';
+import { factLines, type LabelledValues } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
-import { longName, nodeFacts, partitionFacts } from './cluster-facts.ts';
-import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
+import { nodeFacts, partitionFacts, partitionName } from './cluster-facts.ts';
+import {
+  type ClusterNode,
+  type ClusterPartition,
+  isStandalone,
+  possibleLeaders,
+} from './health.ts';
 import { NodeMap } from './node-map.ts';
 import { contentFacts } from './partition-contents.ts';
 import { leaderChanges, PartitionPane } from './partition-pane.ts';
@@ -58,7 +63,7 @@ function clusterPage(screen: Screen): Page {
       const [upper, lower] = splitRows(area, mapRows);
       return [
         [nodes, upper],
-        ...withSpare(
+        ...withSpareRows(
           [[partitions, lower]],
           partitions.rowsNeeded,
           nodes.selected && details,
@@ -88,17 +93,17 @@ function clusterPage(screen: Screen): Page {
   };
 }
 
-function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Action[] {
+function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): ScreenAction[] {
   const { connection } = screen;
   const { value: cluster, error } = connection.cluster();
-  const { nodesHere } = connection.broker;
-  const drain = { verb: 'cluster drain', inFooter: true } as const;
+  const { localNodes } = connection.broker;
+  const drain = { command: 'cluster drain', inFooter: true } as const;
   return [
     detailsAction(screen, (size) => nodeDetails(screen, name, size)),
-    (nodesHere?.runs(name) ?? (live && error === undefined))
+    (localNodes?.runs(name) ?? (live && error === undefined))
       ? stopAction(screen, name)
       : startAction(screen, name),
-    verbAction(screen, {
+    commandAction(screen, {
       ...drain,
       key: 'delete',
       label: 'drain',
@@ -108,7 +113,7 @@ function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Act
         ? onlyNode
         : draining && `${name} is already draining. Z cancels.`,
     }),
-    verbAction(screen, {
+    commandAction(screen, {
       ...drain,
       key: 'resume',
       label: 'cancel drain',
@@ -120,11 +125,11 @@ function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Act
 }
 
 /** The action that stops or kills a node of a local cluster, after a question. */
-function stopAction(screen: Screen, name: string): Action {
+function stopAction(screen: Screen, name: string): ScreenAction {
   const { activity, connection, options } = screen;
-  const { nodesHere } = connection.broker;
+  const { localNodes } = connection.broker;
   const end = (how: 'stop' | 'kill', done: string) => async () => {
-    await nodesHere!.end(name, how);
+    await localNodes!.end(name, how);
     activity.report('ok', `${done} ${name}. Z starts it again.`);
     connection.polls.refresh();
   };
@@ -143,19 +148,19 @@ function stopAction(screen: Screen, name: string): Action {
   const text = `Stop ${name}? Its data is kept. Messages flow while most nodes run.`;
   const refusal =
     (options.isReadOnly && 'This screen is read-only.') ||
-    (nodesHere === undefined &&
+    (localNodes === undefined &&
       'Only the screen that started a local cluster can stop its nodes.') ||
     (connection.mark.protected && 'This context is protected, so the screen stops no node.');
-  const run = () => ask(screen, { title: `Node ${name}`, text, answers });
+  const run = () => askQuestion(screen, { title: `Node ${name}`, text, answers });
   return { key: 'pause', label: 'stop node', inFooter: true, refusal, run };
 }
 
 /** The action that starts a node of a local cluster again. It also works while no node responds. */
-function startAction({ activity, connection, options }: Screen, name: string): Action {
-  const { nodesHere } = connection.broker;
-  const command = nodesHere?.commands.get(name);
+function startAction({ activity, connection, options }: Screen, name: string): ScreenAction {
+  const { localNodes } = connection.broker;
+  const command = localNodes?.commands.get(name);
   const start = async (): Promise<boolean> => {
-    await nodesHere!.start(name).then(
+    await localNodes!.start(name).then(
       () => activity.report('ok', `Started ${name}. It is catching up.`, { command }),
       (error: unknown) => activity.report('error', errorText(error), { command }),
     );
@@ -173,24 +178,33 @@ function startAction({ activity, connection, options }: Screen, name: string): A
   };
 }
 
-function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition): Action {
+function moveLeaderAction(
+  screen: Screen,
+  cluster: Cluster,
+  partition: ClusterPartition,
+): ScreenAction {
   const answers = possibleLeaders(cluster, partition).map((node) => {
     const values = { partition: String(partition.partition), node };
-    const use = { verb: 'cluster lead', label: 'move leader', values, isConfirmed: true } as const;
-    const note = writeCommand(screen.connection.target, use.verb, [values.partition, node]);
-    return { label: node, note, run: (signal: AbortSignal) => runVerb(screen, use, signal) };
+    const use = {
+      command: 'cluster lead',
+      label: 'move leader',
+      values,
+      isConfirmed: true,
+    } as const;
+    const note = formatCommand(screen.connection.target, use.command, [values.partition, node]);
+    return { label: node, note, run: (signal: AbortSignal) => runCommandForm(screen, use, signal) };
   });
   const refusal =
     (isStandalone(cluster) && onlyNode) ||
     (partition.leader === '' && 'The partition has no leader that could hand over.') ||
     (answers.length === 0 && 'No other node has an in-sync replica.');
   const text = `Which node takes over from ${partition.leader}? Leaders stay balanced, so another partition may move the other way.`;
-  const run = () => ask(screen, { title: longName(partition), text, answers });
+  const run = () => askQuestion(screen, { title: partitionName(partition), text, answers });
   return { label: 'move the leader', name: 'cluster lead', changes: true, refusal, run };
 }
 
 /** The action that opens all facts about a node or a partition. They stay current. */
-function detailsAction(screen: Screen, draw: (size: Size) => Box): Action {
+function detailsAction(screen: Screen, draw: (size: Size) => Box): ScreenAction {
   const run = () => screen.open(pageOf(new TextPane(draw)));
   return { key: 'open', label: 'details', inFooter: true, run };
 }
@@ -198,7 +212,7 @@ function detailsAction(screen: Screen, draw: (size: Size) => Box): Action {
 function nodeDetails({ connection }: Screen, name: string, size: Size): Box {
   const cluster = connection.cluster().value!;
   const node = cluster.nodes.find((each) => each.name === name);
-  const command = !node?.live && connection.broker.nodesHere?.commands.get(name);
+  const command = !node?.live && connection.broker.localNodes?.commands.get(name);
   const facts = node && { ...nodeFacts(cluster, node, connection.now()), 'To start it': command };
   return factsBox(`Node ${name}`, facts, size);
 }
@@ -210,10 +224,10 @@ function partitionDetails(screen: Screen, pane: PartitionPane, size: Size): Box 
     ...partitionFacts(cluster, partition, pane.changeText(partition)),
     ...contentFacts(screen, pane.index),
   };
-  return factsBox(longName({ partition: pane.index }), facts, size);
+  return factsBox(partitionName({ partition: pane.index }), facts, size);
 }
 
-const factsBox = (title: string, facts: Facts | undefined, { width }: Size): Box => ({
+const factsBox = (title: string, facts: LabelledValues | undefined, { width }: Size): Box => ({
   title: [span(title, 'title')],
   lines: factLines(facts ?? { State: 'no longer part of the cluster' }, width),
 });

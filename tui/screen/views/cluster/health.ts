@@ -4,40 +4,48 @@ import type { ReportedNode } from '../../../operations/cluster-report.ts';
 import { replicaSyncState } from '../../../operations/placement.ts';
 
 export type ClusterNode = ReportedNode;
-export type Partition = Cluster['partitions'][number];
+export type ClusterPartition = Cluster['partitions'][number];
 
 export const isStandalone = ({ coordinator }: Cluster): boolean => coordinator === 'standalone';
 
-export const isLive = ({ nodes }: Cluster, name: string): boolean =>
+export const isNodeLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && (node.live || node.intermittent));
 
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */
-const troubles = ['without a leader', 'below min in sync', 'missing a replica', 'moving'] as const;
-export type Trouble = (typeof troubles)[number];
+const partitionTroubles = [
+  'without a leader',
+  'below min in sync',
+  'missing a replica',
+  'moving',
+] as const;
+export type PartitionTrouble = (typeof partitionTroubles)[number];
 
 /**
  * Counts the replicas that are in sync. A replica on a node that is down is missing before its
  * leader has noticed.
  */
-export const inSyncReplicas = (cluster: Cluster, { replicas }: Partition): number =>
-  replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
+export const inSyncReplicas = (cluster: Cluster, { replicas }: ClusterPartition): number =>
+  replicas.filter(({ inSync, node }) => inSync && isNodeLive(cluster, node)).length;
 
 /** A partition's worst problem. */
-export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
+export function troubleOf(
+  cluster: Cluster,
+  partition: ClusterPartition,
+): PartitionTrouble | undefined {
   const lack = partitionProblemOf(partition, inSyncReplicas(cluster, partition), cluster.copies);
   return lack ?? (partition.target && 'moving');
 }
 
 /** Groups the partitions by their worst problem, worst first. Healthy partitions are left out. */
-export function partitionsByTrouble(cluster: Cluster): [Trouble, Partition[]][] {
+export function partitionsByTrouble(cluster: Cluster): [PartitionTrouble, ClusterPartition[]][] {
   const groups = Map.groupBy(cluster.partitions, (partition) => troubleOf(cluster, partition));
-  return troubles
+  return partitionTroubles
     .filter((trouble) => groups.has(trouble))
     .map((trouble) => [trouble, groups.get(trouble)!]);
 }
 
 /** The nodes that could take over as the leader of a partition. */
-export function possibleLeaders({ nodes }: Cluster, partition: Partition): string[] {
+export function possibleLeaders({ nodes }: Cluster, partition: ClusterPartition): string[] {
   return nodes
     .filter((node) => !node.draining && replicaSyncState(partition, node) === 'in sync')
     .map(({ name }) => name);
@@ -47,7 +55,7 @@ export function possibleLeaders({ nodes }: Cluster, partition: Partition): strin
 const highlightMs = 10_000;
 
 /** Finds recent changes of leader by comparing each status of the cluster with the one before. */
-export class LeaderChanges {
+export class LeaderChangeTracker {
   readonly #changes = new Map<number, { readonly from: string; readonly at: number }>();
   #last: Cluster | undefined;
   /** The time at which the latest status arrived. */
@@ -75,7 +83,7 @@ export class LeaderChanges {
 
   /** The previous leader of a partition and the time of the change, if it was recent. */
   recent(
-    { partition }: Partition,
+    { partition }: ClusterPartition,
     now: number,
   ): { readonly from: string; readonly at: number } | undefined {
     const change = this.#changes.get(partition);

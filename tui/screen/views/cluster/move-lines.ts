@@ -3,10 +3,10 @@ import type { Cluster } from '../../../../proto/http/cluster.ts';
 import {
   keptReplicasText,
   laggingReplicas,
+  moveNodesText,
   moveProgressText,
   movesOf,
   remainingText,
-  routeText,
 } from '../../../operations/move-progress.ts';
 import { type Line, paragraph, span, wrapFacts } from '../../terminal/line.ts';
 
@@ -33,7 +33,7 @@ function progressFacts(cluster: Cluster): Line[] {
     const { partition, awaited } = move;
     const subject = index === 0 ? `Moving partition ${partition}` : partition;
     const token = awaited.some(({ catchUp }) => isStalled(catchUp)) ? 'warn' : 'accent';
-    return [span(`${subject} ${routeText(move)}: ${moveProgressText(cluster, [move])}`, token)];
+    return [span(`${subject} ${moveNodesText(move)}: ${moveProgressText(cluster, [move])}`, token)];
   });
   const catchUps = Array.from(laggingReplicas(cluster), ([node, replicas]) => [
     span(`${node} catches up: ${remainingText(replicas)}`, 'warn'),

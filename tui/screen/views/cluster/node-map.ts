@@ -1,11 +1,11 @@
 import { refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
-import { isMissing, replicaSyncState } from '../../../operations/placement.ts';
+import { isReplicaMissing, replicaSyncState } from '../../../operations/placement.ts';
 import { errorText } from '../../broker-connection.ts';
-import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
+import { countColumn, type ListColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import type { Action } from '../../page.ts';
+import type { ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import {
@@ -14,22 +14,22 @@ import {
   type Line,
   lineText,
   paragraph,
-  type Span,
   span,
+  type TextSpan,
   wrapFacts,
 } from '../../terminal/line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
-import { freeText, nodeState, uptime } from './cluster-facts.ts';
-import { type ClusterNode, isStandalone, type Partition, troubleOf } from './health.ts';
+import { freeSpaceText, nodeState, uptime } from './cluster-facts.ts';
+import { type ClusterNode, type ClusterPartition, isStandalone, troubleOf } from './health.ts';
 import { moveLines } from './move-lines.ts';
 import type { PartitionPane } from './partition-pane.ts';
-import { causesOfSafety, type Safety, safetyOf } from './safety.ts';
+import { causesOfSafety, type DataSafety, dataSafetyOf } from './safety.ts';
 
 /**
  * The signs of the cells, in the order of the legend. They also differ without colours, and in
  * ASCII.
  */
-export const signs = {
+export const cellSigns = {
   leader: span('■', 'ok'),
   'in sync': span('□', 'ok'),
   'new leader': span('★', 'accent'),
@@ -83,7 +83,7 @@ export class NodeMap extends List<ClusterNode> {
   constructor(
     screen: Screen,
     partitions: PartitionPane,
-    actions: (node: ClusterNode) => readonly Action[],
+    actions: (node: ClusterNode) => readonly ScreenAction[],
   ) {
     const { connection } = screen;
     const state = (node: ClusterNode) => nodeState(connection.cluster().value!, node).text;
@@ -125,9 +125,9 @@ export class NodeMap extends List<ClusterNode> {
     if (cluster === undefined || this.selected === undefined) {
       return list;
     }
-    const safety: Safety =
+    const safety: DataSafety =
       error === undefined
-        ? safetyOf(cluster)
+        ? dataSafetyOf(cluster)
         : {
             text: `✖ It is unknown whether your data is safe. ${errorText(error)}`,
             token: 'danger',
@@ -170,19 +170,19 @@ export class NodeMap extends List<ClusterNode> {
     };
   }
 
-  #sign(cluster: Cluster, partition: Partition, node: ClusterNode): Span {
+  #sign(cluster: Cluster, partition: ClusterPartition, node: ClusterNode): TextSpan {
     const state = replicaSyncState(partition, node);
     const refuses = refusesWrites(troubleOf(cluster, partition));
     if (refuses && (state === 'leader' || state === 'in sync')) {
-      return signs['refuses messages'];
+      return cellSigns['refuses messages'];
     }
     if (state === 'leader' && this.#partitions.changeText(partition) !== '') {
-      return signs['new leader'];
+      return cellSigns['new leader'];
     }
-    if (isMissing(state)) {
-      return signs.missing;
+    if (isReplicaMissing(state)) {
+      return cellSigns.missing;
     }
-    return signs[state];
+    return cellSigns[state];
   }
 
   /**
@@ -293,8 +293,10 @@ function findingLines(cluster: ClusterReport | undefined, width: number): Line[]
   return lines.slice(0, 2 * textRows);
 }
 
-function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {
-  const used = Object.entries(signs).filter(([, sign]) => drawn.has(sign) && sign !== signs.none);
+function legendLines(drawn: ReadonlySet<TextSpan>, width: number): Line[] {
+  const used = Object.entries(cellSigns).filter(
+    ([, sign]) => drawn.has(sign) && sign !== cellSigns.none,
+  );
   const entries = used.map(([meaning, { text, token }]) => [
     span(`${text} ${meaning === 'in sync' ? 'in-sync replica' : meaning}`, token),
   ]);
@@ -302,10 +304,10 @@ function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {
 }
 
 /** The columns to the right of the cells. */
-function factColumns({ connection }: Screen): Column<ClusterNode>[] {
+function factColumns({ connection }: Screen): ListColumn<ClusterNode>[] {
   const nodes = connection.cluster().value?.nodes ?? [];
   const hasZones = nodes.some(({ zone }) => zone !== undefined);
-  const zone: Column<ClusterNode> = {
+  const zone: ListColumn<ClusterNode> = {
     title: 'zone',
     cut: 'middle',
     minWidth: 4,
@@ -325,14 +327,14 @@ function factColumns({ connection }: Screen): Column<ClusterNode>[] {
     countColumn('free', ({ freeBytes = 0 }) => freeBytes, {
       minWidth: 7,
       drop: 1,
-      text: (node) => freeText(connection.cluster().value, node),
+      text: (node) => freeSpaceText(connection.cluster().value, node),
     }),
     urlColumn('address', 5),
     ...(nodes.some(({ advertised }) => advertised) ? [urlColumn('advertised', 4)] : []),
   ];
 }
 
-const urlColumn = (title: 'address' | 'advertised', drop: number): Column<ClusterNode> => ({
+const urlColumn = (title: 'address' | 'advertised', drop: number): ListColumn<ClusterNode> => ({
   title,
   drop,
   text: (node) => node[title]?.replace('http://', '') ?? '',

@@ -1,12 +1,12 @@
 // The queues and topics of partitions, in words.
 import type { PartitionContents } from '../../../client/client.ts';
 import { hiddenText } from '../../../text/hidden-text.ts';
-import { counted, thousandsText } from '../../../text/numbers.ts';
+import { commaCountText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
-import { nothing } from '../../lists/columns.ts';
-import type { PollCall, Reading } from '../../polls.ts';
+import { zeroSign } from '../../lists/columns.ts';
+import type { PollCall, PollResult } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
-import type { Facts } from '../../terminal/facts.ts';
+import type { LabelledValues } from '../../terminal/facts.ts';
 import { truncateText } from '../../terminal/text-width.ts';
 
 type Content = PartitionContents['partitions'][number];
@@ -15,16 +15,16 @@ type Names = Content['queues'];
 const catalogText = 'users, permissions, and the definitions of queues and topics';
 
 /** Reads one partition's content. `isWhole` asks for it alone, which gives more names. */
-function readContent(screen: Screen, partition: number, isWhole: boolean): Reading<Content> {
+function readContent(screen: Screen, partition: number, isWhole: boolean): PollResult<Content> {
   const query = isWhole ? { partition } : {};
   const fetch = (call: PollCall) => screen.client.partitionContents(query, call);
-  const reading = screen.read(`contents ${query.partition}`, fetch, {
+  const polled = screen.read(`contents ${query.partition}`, fetch, {
     everyMs: 5_000,
     delayMs: isWhole ? 60 : 0,
   });
   return {
-    ...reading,
-    value: reading.value?.partitions.find((each) => each.partition === partition),
+    ...polled,
+    value: polled.value?.partitions.find((each) => each.partition === partition),
   };
 }
 
@@ -56,7 +56,7 @@ export function contentText(screen: Screen, partition: number, width: number): s
   while (count > 0 && textWith(count).length > width) {
     count -= 1;
   }
-  return truncateText(textWith(count) || nothing, width);
+  return truncateText(textWith(count) || zeroSign, width);
 }
 
 /** Formats up to `count` names: `queues a, b`, or `312 queues: a, b, …`. */
@@ -68,11 +68,11 @@ function namesText(noun: string, { names, total }: Names, count: number): string
   if (shown.length === total) {
     return `${noun}${total === 1 ? '' : 's'} ${shown.join(', ')}`;
   }
-  return counted(total, noun) + (count === 0 ? '' : `: ${shown.join(', ')}, …`);
+  return commaCountText(total, noun) + (count === 0 ? '' : `: ${shown.join(', ')}, …`);
 }
 
 /** A partition's queues and topics, for its details. */
-export function contentFacts(screen: Screen, partition: number): Facts {
+export function contentFacts(screen: Screen, partition: number): LabelledValues {
   if (partition === 0) {
     return { Holds: catalogText };
   }

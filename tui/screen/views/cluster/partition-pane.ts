@@ -1,8 +1,8 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { replicasText } from '../../../operations/placement.ts';
-import { counted, shortDurationText } from '../../../text/numbers.ts';
-import { type Column, nothing, tableLines } from '../../lists/columns.ts';
-import { type Action, moveActions, type Pane } from '../../page.ts';
+import { commaCountText, shortDurationText } from '../../../text/numbers.ts';
+import { type ListColumn, tableLines, zeroSign } from '../../lists/columns.ts';
+import { moveActions, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import {
@@ -17,9 +17,9 @@ import {
 import { truncateName } from '../../terminal/text-width.ts';
 import { partitionSummary } from './cluster-facts.ts';
 import {
+  type ClusterPartition,
   isStandalone,
-  LeaderChanges,
-  type Partition,
+  LeaderChangeTracker,
   partitionsByTrouble,
   troubleOf,
 } from './health.ts';
@@ -41,7 +41,7 @@ const summaryRows = 2;
 const tableRowsMin = 3;
 const leaderWidthMax = 20;
 
-export const leaderChanges = (): LeaderChanges => new LeaderChanges();
+export const leaderChanges = (): LeaderChangeTracker => new LeaderChangeTracker();
 
 /** The pane that selects a column of the map, and lists the partitions with their queues and topics. */
 export class PartitionPane implements Pane {
@@ -52,11 +52,11 @@ export class PartitionPane implements Pane {
   /** The first partition in the table. */
   #top = 0;
   readonly #screen: Screen;
-  readonly #actions: (cluster: Cluster, partition: Partition) => readonly Action[];
+  readonly #actions: (cluster: Cluster, partition: ClusterPartition) => readonly ScreenAction[];
 
   constructor(
     screen: Screen,
-    actions: (cluster: Cluster, partition: Partition) => readonly Action[],
+    actions: (cluster: Cluster, partition: ClusterPartition) => readonly ScreenAction[],
   ) {
     this.#screen = screen;
     this.#actions = actions;
@@ -75,14 +75,14 @@ export class PartitionPane implements Pane {
   }
 
   /** The actions that go to a neighbouring partition. They also work on the list of nodes. */
-  sideActions(): Action[] {
+  sideActions(): ScreenAction[] {
     return [
       { key: 'left', label: 'previous partition', run: () => this.select(this.index - 1) },
       { key: 'right', label: 'next partition', run: () => this.select(this.index + 1) },
     ];
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const cluster = this.#screen.connection.cluster().value;
     const selected = cluster?.partitions[this.index];
     if (cluster === undefined || selected === undefined) {
@@ -122,7 +122,12 @@ export class PartitionPane implements Pane {
         ? [...above, ...this.#table(cluster, tableSize, isFocused)]
         : [...lines, content].slice(0, height),
       foot: hasTable
-        ? [span(`${counted(cluster.partitions.length - 1, 'partition')} and the catalog`, 'muted')]
+        ? [
+            span(
+              `${commaCountText(cluster.partitions.length - 1, 'partition')} and the catalog`,
+              'muted',
+            ),
+          ]
         : [],
       spoken: `${summary}.${lineText(content)}`,
     };
@@ -149,7 +154,7 @@ export class PartitionPane implements Pane {
     const lines = visible.map(({ partition }, row) => {
       const isSelected = isFocused && partition === this.index;
       const text = contentText(this.#screen, partition, freeWidth);
-      const content = span(`  ${text}`, partition === 0 || text === nothing ? 'muted' : undefined);
+      const content = span(`  ${text}`, partition === 0 || text === zeroSign ? 'muted' : undefined);
       const line = fitLine([span(isSelected ? '▸ ' : '  '), ...rows[row]!, content], width);
       return clickable(
         line.map((each) => ({ ...each, isSelected })),
@@ -160,7 +165,7 @@ export class PartitionPane implements Pane {
   }
 
   /** Describes a recent change of a partition's leader. Empty if there was none. */
-  changeText(partition: Partition): string {
+  changeText(partition: ClusterPartition): string {
     const change = this.#screen.keep(leaderChanges).recent(partition, Date.now());
     if (change === undefined) {
       return '';
@@ -171,8 +176,8 @@ export class PartitionPane implements Pane {
   }
 }
 
-function columnsOf(cluster: Cluster): Column<Partition>[] {
-  const token = (partition: Partition) => {
+function columnsOf(cluster: Cluster): ListColumn<ClusterPartition>[] {
+  const token = (partition: ClusterPartition) => {
     const trouble = troubleOf(cluster, partition);
     return trouble && troubleTokens[trouble];
   };

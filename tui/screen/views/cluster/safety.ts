@@ -3,11 +3,11 @@ import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/replica-c
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { listText } from '../../../../proto/text/list-words.ts';
 import { causesIn } from '../../../operations/cluster-findings.ts';
-import { counted } from '../../../text/numbers.ts';
+import { commaCountText } from '../../../text/numbers.ts';
 import { inSyncReplicas, partitionsByTrouble } from './health.ts';
 
 /** One sentence that says whether the data is safe, and its colour. */
-export interface Safety {
+export interface DataSafety {
   readonly text: string;
   readonly token: 'ok' | 'muted' | 'warn' | 'danger';
 }
@@ -18,7 +18,7 @@ const absences = ['node_down', 'node_stopped'];
 export const causesOfSafety = [...absences, 'no_leader', 'not_enough_copies', 'copies_missing'];
 
 /** Says how many replicas the data has, and adds the causes that reduce that number. */
-export function safetyOf(cluster: Cluster): Safety {
+export function dataSafetyOf(cluster: Cluster): DataSafety {
   const keepers = causesIn(cluster).flatMap(({ row, nodes }) =>
     row === divergedReplicaRow ? nodes : [],
   );
@@ -50,7 +50,7 @@ export function safetyOf(cluster: Cluster): Safety {
 
 function replicaCountText(replicaCounts: readonly number[], fewest: number): string {
   const worst = replicaCounts.filter((count) => count === fewest).length;
-  const have = `${counted(worst, 'partition')} ${worst === 1 ? 'has' : 'have'}`;
+  const have = `${commaCountText(worst, 'partition')} ${worst === 1 ? 'has' : 'have'}`;
   if (fewest === 0) {
     return `Data is unavailable: ${have} no complete replica on a running node`;
   }

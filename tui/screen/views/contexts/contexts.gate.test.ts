@@ -6,7 +6,7 @@ import { withNodeAndClient } from '../../../client/test/with-node.ts';
 import { password, withCommands } from '../../../commands/test/with-commands.ts';
 import { withTlsCommands } from '../../../commands/test/with-tls-commands.ts';
 import { isLoggedOut } from '../../broker-connection.ts';
-import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
+import { type ScreenSetup, TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const shellContext = async () => (await new ContextStore().read()).current;
 
@@ -70,7 +70,7 @@ test('a login as another user gets a context of its own, with the same protectio
   }));
 
 /** Opens a screen on a node to which the user has never logged in. */
-const withWelcome = (body: (ui: TestScreen) => Promise<void>, setup: Setup = {}) =>
+const withWelcome = (body: (ui: TestScreen) => Promise<void>, setup: ScreenSetup = {}) =>
   withCommands(async ({ url }) => {
     await using client = await connect({ nodes: url });
     await using ui = new TestScreen(client, { hasNoLogin: true, target: { url }, ...setup });

@@ -7,8 +7,8 @@ import {
 import { isLoggedOut } from '../../broker-connection.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { type Action, withSpare } from '../../page.ts';
-import { verbAction } from '../../run-verb.ts';
+import { type ScreenAction, withSpareRows } from '../../page.ts';
+import { commandAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { overviewPane } from '../home/overview-pane.ts';
 import { connectTo, openLogin } from './log-in.ts';
@@ -21,7 +21,7 @@ export const contextsView: ScreenView = {
     return {
       layout: (area) => {
         const overview = screen.connection.isLoggedOut ? undefined : overviewPane(screen);
-        return withSpare([[list, area]], Math.max(8, list.rows.length + 3), overview);
+        return withSpareRows([[list, area]], Math.max(8, list.rows.length + 3), overview);
       },
       select: (name) => list.select(name),
     };
@@ -105,7 +105,7 @@ function contextList(screen: Screen): List<ListedContext> {
 /** Contexts are files on this machine, so they can be changed while no broker responds. */
 const local = ({ options }: Screen) => ({ changes: options.isReadOnly === true, inFooter: true });
 
-const addAction = (screen: Screen): Action => ({
+const addAction = (screen: Screen): ScreenAction => ({
   ...local(screen),
   name: 'context add',
   label: 'add',
@@ -115,9 +115,9 @@ const addAction = (screen: Screen): Action => ({
 function contextActions(
   screen: Screen,
   { name, current, loggedIn, protected: isProtected = false }: ListedContext,
-): Action[] {
+): ScreenAction[] {
   const common = { ...local(screen), values: { context: name } };
-  const go: Action['run'] = (signal) =>
+  const go: ScreenAction['run'] = (signal) =>
     connectTo(screen, name, signal).catch((error: unknown) =>
       !signal.aborted && (isLoggedOut(error) || !loggedIn)
         ? openWelcome(screen, { context: name })
@@ -128,24 +128,24 @@ function contextActions(
   };
   return [
     { key: 'open', name: 'context go', label: 'connect', inFooter: true, run: go },
-    verbAction(screen, {
+    commandAction(screen, {
       ...common,
-      verb: 'context use',
+      command: 'context use',
       key: 'useContext',
       label: 'use in shells',
       refusal: current && `Shells already use ${name}.`,
     }),
-    verbAction(screen, {
+    commandAction(screen, {
       ...common,
-      verb: 'context mark',
+      command: 'context mark',
       key: 'options',
       label: 'mark',
       form: { title: `Mark ${name}` },
       onDone: showMark,
     }),
-    verbAction(screen, {
+    commandAction(screen, {
       ...common,
-      verb: 'context rm',
+      command: 'context rm',
       key: 'delete',
       label: 'forget',
       isProtected,

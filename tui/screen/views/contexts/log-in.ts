@@ -7,7 +7,7 @@ import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type FormValues } from '../../../commands/verb.ts';
 import { commandForms, type FoundBroker, type LoggedIn } from '../../../commands/verbs.ts';
 import { markOfContext } from '../../../operations/saved-contexts.ts';
-import { asOwner } from '../../broker-connection.ts';
+import { callAsOwner } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import type { Screen } from '../../screen.ts';
 
@@ -21,7 +21,7 @@ export async function connectTo(
   const { options, view } = screen;
   const own = contextName === options.contextName && !options.hasNoLogin ? options : undefined;
   const keepsView = view?.name !== 'contexts' && options.view !== undefined;
-  return await asOwner(async () => {
+  return await callAsOwner(async () => {
     const client = await connect({ context: contextName, onOutage() {} });
     try {
       const { username } = await client.users.me({ signal, timeoutMs: 5_000 });
@@ -85,8 +85,8 @@ export function openLogin(
 
     const { context } = rows[0] as LoggedIn;
     const { activity } = await connectTo(screen, context, signal);
-    for (const verb of steps) {
-      const command = verb.prepare(values, {}, { context }).shellText;
+    for (const step of steps) {
+      const command = step.prepare(values, {}, { context }).shellText;
       activity.record({ tone: 'ok', text: sentence, command });
     }
   };

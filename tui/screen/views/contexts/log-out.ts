@@ -1,9 +1,9 @@
 import type { CommandOutcome } from '../../../commands/verb.ts';
-import { writeCommand } from '../../../text/command-line.ts';
+import { formatCommand } from '../../../text/command-line.ts';
 import { errorText } from '../../broker-connection.ts';
-import { ask, declining } from '../../dialogs/question.ts';
-import type { Action } from '../../page.ts';
-import { runVerb } from '../../run-verb.ts';
+import { askQuestion, cancelChoice } from '../../dialogs/question.ts';
+import type { ScreenAction } from '../../page.ts';
+import { runCommandForm } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
 /**
@@ -12,7 +12,7 @@ import type { Screen } from '../../screen.ts';
  */
 const firstAdmin = 'admin';
 
-export function logOutAction(screen: Screen): Action {
+export function logOutAction(screen: Screen): ScreenAction {
   return {
     key: 'logOut',
     label: 'log out',
@@ -33,27 +33,32 @@ async function askToLogOut(screen: Screen, signal: AbortSignal): Promise<void> {
   if (token !== undefined) {
     throw new Error(`The token ${token} has no session to end. :login logs in a user.`);
   }
-  const run: Action['run'] = (confirmed) => logOut(screen, confirmed);
-  const setPassword: Action['run'] = (confirmed) => {
+  const run: ScreenAction['run'] = (confirmed) => logOut(screen, confirmed);
+  const setPassword: ScreenAction['run'] = (confirmed) => {
     const form = {
       title: `New password for ${username}`,
       text: 'Then you are logged out.',
       fields: ['password'],
     };
-    const use = { verb: 'user passwd', label: 'set password', values: { username }, form } as const;
-    return runVerb(screen, { ...use, onDone: () => run(confirmed) }, confirmed);
+    const use = {
+      command: 'user passwd',
+      label: 'set password',
+      values: { username },
+      form,
+    } as const;
+    return runCommandForm(screen, { ...use, onDone: () => run(confirmed) }, confirmed);
   };
   const mayLackPassword = username === firstAdmin;
   const warning =
     ' The first admin has no password until you set one. Without it, you must restart the node to log in.';
-  ask(screen, {
+  askQuestion(screen, {
     title: 'Log out',
     text: `Log out ${username}? Shells that use the context ${contextName} are logged out too.${mayLackPassword ? warning : ''}`,
     isRisky: true,
     answers: [
-      declining(screen, 'Stay logged in'),
+      cancelChoice(screen, 'Stay logged in'),
       ...(mayLackPassword ? [{ label: 'Set a password, then log out', run: setPassword }] : []),
-      { label: 'Log out', note: writeCommand(screen.connection.target, 'logout'), run },
+      { label: 'Log out', note: formatCommand(screen.connection.target, 'logout'), run },
     ],
   });
 }
@@ -72,7 +77,7 @@ async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
     const next = leaving.connect({ ...broker, target, hasNoLogin: true });
     next.activity.report('ok', sentence);
   };
-  await runVerb(leaving, { verb: 'logout', label: 'log out', onDone }, signal).catch(
+  await runCommandForm(leaving, { command: 'logout', label: 'log out', onDone }, signal).catch(
     (error: unknown) =>
       leaving.connect(broker, screen.view).activity.report('error', errorText(error)),
   );

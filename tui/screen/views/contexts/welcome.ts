@@ -2,18 +2,18 @@
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError } from '../../../commands/verb.ts';
 import { type FoundBroker, findBroker } from '../../../commands/verbs.ts';
-import { defined } from '../../../operations/defined.ts';
-import { hasCode } from '../../../operations/has-code.ts';
+import { omitUndefined } from '../../../operations/defined.ts';
+import { hasErrorCode } from '../../../operations/has-code.ts';
 import { listContexts } from '../../../operations/saved-contexts.ts';
-import type { Target } from '../../../text/command-line.ts';
+import type { CommandTarget } from '../../../text/command-line.ts';
 import { errorText } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
-import { type Choice, choiceLines } from '../../dialogs/question.ts';
-import { type Action, moveActions, type Page, type Pane } from '../../page.ts';
+import { choiceLines, type QuestionChoice } from '../../dialogs/question.ts';
+import { moveActions, type Page, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, centered, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { runner } from '../home/overview-pane.ts';
+import { runnerLogo } from '../home/overview-pane.ts';
 import { openLogin } from './log-in.ts';
 
 const title = 'Welcome to Chasqui';
@@ -42,7 +42,7 @@ export function welcomeIfLoggedOut(screen: Screen): void {
 }
 
 /** Opens the welcome over the views. Without a target, it starts with the address. */
-export function openWelcome(screen: Screen, target: Target = {}): Promise<void> {
+export function openWelcome(screen: Screen, target: CommandTarget = {}): Promise<void> {
   return new Welcome(screen, true).open(target);
 }
 
@@ -64,7 +64,7 @@ class Welcome implements Pane {
     },
   };
   /** The address, the CA and the context with which the welcome was opened. */
-  #given: Target = {};
+  #given: CommandTarget = {};
   #broker: FoundBroker | undefined;
   /** The reason why the saved login does not work. A user who has never logged in needs none. */
   #reason: string | undefined;
@@ -78,11 +78,12 @@ class Welcome implements Pane {
     this.#screen = screen;
     this.#isOptional = isOptional;
     const { error } = screen.connection.totals();
-    this.#reason = isOptional || hasCode(error, 'unauthenticated') ? undefined : errorText(error);
+    this.#reason =
+      isOptional || hasErrorCode(error, 'unauthenticated') ? undefined : errorText(error);
   }
 
   /** Shows the welcome, and asks for the address unless the target leads to a broker. */
-  async open(target: Target): Promise<void> {
+  async open(target: CommandTarget): Promise<void> {
     this.#screen.open(this.#page);
     const failure = await this.#check(target).catch((error: unknown) => error);
 
@@ -102,10 +103,10 @@ class Welcome implements Pane {
     return { title: [span(title, 'title')], lines: this.#lines(width).slice(-height) };
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const choices = this.#choices();
     const back = () => this.#screen.close(this.#page);
-    const actions: (Action | false)[] = [
+    const actions: (ScreenAction | false)[] = [
       { key: 'open', label: 'confirm', inFooter: true, run: choices[this.#chosen]!.run },
       { key: 'down', label: 'next choice', inFooter: true, run: () => this.#move(1) },
       { key: 'nextPane', label: 'next choice', run: () => this.#move(1) },
@@ -121,7 +122,7 @@ class Welcome implements Pane {
     return actions.filter((action) => action !== false);
   }
 
-  async #check({ url, ca, context }: Target): Promise<void> {
+  async #check({ url, ca, context }: CommandTarget): Promise<void> {
     const { connection, options } = this.#screen;
     const contexts = await listContexts(new ContextStore());
     const saved = contexts.find(({ name }) => name === context);
@@ -135,12 +136,12 @@ class Welcome implements Pane {
     }
   }
 
-  #askForAddress(values: Target, failure?: unknown): void {
+  #askForAddress(values: CommandTarget, failure?: unknown): void {
     const form = openForm(this.#screen, {
       title,
       text: 'Where is your broker? The login comes next.',
       fields: addressFields,
-      values: defined({ ...values }),
+      values: omitUndefined({ ...values }),
       focus: failure instanceof FieldError ? failure.field : undefined,
       error: failure === undefined ? undefined : errorText(failure),
       submit: async (typed, signal) => {
@@ -156,7 +157,7 @@ class Welcome implements Pane {
     };
   }
 
-  #choices(): Choice[] {
+  #choices(): QuestionChoice[] {
     const screen = this.#screen;
     const contexts = { label: 'Saved contexts', run: () => screen.show('contexts') };
     const others = this.#hasContexts ? [contexts] : [];
@@ -203,6 +204,6 @@ class Welcome implements Pane {
 
 function greetingLines(step: string): Line[] {
   const texts = ['', 'Your messages, safe on disk.', step, ''];
-  const lines = texts.map((text, row) => [span(` ${runner[row]}  `, 'accent'), span(text)]);
+  const lines = texts.map((text, row) => [span(` ${runnerLogo[row]}  `, 'accent'), span(text)]);
   return [...lines, []];
 }

@@ -2,19 +2,19 @@ import { eventHelp } from '../../../../proto/event-table.ts';
 import type { ClusterEvents } from '../../../client/client.ts';
 import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
-import { type Page, type Pane, place } from '../../page.ts';
+import { type Page, type Pane, placePanes } from '../../page.ts';
 import type { PollFetch } from '../../polls.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
-import type { Token } from '../../terminal/theme.ts';
+import type { StyleToken } from '../../terminal/theme.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];
 
 export const eventsView: ScreenView = { name: 'events', open: eventsPage };
 
 const dayMs = 24 * 3_600_000;
-const levels: Readonly<Record<string, { sign: string; token: Token }>> = {
+const levels: Readonly<Record<string, { sign: string; token: StyleToken }>> = {
   warn: { sign: '!', token: 'warn' },
   error: { sign: '✖', token: 'danger' },
 };
@@ -79,6 +79,6 @@ function eventsPage(screen: Screen): Page {
     layout: (area) =>
       list.selected === undefined
         ? [[list, area]]
-        : place([list, details], splitRows(area, area.height - 5)),
+        : placePanes([list, details], splitRows(area, area.height - 5)),
   };
 }

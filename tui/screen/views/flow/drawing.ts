@@ -1,4 +1,4 @@
-import { counted, shortText } from '../../../text/numbers.ts';
+import { commaCountText, shortNumberText } from '../../../text/numbers.ts';
 import { reasonStyle } from '../../diagnosis/verdict.ts';
 import {
   clickable,
@@ -6,18 +6,18 @@ import {
   type Line,
   lineWidth,
   overlayLine,
-  type Span,
   span,
+  type TextSpan,
 } from '../../terminal/line.ts';
 import { textWidth, truncateName } from '../../terminal/text-width.ts';
-import type { Token } from '../../terminal/theme.ts';
+import type { StyleToken } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues.ts';
 import {
   backlogLine,
-  deadLabel,
+  deadLetterLabel,
   type Edge,
   edgeLine,
-  flows,
+  hasTraffic,
   namesText,
   rateLabel,
   receiverLabel,
@@ -28,13 +28,13 @@ import {
 } from './edges-and-labels.ts';
 import { everyTopic, type Lane } from './lanes.ts';
 import { type ColumnRange, columnsOf } from './map-layout.ts';
-import type { Neighbours } from './neighbours.ts';
+import type { LaneClients } from './neighbours.ts';
 
 /** A position on a lane at which the cursor can stand. */
-export type Stop = 'senders' | 'topic' | 'group' | 'dead';
-export type DrawnLane = Lane & Neighbours;
+export type CursorStop = 'senders' | 'topic' | 'group' | 'dead';
+export type DrawnLane = Lane & LaneClients;
 
-export interface Scene {
+export interface MapScene {
   readonly lanes: readonly DrawnLane[];
   readonly width: number;
   /**
@@ -47,15 +47,15 @@ export interface Scene {
   /** The number of steps that the dots have made. */
   readonly phase: number;
   readonly hasAllSubscriptions: boolean;
-  readonly cursor: { readonly lane: Lane; readonly stop: Stop } | undefined;
-  onClick(lane: Lane, stop: Stop): void;
+  readonly cursor: { readonly lane: Lane; readonly stop: CursorStop } | undefined;
+  onClick(lane: Lane, stop: CursorStop): void;
 }
 
 /** A queue, topic or subscription on the map. */
 interface Station {
-  readonly stop: Stop;
-  readonly name: Span;
-  readonly border: Token;
+  readonly stop: CursorStop;
+  readonly name: TextSpan;
+  readonly border: StyleToken;
   stats(width: number): Line;
 }
 
@@ -63,16 +63,16 @@ interface Station {
 const rateWidth = 8;
 
 /** The rows of one frame of the map. In all methods, `row` is the row of the lane's edges. */
-export class Drawing {
+export class MapRenderer {
   readonly lines: Line[];
   /** Whether any edge has dots. */
   isMoving = false;
-  readonly #scene: Scene;
+  readonly #scene: MapScene;
   readonly #columns: ReturnType<typeof columnsOf>;
   readonly #isBoxed: boolean;
   readonly #isFlat: boolean;
 
-  constructor(scene: Scene) {
+  constructor(scene: MapScene) {
     const { lanes, laneRows, width } = scene;
     this.#scene = scene;
     this.#columns = columnsOf(lanes, width, laneRows);
@@ -119,7 +119,7 @@ export class Drawing {
     }
   }
 
-  #isAt(lane: Lane, stop: Stop): boolean {
+  #isAt(lane: Lane, stop: CursorStop): boolean {
     const { cursor } = this.#scene;
     const isShared = (stop === 'topic' || stop === 'senders') && lane.topicName !== undefined;
     return (
@@ -129,7 +129,7 @@ export class Drawing {
   }
 
   /** Makes a label a stop for the cursor, which takes the column before it. */
-  #stop(lane: Lane, stop: Stop, label: Span): Line {
+  #stop(lane: Lane, stop: CursorStop, label: TextSpan): Line {
     const isSelected = this.#isAt(lane, stop);
     const line = [span(isSelected ? '▸' : ' ', 'key'), label].map((each) => ({
       ...each,
@@ -141,7 +141,7 @@ export class Drawing {
   /** Draws an edge, and its rate from the column `rateAt` on. */
   #edge(row: number, [left, right]: ColumnRange, rateAt: number, edge: Edge): void {
     const label = rateLabel(edge);
-    this.isMoving ||= flows(edge.rate);
+    this.isMoving ||= hasTraffic(edge.rate);
     // Each row has another phase, so that the dots do not march in columns.
     this.#put(
       row,
@@ -162,7 +162,7 @@ export class Drawing {
   }
 
   /** Draws a sign on an edge where a branch meets it. Returns the row of the branch. */
-  #junction(row: number, column: number, token: Token): number {
+  #junction(row: number, column: number, token: StyleToken): number {
     this.#put(row, [column, column + 1], [span(this.#isBoxed ? '┬' : '┴', token)]);
     return this.#isBoxed ? row + 1 : row - 1;
   }
@@ -241,8 +241,8 @@ export class Drawing {
     const { first, receivers } = this.#columns;
     const { topic, topicName = '', listeners, noun } = lane;
     const { count = 0, rate } = listeners ?? {};
-    const clients = counted(count, 'MQTT client');
-    const kept = topic ? `${shortText(topic.kept)} kept` : '';
+    const clients = commaCountText(count, 'MQTT client');
+    const kept = topic ? `${shortNumberText(topic.kept)} kept` : '';
     this.#senders(lane, row, { rate: topic?.inPerSecond, token: 'chart-in' });
     const end = this.#station(lane, row, first, {
       stop: 'topic',
@@ -344,7 +344,7 @@ export class Drawing {
       this.#put(row - 1, [noteAt, width], [troubleLabel(worst, width - noteAt, explains)]);
     }
     const branchAt = left + (this.#isBoxed ? 1 : rateWidth - 1);
-    const label = deadLabel(group, dead, width - branchAt - 4, explains);
+    const label = deadLetterLabel(group, dead, width - branchAt - 4, explains);
     if (label === undefined || (hasNote && !this.#isBoxed)) {
       return;
     }
@@ -391,7 +391,7 @@ export class Drawing {
     if (worst && !isAtDead) {
       return [span(' '), troubleLabel(worst, width, explains)];
     }
-    const label = (dead || isAtDead) && deadLabel(group, dead, width - 2, explains);
+    const label = (dead || isAtDead) && deadLetterLabel(group, dead, width - 2, explains);
     return label
       ? this.#stop(
           lane,
@@ -406,13 +406,13 @@ export class Drawing {
 function topicEndLabel(
   { topic, listeners }: DrawnLane,
   hasAllSubscriptions: boolean,
-): Span | undefined {
+): TextSpan | undefined {
   const hidden = topic?.hiddenSubscriptions;
   if (listeners?.count) {
-    return span(` ${counted(listeners.count, 'MQTT client')}`);
+    return span(` ${commaCountText(listeners.count, 'MQTT client')}`);
   }
   if (hidden) {
-    return span(` ${counted(hidden, 'hidden sub')}`);
+    return span(` ${commaCountText(hidden, 'hidden sub')}`);
   }
   const isKnown = listeners !== undefined && hidden === 0 && hasAllSubscriptions;
   return isKnown ? span(' no subscriptions', 'muted') : undefined;

@@ -2,31 +2,31 @@
 
 import { queueRowOf, type Reason } from '../../../../proto/diagnosis/verdict.ts';
 import { errorPhrase } from '../../../../proto/diagnosis/words.ts';
-import { waitingIn } from '../../../operations/group-view.ts';
-import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
+import { commaCountText, shortNumberText, shortRateText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
-import { knownText, reasonStyle, severityStyles } from '../../diagnosis/verdict.ts';
+import { reasonStyle, severityStyles, statOrUnknown } from '../../diagnosis/verdict.ts';
 import { clamp } from '../../terminal/box.ts';
-import { type Line, type Span, span } from '../../terminal/line.ts';
+import { type Line, span, type TextSpan } from '../../terminal/line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
-import type { Token } from '../../terminal/theme.ts';
+import type { StyleToken } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues.ts';
 import { type Lane, troublesOf } from './lanes.ts';
-import type { Neighbours, Workers } from './neighbours.ts';
+import type { LaneClients, LaneWorkers } from './neighbours.ts';
 
 /** The path of messages between two items on the map. */
 export interface Edge {
   /** Messages per second. Undefined if the node does not report it. */
   readonly rate: number | undefined;
   /** The colour of the dots. */
-  readonly token: Token;
+  readonly token: StyleToken;
   readonly trouble?: Reason | undefined;
   /** The queue or subscription whose rate it is. */
   readonly group?: ListedGroup;
 }
 
 /** Whether a rate is shown as more than 0. */
-export const flows = (rate = 0): boolean => rate >= 0.05;
+export const hasTraffic = (rate = 0): boolean => rate >= 0.05;
 
 /**
  * The distance between two dots. It halves as the rate grows, so a new rate adds dots and moves
@@ -34,7 +34,7 @@ export const flows = (rate = 0): boolean => rate >= 0.05;
  */
 const gapOf = (rate = 0): number => (rate < 1 ? 24 : rate < 5 ? 12 : rate < 25 ? 6 : 3);
 
-export const wireToken = ({ trouble }: Edge): Token =>
+export const wireToken = ({ trouble }: Edge): StyleToken =>
   trouble ? reasonStyle(trouble).token : 'border';
 
 /**
@@ -44,29 +44,29 @@ export const wireToken = ({ trouble }: Edge): Token =>
 export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: number): Line {
   const troubleToken = trouble && reasonStyle(trouble).token;
   const isFailure = trouble && reasonStyle(trouble).sign === severityStyles.failure.sign;
-  const stroke = isFailure ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
+  const stroke = isFailure ? '━' : hasTraffic(rate) || rate === undefined ? '─' : '╌';
   const gap = gapOf(rate);
   // The busiest edges have one colour throughout, because Ink is slow with many changes of colour.
   const wire = (length: number) =>
     span(stroke.repeat(length), troubleToken ?? (gap < 6 ? token : 'border'));
-  const line: Span[] = [];
+  const line: TextSpan[] = [];
   let drawn = 0;
-  for (let at = phase % gap; flows(rate) && at < width - 1; at += gap) {
+  for (let at = phase % gap; hasTraffic(rate) && at < width - 1; at += gap) {
     line.push(wire(at - drawn), span('●', troubleToken ?? token));
     drawn = at + 1;
   }
   return [
     ...line,
     wire(width - 1 - drawn),
-    span('▶', troubleToken ?? (flows(rate) ? token : 'border')),
+    span('▶', troubleToken ?? (hasTraffic(rate) ? token : 'border')),
   ];
 }
 
-export function rateLabel({ rate, token, group }: Edge): Span {
+export function rateLabel({ rate, token, group }: Edge): TextSpan {
   if (rate === undefined) {
     return span('');
   }
-  return span(knownText(group, `${shortRateText(rate)}/s`), flows(rate) ? token : 'muted');
+  return span(statOrUnknown(group, `${shortRateText(rate)}/s`), hasTraffic(rate) ? token : 'muted');
 }
 
 /**
@@ -76,8 +76,8 @@ export function rateLabel({ rate, token, group }: Edge): Span {
 const fullBacklog = 10_000;
 
 /** Draws the backlog as a bar and a count. */
-export function backlogLine(group: ListedGroup, width: number, token: Token): Line {
-  const waiting = waitingIn(group);
+export function backlogLine(group: ListedGroup, width: number, token: StyleToken): Line {
+  const waiting = unsettledCount(group);
   const limit = group.options.maxLength * ('filter' in group ? group.partitions.length : 1);
   const share = limit > 0 ? waiting / limit : Math.log(1 + waiting) / Math.log(fullBacklog);
   const word = width >= 19 ? ' backlog' : '';
@@ -86,7 +86,10 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
   return [
     span('■'.repeat(filled), token),
     span('·'.repeat(cells - filled), 'muted'),
-    span(knownText(group, shortText(waiting)).padStart(5), waiting > 0 ? 'plain' : 'muted'),
+    span(
+      statOrUnknown(group, shortNumberText(waiting)).padStart(5),
+      waiting > 0 ? 'plain' : 'muted',
+    ),
     span(word, 'muted'),
   ];
 }
@@ -112,7 +115,7 @@ const fitting = (texts: readonly string[], width: number): string =>
   truncateText(texts.find((text) => textWidth(text) <= width) ?? texts.at(-1)!, width);
 
 /** The error of a trouble. Without one, the node's sentence, or its first words. */
-export function troubleLabel(reason: Reason, width: number, explains: boolean): Span {
+export function troubleLabel(reason: Reason, width: number, explains: boolean): TextSpan {
   const { sign, token } = reasonStyle(reason);
   if (!explains) {
     return span(sign, token);
@@ -128,7 +131,7 @@ export function troubleLabel(reason: Reason, width: number, explains: boolean): 
  * The words for the known senders of a lane. `known` is empty if there are none. `kind` is a
  * shorter word for it.
  */
-export function sendersOf({ schedules, devices }: Neighbours): {
+export function sendersOf({ schedules, devices }: LaneClients): {
   known: string;
   kind: string;
   details: string;
@@ -142,7 +145,7 @@ export function sendersOf({ schedules, devices }: Neighbours): {
     };
   }
   if (schedules.length > 1) {
-    return { known: counted(schedules.length, 'schedule'), kind: 'schedule', details: '' };
+    return { known: commaCountText(schedules.length, 'schedule'), kind: 'schedule', details: '' };
   }
   const state = schedule.paused ? 'paused' : schedule.stopped && 'stopped';
   return { known: schedule.name, kind: 'schedule', details: state || timingText(schedule) };
@@ -163,7 +166,12 @@ export function namesText(names: readonly string[], noun: string, width: number)
     return truncateName(first, width);
   }
   return fitting(
-    [names.join(', '), `${first} +${names.length - 1}`, counted(names.length, noun), `${noun}s`],
+    [
+      names.join(', '),
+      `${first} +${names.length - 1}`,
+      commaCountText(names.length, noun),
+      `${noun}s`,
+    ],
     width,
   );
 }
@@ -174,9 +182,9 @@ export function namesText(names: readonly string[], noun: string, width: number)
  */
 export function receiverLabel(
   group: ListedGroup,
-  { names, unhealthy }: Workers,
+  { names, unhealthy }: LaneWorkers,
   width: number,
-): Span {
+): TextSpan {
   const { options, consumers, rates } = group;
   if (options.webhook) {
     return span(fitting([webhookText(options.webhook), 'webhook'], width));
@@ -189,9 +197,11 @@ export function receiverLabel(
     return span(namesText(names, 'consumer', width));
   }
   if (consumers > 0) {
-    return span(fitting([counted(consumers, 'consumer'), 'consumers'], width));
+    return span(fitting([commaCountText(consumers, 'consumer'), 'consumers'], width));
   }
-  return flows(rates.outPerSecond) ? span('consumers') : span(knownText(group, 'none'), 'muted');
+  return hasTraffic(rates.outPerSecond)
+    ? span('consumers')
+    : span(statOrUnknown(group, 'none'), 'muted');
 }
 
 export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean =>
@@ -201,12 +211,12 @@ export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean =>
  * The dead letters with their latest error, or the queue that they move to. Undefined if there is
  * neither.
  */
-export function deadLabel(
+export function deadLetterLabel(
   group: ListedGroup,
   trouble: Reason | undefined,
   width: number,
   explains: boolean,
-): Span | undefined {
+): TextSpan | undefined {
   if (!hasDeadBranch(group)) {
     return undefined;
   }
@@ -214,8 +224,8 @@ export function deadLabel(
   const { deadTo } = group.options;
   const { error, errorPercent, moved = 0 } = trouble?.facts ?? {};
   const all = dead + Number(moved);
-  const short = `${shortText(all)} dead`;
-  const counts = explains ? [counted(all, 'dead letter'), short] : [short];
+  const short = `${shortNumberText(all)} dead`;
+  const counts = explains ? [commaCountText(all, 'dead letter'), short] : [short];
   const share = errorPercent ? `, ${errorPercent}%` : '';
   const withError =
     error && explains

@@ -1,35 +1,41 @@
 // The map of the flow: senders, queues and topics, subscriptions and receivers, from left to right.
-import { waitingIn } from '../../../operations/group-view.ts';
-import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
+import { commaCountText, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
-import { reasonText } from '../../diagnosis/advice-text.ts';
-import { readCompared } from '../../diagnosis/comparison.ts';
-import { knownText, reasonStyle, signedLines } from '../../diagnosis/verdict.ts';
+import { reasonWithAdvice } from '../../diagnosis/advice-text.ts';
+import { readComparedReasons } from '../../diagnosis/comparison.ts';
+import { linesWithSign, reasonStyle, statOrUnknown } from '../../diagnosis/verdict.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
-import { type Action, moveActions, type Pane, reactionMs, withSpare } from '../../page.ts';
-import type { Reading } from '../../polls.ts';
+import {
+  moveActions,
+  type Pane,
+  reactionMs,
+  type ScreenAction,
+  withSpareRows,
+} from '../../page.ts';
+import type { PollResult } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
-import { type Noun, showResource, words } from '../resource-page.ts';
-import { Drawing, type DrawnLane, type Scene, type Stop } from './drawing.ts';
+import { nounLabels, type ResourceNoun, showResource } from '../resource-page.ts';
+import { type CursorStop, type DrawnLane, MapRenderer, type MapScene } from './drawing.ts';
 import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
 import {
-  byNeed,
+  byUrgency,
   chooseLanes,
   everyTopic,
+  fetchMapContent,
   type Lane,
   lanesMax,
   type MapContent,
-  survey,
   troublesOf,
   urgencyOf,
 } from './lanes.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
-import { readNeighbours } from './neighbours.ts';
+import { readLaneClients } from './neighbours.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;
@@ -45,10 +51,10 @@ export function openFlow(screen: Screen): void {
     return;
   }
   const map = new FlowMap(screen, { explains: true });
-  const chartOf = ({ noun, name }: Lane) => chartPane(screen, { kind: words[noun], name });
+  const chartOf = ({ noun, name }: Lane) => chartPane(screen, { kind: nounLabels[noun], name });
   screen.open({
     layout: (area) =>
-      withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12),
+      withSpareRows([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12),
   });
   mapPages.add(screen.page);
 }
@@ -58,7 +64,7 @@ class FlowMap implements Pane {
   readonly #explains: boolean;
   /** The lanes of the last frame. */
   #lanes: readonly DrawnLane[] = [];
-  #cursor: { id: string; stop: Stop } = { id: '', stop: 'group' };
+  #cursor: { id: string; stop: CursorStop } = { id: '', stop: 'group' };
   /**
    * Whether the user has moved the cursor or acted on its lane. Until then, it goes to the worst
    * trouble.
@@ -71,7 +77,7 @@ class FlowMap implements Pane {
   /** The number of things in the broker, which decides how often the node is asked to rank them. */
   #size = 0;
 
-  constructor(screen: Screen, { explains }: Pick<Scene, 'explains'>) {
+  constructor(screen: Screen, { explains }: Pick<MapScene, 'explains'>) {
     this.#screen = screen;
     this.#explains = explains;
   }
@@ -111,7 +117,7 @@ class FlowMap implements Pane {
     const rows = height - headingRowsFor(value.lanes.length, height);
     const laneRows = laneRowsFor(value.lanes.length, { width, height: rows });
     this.#choose(value, Math.min(lanesMax, Math.floor(rows / laneRows)), isFocused);
-    const drawing = new Drawing({
+    const renderer = new MapRenderer({
       lanes: this.#lanes,
       width,
       laneRows,
@@ -124,14 +130,14 @@ class FlowMap implements Pane {
         this.#isHeld = true;
       },
     });
-    if (drawing.isMoving && error === undefined) {
+    if (renderer.isMoving && error === undefined) {
       this.#move();
     }
-    const headings = [drawing.headings, []].slice(
+    const headings = [renderer.headings, []].slice(
       0,
-      rows === height ? 0 : Math.max(1, rows - drawing.lines.length),
+      rows === height ? 0 : Math.max(1, rows - renderer.lines.length),
     );
-    const map = [...headings, ...drawing.lines];
+    const map = [...headings, ...renderer.lines];
     const verdict =
       isFocused && this.#explains
         ? verdictLines(this.#screen, this.selected!, width).slice(0, height - map.length)
@@ -147,7 +153,7 @@ class FlowMap implements Pane {
     };
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const lane = this.selected;
     if (lane === undefined) {
       return [];
@@ -174,7 +180,7 @@ class FlowMap implements Pane {
   }
 
   /** The cursor's stop. If its lane lacks that one, the lane's own queue, subscription or topic. */
-  get #stop(): Stop {
+  get #stop(): CursorStop {
     const lane = this.selected!;
     return stopsOf(lane, this.#width).includes(this.#cursor.stop)
       ? this.#cursor.stop
@@ -183,10 +189,12 @@ class FlowMap implements Pane {
         : 'topic';
   }
 
-  #read(): Reading<MapContent> {
+  #read(): PollResult<MapContent> {
     const { client } = this.#screen;
     const everyMs = this.#size > 5_000 ? 3_000 : 1_000;
-    return this.#screen.read('flow', (call) => survey(client, this.#lanes, call), { everyMs });
+    return this.#screen.read('flow', (call) => fetchMapContent(client, this.#lanes, call), {
+      everyMs,
+    });
   }
 
   /** Chooses the lanes of a frame. A cursor whose lane has gone moves to the worst one. */
@@ -197,9 +205,9 @@ class FlowMap implements Pane {
       count,
       isFocused && this.#isHeld ? this.#cursor.id : undefined,
     );
-    this.#lanes = chosen.map((lane) => ({ ...lane, ...readNeighbours(this.#screen, lane) }));
+    this.#lanes = chosen.map((lane) => ({ ...lane, ...readLaneClients(this.#screen, lane) }));
     this.#size = totals.queue + totals.topic + totals.sub;
-    const worst = chosen.toSorted(byNeed)[0]!;
+    const worst = chosen.toSorted(byUrgency)[0]!;
     const { selected } = this;
     if (
       selected &&
@@ -230,7 +238,7 @@ class FlowMap implements Pane {
   }
 }
 
-function emptyLines({ value, error }: Reading<MapContent>, width: number): Line[] {
+function emptyLines({ value, error }: PollResult<MapContent>, width: number): Line[] {
   if (error !== undefined) {
     return paragraph(errorText(error), width, 'danger');
   }
@@ -247,8 +255,8 @@ function emptyLines({ value, error }: Reading<MapContent>, width: number): Line[
 function stopsOf(
   { schedules, devices, topicName = everyTopic, group }: DrawnLane,
   width: number,
-): Stop[] {
-  const stops: (Stop | false)[] = [
+): CursorStop[] {
+  const stops: (CursorStop | false)[] = [
     schedules.length + devices.length > 0 && widthsAt(width).senders > 0 && 'senders',
     topicName !== everyTopic && 'topic',
     group !== undefined && 'group',
@@ -260,7 +268,7 @@ function stopsOf(
 function goTo(
   screen: Screen,
   { noun, name, topicName, group, schedules }: DrawnLane,
-  stop: Stop,
+  stop: CursorStop,
 ): void {
   if (stop === 'senders') {
     screen.show(schedules.length > 0 ? 'schedules' : 'clients', schedules[0]?.name);
@@ -275,8 +283,8 @@ function goTo(
   }
 }
 
-function laneActions(screen: Screen, { group, name }: Lane): Action[] {
-  const copy: Action = { key: 'copy', label: 'copy', run: () => screen.copy(name, name) };
+function laneActions(screen: Screen, { group, name }: Lane): ScreenAction[] {
+  const copy: ScreenAction = { key: 'copy', label: 'copy', run: () => screen.copy(name, name) };
   return [
     ...(group ? groupActions(screen, nounOf(group), group) : [publishAction(screen, name)]),
     copy,
@@ -287,25 +295,29 @@ function laneActions(screen: Screen, { group, name }: Lane): Action[] {
 function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
   const { unhealthy } = lane.workers;
   const lines = troublesOf(lane).flatMap((reason) => {
-    const compared = readCompared(
+    const compared = readComparedReasons(
       screen,
       { noun: nounOf(lane.group!), name: lane.name },
       lane.group!.why,
     );
-    const text = reasonText(reason, compared);
-    return signedLines(reasonStyle(reason), `${lane.name}: ${text}`, width);
+    const text = reasonWithAdvice(reason, compared);
+    return linesWithSign(reasonStyle(reason), `${lane.name}: ${text}`, width);
   });
   return unhealthy?.sentence === undefined
     ? lines
     : [
         ...lines,
-        ...signedLines(reasonStyle(unhealthy.reason), `${lane.name}: ${unhealthy.sentence}`, width),
+        ...linesWithSign(
+          reasonStyle(unhealthy.reason),
+          `${lane.name}: ${unhealthy.sentence}`,
+          width,
+        ),
       ];
 }
 
 /** Counts the things that are not on the map. */
 function restText({ totals, hidden }: MapContent, lanes: readonly Lane[]): string {
-  const count = (kind: Noun) => lanes.filter(({ noun }) => noun === kind).length;
+  const count = (kind: ResourceNoun) => lanes.filter(({ noun }) => noun === kind).length;
   const topics = new Set(lanes.flatMap(({ topic }) => topic?.name ?? [])).size;
   const rest = [
     [totals.queue - count('queue'), 'queue'],
@@ -314,7 +326,7 @@ function restText({ totals, hidden }: MapContent, lanes: readonly Lane[]): strin
   ] as const;
   const texts = rest
     .filter(([number]) => number > 0)
-    .map(([number, noun]) => counted(number, noun));
+    .map(([number, noun]) => commaCountText(number, noun));
   if (hidden > 0) {
     texts.push(`${thousandsText(hidden)} hidden from you`);
   }
@@ -326,15 +338,15 @@ function spokenLane(lane: DrawnLane): string {
   const senders = [sendersOf(lane).known, lane.hasOthers && namesText(lane.users, 'sender', 100)];
   const source = noun === 'sub' ? `topic ${topicName}` : senders.filter(Boolean).join(' and ');
   const rate = shortRateText(group?.rates.inPerSecond ?? topic!.inPerSecond);
-  const arrival = `The ${words[noun]} ${name} gets ${rate} per second from ${source}.`;
+  const arrival = `The ${nounLabels[noun]} ${name} gets ${rate} per second from ${source}.`;
   if (group === undefined) {
     return arrival;
   }
   const exit = `${shortRateText(group.rates.outPerSecond)} per second go to ${receiverLabel(group, lane.workers, 100).text}.`;
   return [
     arrival,
-    `${knownText(group, thousandsText(waitingIn(group)))} waiting.`,
+    `${statOrUnknown(group, thousandsText(unsettledCount(group)))} waiting.`,
     exit,
-    ...troublesOf(lane).map((reason) => reasonText(reason)),
+    ...troublesOf(lane).map((reason) => reasonWithAdvice(reason)),
   ].join(' ');
 }

@@ -3,17 +3,17 @@
 import type { Reason } from '../../../../proto/diagnosis/verdict.ts';
 import type { ListSort } from '../../../../proto/text/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
-import { waitingIn } from '../../../operations/group-view.ts';
-import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
+import { fetchListWindow, type ListedByNoun } from '../../../operations/lists-and-totals.ts';
 import { troublesIn, weightOf } from '../../diagnosis/verdict.ts';
 import type { PollCall } from '../../polls.ts';
 import { fetchGroup, type ListedGroup, nounOf } from '../queues/queues.ts';
-import type { Noun } from '../resource-page.ts';
+import type { ResourceNoun } from '../resource-page.ts';
 
 /** One way through the broker: a queue, a subscription with its topic, or a topic alone. */
 export interface Lane {
   readonly id: string;
-  readonly noun: Noun;
+  readonly noun: ResourceNoun;
   readonly name: string;
   /** The name of the topic, or `*` for a filter that reads all topics. Undefined for a queue. */
   readonly topicName?: string;
@@ -24,7 +24,7 @@ export interface Lane {
 /** The lanes that the map can choose from, and the size of the whole broker. */
 export interface MapContent {
   readonly lanes: readonly Lane[];
-  readonly totals: Readonly<Record<Noun, number>>;
+  readonly totals: Readonly<Record<ResourceNoun, number>>;
   /** The number of queues, topics and subscriptions that are known to be hidden from the user. */
   readonly hidden: number;
   /** Whether a topic without a lane of a subscription has no subscription that the user may see. */
@@ -39,12 +39,12 @@ export const lanesMax = 40;
  * Fetches the troubled and the busiest of each kind, and the `shown` lanes even if they are
  * neither.
  */
-export async function survey(
+export async function fetchMapContent(
   client: Chasqui,
   shown: readonly Lane[],
   call: PollCall,
 ): Promise<MapContent> {
-  const namesOf = (noun: Noun) =>
+  const namesOf = (noun: ResourceNoun) =>
     shown.filter((lane) => lane.noun === noun).map(({ name }) => name);
   const topicNames = shown.flatMap(({ topicName = everyTopic }) =>
     topicName === everyTopic ? [] : topicName,
@@ -74,16 +74,16 @@ export async function survey(
   };
 }
 
-const identity = (noun: Noun, name: string) => ({ id: `${noun} ${name}`, noun, name });
+const identity = (noun: ResourceNoun, name: string) => ({ id: `${noun} ${name}`, noun, name });
 
-async function fetchKind<N extends Noun>(
+async function fetchKind<N extends ResourceNoun>(
   client: Chasqui,
   noun: N,
   shown: readonly string[],
   call: PollCall,
 ) {
   const list = (sort: ListSort) =>
-    listWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
+    fetchListWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
   const { items: first, total, hidden } = await list(noun === 'topic' ? 'in' : 'trouble');
   const isCut = total > first.length;
   const busiest = isCut && noun !== 'topic' ? (await list('rate')).items : [];
@@ -94,7 +94,7 @@ async function fetchKind<N extends Noun>(
     missing.map((name) => fetchOne(client, noun, name, call)),
   )) {
     if (response.status === 'fulfilled') {
-      items.set(response.value.name, response.value as Listed[N]);
+      items.set(response.value.name, response.value as ListedByNoun[N]);
     }
   }
   return { items, total, hidden: typeof hidden === 'number' ? hidden : 0 };
@@ -102,10 +102,10 @@ async function fetchKind<N extends Noun>(
 
 const fetchOne = (
   client: Chasqui,
-  noun: Noun,
+  noun: ResourceNoun,
   name: string,
   call: PollCall,
-): Promise<Listed[Noun]> =>
+): Promise<ListedByNoun[ResourceNoun]> =>
   noun === 'topic' ? client.topics.info(name, call) : fetchGroup(client, { noun, name }, call);
 
 export const troublesOf = ({ group }: Lane): readonly Reason[] => troublesIn(group?.why ?? []);
@@ -118,10 +118,10 @@ export function urgencyOf(lane: Lane): number {
 
 const rateOf = ({ group, topic }: Lane): number =>
   group ? group.rates.inPerSecond + group.rates.outPerSecond : topic!.inPerSecond;
-const backlogOf = ({ group }: Lane): number => (group ? waitingIn(group) : 0);
+const backlogOf = ({ group }: Lane): number => (group ? unsettledCount(group) : 0);
 
 /** Sorts the worst lane first, then the busiest. */
-export const byNeed = (a: Lane, b: Lane): number =>
+export const byUrgency = (a: Lane, b: Lane): number =>
   urgencyOf(b) - urgencyOf(a) ||
   rateOf(b) - rateOf(a) ||
   backlogOf(b) - backlogOf(a) ||
@@ -151,7 +151,7 @@ export function chooseLanes(
         isPinned(b) - isPinned(a) ||
         urgencyOf(b) - urgencyOf(a) ||
         weight(b) - weight(a) ||
-        byNeed(a, b),
+        byUrgency(a, b),
     )
     .slice(0, count)
     .sort((a, b) => (sortKeyOf(a) < sortKeyOf(b) ? -1 : 1));

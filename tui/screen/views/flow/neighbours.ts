@@ -8,11 +8,11 @@ import { troublesIn } from '../../diagnosis/verdict.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues.ts';
-import { words } from '../resource-page.ts';
+import { nounLabels } from '../resource-page.ts';
 import type { Lane } from './lanes.ts';
 
 /** The known senders, workers and MQTT subscribers of a lane's queue or topic. */
-export interface Neighbours {
+export interface LaneClients {
   readonly schedules: readonly Schedule[];
   /** The ids of the MQTT clients that published the topic's latest messages. */
   readonly devices: readonly string[];
@@ -22,14 +22,14 @@ export interface Neighbours {
   readonly users: readonly string[];
   /** Undefined for a queue, and while they are unknown. */
   readonly listeners?: Listeners | undefined;
-  readonly workers: Workers;
+  readonly workers: LaneWorkers;
 }
 
 /**
  * The names of the active workers. `unhealthy` is one that hangs, or that fails far more often than
  * the others.
  */
-export interface Workers {
+export interface LaneWorkers {
   readonly names: readonly string[];
   readonly unhealthy?:
     | { readonly name: string; readonly reason: Reason; readonly sentence?: string }
@@ -56,10 +56,10 @@ const everyMs = 5_000;
 const sampleMax = { ofQueue: 10, messages: 30, bytes: 100_000 };
 
 /**
- * Reads the neighbours of a lane. A call that the user may not make, or that the node lacks, finds
+ * Reads the clients of a lane. A call that the user may not make, or that the node lacks, finds
  * none.
  */
-export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lane): Neighbours {
+export function readLaneClients(screen: Screen, { name, group, topic, noun }: Lane): LaneClients {
   const workers = group ? readWorkers(screen, group) : { names: [] };
   if (noun === 'queue') {
     const fetch = (call: PollCall) => screen.client.schedules.list({ limit: 200 }, call);
@@ -113,13 +113,13 @@ function readSenders(screen: Screen, { name, counts: { accepted } }: ListedGroup
  * Reads the workers of a queue or subscription. The node compares them only if one of several has
  * failures.
  */
-function readWorkers(screen: Screen, group: ListedGroup): Workers {
+function readWorkers(screen: Screen, group: ListedGroup): LaneWorkers {
   const { name, consumers, counts, rates, why } = group;
   if (consumers + counts.leased + rates.outPerSecond === 0) {
     return { names: [] };
   }
   const noun = nounOf(group);
-  const fetch = (call: PollCall) => screen.client[`${words[noun]}s`].workers(name, call);
+  const fetch = (call: PollCall) => screen.client[`${nounLabels[noun]}s`].workers(name, call);
   const all = screen.read(`flow workers ${noun} ${name}`, fetch, { everyMs }).value ?? [];
   const names = distinct(all.filter(({ hasLeft }) => !hasLeft).map((worker) => worker.name));
   const isSuspect = all.length > 1 && all.some(({ failures }) => failures > 0);

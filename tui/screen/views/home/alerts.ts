@@ -1,7 +1,7 @@
 import { headlineOf, scopeText } from '../../../operations/current-incidents.ts';
 import { readIncidents } from '../../diagnosis/current-incidents.ts';
 import { incidentStyle } from '../../diagnosis/verdict.ts';
-import type { Action } from '../../page.ts';
+import type { ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 
 /** A cause that returns within this time does not ring again. */
@@ -45,7 +45,7 @@ export function announceIncidents(screen: Screen): void {
 }
 
 /** The action that turns the bell on or off. */
-export function bellAction(screen: Screen): Action {
+export function bellAction(screen: Screen): ScreenAction {
   const run = (): void => {
     screen.hasBell = !screen.hasBell;
     screen.activity.report(

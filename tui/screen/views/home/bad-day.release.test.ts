@@ -4,7 +4,7 @@ import { type } from '../../../../broker/test/incidents/on-call.ts';
 import { onOneNode } from '../../../../broker/test/incidents/table.ts';
 import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { lineText } from '../../terminal/line.ts';
-import { BadDay } from '../../test/bad-day.ts';
+import { FailureScenario } from '../../test/bad-day.ts';
 import { detailsOf, TestScreen } from '../../test/with-screen.ts';
 
 const setOption = (value: string) => ({ offer: 'O options', answer: `<ctrl-u>${value}<enter>` });
@@ -101,8 +101,8 @@ async function repair(ui: TestScreen, { name, offer, answer }: (typeof incidents
 
 test('home lists ten incidents by their signs, and its keys repair each for a user who is no admin', () =>
   onOneNode({}, async (scene) => {
-    await using day = new BadDay(scene);
-    await day.stage();
+    await using scenario = new FailureScenario(scene);
+    await scenario.stage();
     await using ui = new TestScreen(scene.client);
     const patiently = { ...slowly, seen: () => ui.text };
 
@@ -116,7 +116,7 @@ test('home lists ten incidents by their signs, and its keys repair each for a us
     await ui.resize(80, 24);
     await expectSteadyPanes(ui);
 
-    day.areBugsFixed = true;
+    scenario.areBugsFixed = true;
     for (const incident of incidents) {
       await repair(ui, incident);
     }

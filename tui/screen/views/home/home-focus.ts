@@ -10,10 +10,10 @@
 import { groupCount, groupKey } from '../../../../proto/diagnosis/affected-groups.ts';
 import { incidentGroupsOf } from '../../../../proto/diagnosis/current-incidents.ts';
 import type { AffectedGroup } from '../../../client/client.ts';
-import { readGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
+import { incidentRepairs, readGroup } from '../../diagnosis/incident-actions.ts';
 import type { IncidentList } from '../../diagnosis/incident-list.ts';
 import type { IncidentRow } from '../../diagnosis/shown-incidents.ts';
-import { type Action, type Pane, reactionMs } from '../../page.ts';
+import { type Pane, reactionMs, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues.ts';
 
@@ -33,7 +33,7 @@ interface SeenIncident {
   readonly identity: string;
   /** The incident's queue or subscription, if it has only one. */
   readonly group: ListedGroup | undefined;
-  readonly repairKeys: readonly Action['key'][];
+  readonly repairKeys: readonly ScreenAction['key'][];
   readonly isStandIn: boolean;
 }
 
@@ -108,7 +108,7 @@ export class HomeFocus {
   }
 
   /** Records the user's action in a pane. Returns false if it may be meant for another pane. */
-  holdFor(action: Action | undefined, pane: Pane | undefined): boolean {
+  holdFor(action: ScreenAction | undefined, pane: Pane | undefined): boolean {
     const hasJumped = this.#screen.steadyNow() - this.#jumpedAt <= reactionMs;
     const isForEnded = this.#ended !== undefined && !this.#doesTheSame(action, this.#ended, pane);
     const isMeantHere = !hasJumped && !isForEnded;
@@ -124,7 +124,7 @@ export class HomeFocus {
 
   /** Whether an action does in this pane what it would have done on the incident. */
   #doesTheSame(
-    action: Action | undefined,
+    action: ScreenAction | undefined,
     incident: SeenIncident,
     pane: Pane | undefined,
   ): boolean {
@@ -165,7 +165,7 @@ export class HomeFocus {
       identity: identityOf(incident, incident.group),
       group:
         groupCount(incident) === 1 ? readGroup(this.#screen, incident.group)?.value : undefined,
-      repairKeys: repairsOf(this.#screen, incident).map(({ key }) => key),
+      repairKeys: incidentRepairs(this.#screen, incident).map(({ key }) => key),
       isStandIn: this.#panes.incidents.isStandIn,
     };
   }

@@ -95,7 +95,7 @@ test('a new cause takes an unused cursor, also after the help was open, and a us
     assert.is(text.split('▸').length, 2);
   }));
 
-test('in a large terminal, the lists and the feed stay in their places when trouble comes', () =>
+test('in a large terminal, the lists and the feed stay in place when trouble comes', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
     const positions = () =>
       ui.frame.picture.panes

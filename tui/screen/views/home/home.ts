@@ -1,17 +1,17 @@
 // Home: the incidents on top, and below it the queues, the topics and a feed of both.
 import { groupNameOf } from '../../../operations/examine-group.ts';
-import { waitingIn } from '../../../operations/group-view.ts';
-import { actionsOnGroup, repairsOf } from '../../diagnosis/incident-actions.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
+import { actionsOnGroup, incidentRepairs } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';
 import { IncidentList } from '../../diagnosis/incident-list.ts';
-import { advisedKeys, knownText, troublesIn, worstStyle } from '../../diagnosis/verdict.ts';
-import type { Meaning } from '../../keys.ts';
-import { type Column, countColumn, countText } from '../../lists/columns.ts';
+import { advisedKeys, statOrUnknown, troublesIn, worstStyle } from '../../diagnosis/verdict.ts';
+import type { KeyMeaning } from '../../keys.ts';
+import { countCell, countColumn, type ListColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed-page.ts';
-import { leasesOf } from '../../messages/leases.ts';
+import { heldLeasesOf } from '../../messages/leases.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
-import type { Action, Page, Pane, Placed } from '../../page.ts';
+import type { Page, Pane, PlacedPane, ScreenAction } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import type { Area } from '../../terminal/box.ts';
 import { truncateName } from '../../terminal/text-width.ts';
@@ -31,7 +31,7 @@ import { announceIncidents, bellAction } from './alerts.ts';
 import { type Headline, homeAreas } from './home-areas.ts';
 import { HomeFocus } from './home-focus.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';
-import { calmLine, overviewPane, welcomePane } from './overview-pane.ts';
+import { noIncidentsLine, overviewPane, welcomePane } from './overview-pane.ts';
 import { rowIdOf, type TreeRow, topicTree } from './topic-tree.ts';
 
 export const homeView: ScreenView = {
@@ -45,10 +45,10 @@ export const homeView: ScreenView = {
 const postponedWidthMin = 90;
 
 /** The columns of the view of queues, with one count for all unsettled messages. */
-function queueColumns(screen: Screen, visible: readonly ListedGroup[]): Column<ListedGroup>[] {
+function queueColumns(screen: Screen, visible: readonly ListedGroup[]): ListColumn<ListedGroup>[] {
   const all = groupColumns(screen, false);
   const named = (title: string) => all.find((column) => column.title === title)!;
-  const text = (queue: ListedGroup) => knownText(queue, countText(waitingIn(queue)));
+  const text = (queue: ListedGroup) => statOrUnknown(queue, countCell(unsettledCount(queue)));
   const drops = { 'in/s': 1, 'out/s': 3, dead: 2, 'last 60 s': 4, oldest: 5 };
   const hasPostponed = visible.some((queue) => queue.postponed);
   const postponed = countColumn<ListedGroup>('postponed', (queue) => queue.postponed ?? 0, {
@@ -84,7 +84,7 @@ class Home implements Page {
   /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
   #isNarrowed = false;
   /** The panes of the last layout. */
-  #placed: Placed[] = [];
+  #placed: PlacedPane[] = [];
 
   constructor(screen: Screen) {
     const narrow = (): void => {
@@ -130,7 +130,7 @@ class Home implements Page {
     this.#chosen = this.#queues;
   }
 
-  get footerKeys(): readonly Meaning[] {
+  get footerKeys(): readonly KeyMeaning[] {
     const focused = this.#screen.focused(this);
     const { selected, all } = this.#incidents;
     if (all.length === 0) {
@@ -139,12 +139,12 @@ class Home implements Page {
 
     const repairs =
       focused === this.#incidents && selected
-        ? repairsOf(this.#screen, selected).map(({ key }) => key!)
+        ? incidentRepairs(this.#screen, selected).map(({ key }) => key!)
         : advisedKeys(this.#groupIn(focused)?.why ?? []);
     return [...repairs, 'open', 'nextPane', 'receive', 'flow', 'palette'];
   }
 
-  layout(area: Area): Placed[] {
+  layout(area: Area): PlacedPane[] {
     const screen = this.#screen;
     const totals = screen.connection.totals().value;
     const areas = homeAreas(area, totals, this.#headline());
@@ -158,7 +158,7 @@ class Home implements Page {
       [this.#incidents, areas.incidents],
       [this.#details, areas.details],
       [welcomePane, areas.welcome],
-      [calmLine(screen, groups, areas.chart === undefined), areas.calm],
+      [noIncidentsLine(screen, groups, areas.chart === undefined), areas.calm],
       [this.#chart, areas.chart],
       [this.#queues, areas.queues],
       [this.#topics, areas.topics],
@@ -166,13 +166,13 @@ class Home implements Page {
       [this.#map, areas.map],
       [queue && chartPane(screen, { kind: 'queue', name: queue.name }), areas.spare],
     ];
-    this.#placed = panes.flatMap(([pane, paneArea]): Placed[] =>
+    this.#placed = panes.flatMap(([pane, paneArea]): PlacedPane[] =>
       pane && paneArea ? [[pane, paneArea]] : [],
     );
     return this.#placed;
   }
 
-  actions(): Action[] {
+  actions(): ScreenAction[] {
     const screen = this.#screen;
     const focused = screen.focused(this);
     if (focused === this.#queues || focused === this.#topics || focused === this.#incidents) {
@@ -184,7 +184,7 @@ class Home implements Page {
       this.#isNarrowed = false;
     };
     const isOnTopics = this.#chosen === this.#topics;
-    const actions: (Action | false)[] = [
+    const actions: (ScreenAction | false)[] = [
       { ...createAction(screen, isOnTopics ? 'topic' : 'queue'), key: 'create' },
       this.#isNarrowed && {
         key: 'back',
@@ -200,7 +200,7 @@ class Home implements Page {
     const { pane: feed } = this.#feed;
     const isOwnFeed = focused === feed && (this.#isNarrowed || feed.selected === undefined);
     const inFeed = isOwnFeed ? this.#chosen.actions!() : [];
-    const isForFeed = ({ key }: Action) =>
+    const isForFeed = ({ key }: ScreenAction) =>
       key === 'send' || key === 'receive' || key === 'subscribe' || key === 'retry';
     const own = [...actions.filter((action) => action !== false), ...inFeed.filter(isForFeed)];
     return [...own, ...this.#borrowedActions([...(focused?.actions?.() ?? []), ...own])];
@@ -210,7 +210,7 @@ class Home implements Page {
    * Sending and receiving for a pane whose `present` actions lack them. They act on the nearest
    * selection. The footer names the source of a receive, and the form names the target of a send.
    */
-  #borrowedActions(present: readonly Action[]): Action[] {
+  #borrowedActions(present: readonly ScreenAction[]): ScreenAction[] {
     const screen = this.#screen;
     const incident = this.#chosen === this.#incidents ? this.#incidents.selected : undefined;
     const hasLists = this.#isPlaced(this.#queues);
@@ -237,9 +237,9 @@ class Home implements Page {
   }
 
   /** Adds the name of the source to the label of a receive, if the footer has space for it. */
-  #withSource(action: Action, name: string): Action {
+  #withSource(action: ScreenAction, name: string): ScreenAction {
     const isWide = this.#screen.size.width >= wideFooterMin;
-    const isSettling = () => this.#screen.keep(leasesOf).actionsOnNewest().length > 0;
+    const isSettling = () => this.#screen.keep(heldLeasesOf).actionsOnNewest().length > 0;
     if (action.key !== 'receive' || (!isWide && isSettling())) {
       return action;
     }
@@ -274,7 +274,7 @@ class Home implements Page {
     return this.#focus.choose(current);
   }
 
-  holdFocus(action: Action | undefined): boolean {
+  holdFocus(action: ScreenAction | undefined): boolean {
     return this.#focus.holdFor(action, this.#screen.focused(this));
   }
 
@@ -340,7 +340,7 @@ class Home implements Page {
     return group && { noun: nounOf(group), name: group.name };
   }
 
-  #goThere(group: ListedGroup): Action {
+  #goThere(group: ListedGroup): ScreenAction {
     return {
       key: 'open',
       label: 'go there',
@@ -348,7 +348,7 @@ class Home implements Page {
     };
   }
 
-  #rowActions(group: ListedGroup): Action[] {
+  #rowActions(group: ListedGroup): ScreenAction[] {
     const screen = this.#screen;
     const noun = nounOf(group);
     return [
@@ -358,14 +358,14 @@ class Home implements Page {
     ];
   }
 
-  #treeActions(row: TreeRow | undefined): Action[] {
+  #treeActions(row: TreeRow | undefined): ScreenAction[] {
     const screen = this.#screen;
     if (row === undefined) {
       return topicActions(screen, undefined, true);
     }
     const { name } = row.topic;
     const ofTopic = topicActions(screen, name, row.sub === undefined);
-    const own: Action[] = [
+    const own: ScreenAction[] = [
       { key: 'open', label: 'go there', run: () => showResource(screen, 'topic', name) },
       publishAction(screen, name),
       feedAction(screen, { filter: `${name}/#` }),

@@ -1,18 +1,18 @@
 import { sumOf } from '../../../../proto/sum.ts';
 import type { FeedMessageJson } from '../../../client/client.ts';
 import { timeOfDayText } from '../../../text/numbers.ts';
-import { type Message, messageMatcher, toMessage } from '../../messages/message.ts';
+import { messageMatcher, type ShownMessage, toMessage } from '../../messages/message.ts';
 import { MessageList } from '../../messages/message-list.ts';
 import { editAction } from '../../messages/repair-actions.ts';
-import type { PollCall, Reading } from '../../polls.ts';
+import type { PollCall, PollResult } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { type Noun, words } from '../resource-page.ts';
+import { nounLabels, type ResourceNoun } from '../resource-page.ts';
 
 /** A queue, subscription or topic to which the feed is narrowed. */
 export interface FeedSubject {
-  readonly noun: Noun;
+  readonly noun: ResourceNoun;
   readonly name: string;
 }
 
@@ -27,10 +27,10 @@ const wholeEveryMs = 5_000;
  */
 const overlapMs = 2_000;
 
-const sourceOf = (message: Message): string =>
+const sourceOf = (message: ShownMessage): string =>
   message.address ?? (message as Pick<FeedMessageJson, 'queue'>).queue!;
 const keyOf = (subject: FeedSubject | undefined): string =>
-  subject ? `${words[subject.noun]} ${subject.name}` : '';
+  subject ? `${nounLabels[subject.noun]} ${subject.name}` : '';
 
 /**
  * The feed of home: the latest messages of all queues and topics, or of one, newest first. Moving
@@ -41,9 +41,9 @@ export class LatestFeed {
   readonly #screen: Screen;
   readonly #subject: () => FeedSubject | undefined;
   /** The rows of the last poll, its subject and its time. */
-  #known = { key: '', at: 0, rows: [] as readonly Message[] };
+  #known = { key: '', at: 0, rows: [] as readonly ShownMessage[] };
   /** The rows that stay while the user reads them. */
-  #paused: readonly Message[] | undefined;
+  #paused: readonly ShownMessage[] | undefined;
 
   constructor(screen: Screen, subject: () => FeedSubject | undefined) {
     this.#screen = screen;
@@ -84,7 +84,7 @@ export class LatestFeed {
     });
   }
 
-  #read(search: string): Reading<readonly Message[]> {
+  #read(search: string): PollResult<readonly ShownMessage[]> {
     const screen = this.#screen;
     const subject = this.#subject();
     if (!this.pane.hasFocus) {
@@ -92,22 +92,22 @@ export class LatestFeed {
     }
     const everyMs = screen.connection.totals().value?.inPerSecond ? 500 : 1_000;
     const options = { everyMs, delayMs: subject ? 60 : 0 };
-    const reading = screen.read(
+    const polled = screen.read(
       `latest ${keyOf(subject)}`,
       (call) => this.#fetch(subject, call),
       options,
     );
-    const rows = this.#paused ?? reading.value;
+    const rows = this.#paused ?? polled.value;
     try {
       const matches = messageMatcher(search, screen.connection.now());
-      return { ...reading, value: search === '' ? rows : rows?.filter(matches) };
+      return { ...polled, value: search === '' ? rows : rows?.filter(matches) };
     } catch (error) {
       return { value: undefined, error };
     }
   }
 
   /** Fetches the messages since the last poll, and adds the older ones that are known. */
-  async #fetch(subject: FeedSubject | undefined, call: PollCall): Promise<readonly Message[]> {
+  async #fetch(subject: FeedSubject | undefined, call: PollCall): Promise<readonly ShownMessage[]> {
     const { client, connection } = this.#screen;
     const key = keyOf(subject);
     const known = this.#known;
@@ -115,7 +115,7 @@ export class LatestFeed {
     const isWhole =
       known.key !== key || Math.floor(at / wholeEveryMs) !== Math.floor(known.at / wholeEveryMs);
     const since = isWhole ? 0 : known.at - overlapMs;
-    const of = subject && { [words[subject.noun]]: subject.name };
+    const of = subject && { [nounLabels[subject.noun]]: subject.name };
     const query = { ...of, since: new Date(since).toISOString(), limit: rowsMax };
     const fresh = (await client.latestMessages(query, call)).messages.map(toMessage);
     call.signal.throwIfAborted();

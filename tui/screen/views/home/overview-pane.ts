@@ -1,11 +1,11 @@
 // The panes about the broker as a whole: its totals and chart, the line of a calm broker, and the
 // welcome of an empty one.
-import type { GroupView } from '../../../operations/group-view.ts';
+import type { GroupDescription } from '../../../operations/group-view.ts';
 import {
   bytesText,
-  counted,
+  commaCountText,
+  shortNumberText,
   shortRateText,
-  shortText,
   thousandsText,
 } from '../../../text/numbers.ts';
 import type { Pane } from '../../page.ts';
@@ -13,7 +13,7 @@ import type { Screen } from '../../screen.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, lineWidth, span } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { readChart, spanTabs } from '../queues/chart-pane.ts';
+import { periodTabs, readChart } from '../queues/chart-pane.ts';
 
 /** The totals of the broker, the most important first. */
 function totalFacts({ connection }: Screen): Line[] {
@@ -25,9 +25,10 @@ function totalFacts({ connection }: Screen): Line[] {
   const { missingPartitions, messages, dead, redeliveredPerSecond } = totals;
   const stored = connection.cluster().value?.storage.bytes;
   const facts = [
-    missingPartitions && `Not counted: ${counted(missingPartitions, 'partition')} without a leader`,
+    missingPartitions &&
+      `Not counted: ${commaCountText(missingPartitions, 'partition')} without a leader`,
     `backlog ${thousandsText(messages)}`,
-    counted(dead, 'dead letter'),
+    commaCountText(dead, 'dead letter'),
     `redelivered ${shortRateText(redeliveredPerSecond)}/s`,
     stored !== undefined && `store ${bytesText(stored)}`,
   ];
@@ -45,7 +46,7 @@ export function overviewPane(screen: Screen): Pane {
       }
 
       const facts = joinFacts(totalFacts(screen), width - 4 - lineWidth(title));
-      const waitingText = totals.missingPartitions ? undefined : shortText(totals.messages);
+      const waitingText = totals.missingPartitions ? undefined : shortNumberText(totals.messages);
       const chart = { ...readChart(screen, totals.traffic), waitingText };
       return {
         title: [...title, span('  '), ...facts],
@@ -53,19 +54,19 @@ export function overviewPane(screen: Screen): Pane {
           height < 4
             ? [[span(' '), ...sparkLine(chart, width - 2)]]
             : chartLines(chart, { width, height }),
-        foot: spanTabs(screen),
+        foot: periodTabs(screen),
       };
     },
   };
 }
 
 /**
- * The line that stands in the place of the causes while there are none. It names the `groups` that
+ * The line that stands in place of the causes while there are none. It names the `groups` that
  * have postponed messages, because a backlog without a cause would be a riddle.
  */
-export function calmLine(
+export function noIncidentsLine(
   screen: Screen,
-  groups: () => readonly GroupView[],
+  groups: () => readonly GroupDescription[],
   hasTotals: boolean,
 ): Pane {
   return {
@@ -85,7 +86,7 @@ export function calmLine(
 }
 
 /** A chasqui was a runner who carried messages for the Inca. */
-export const runner = ['  -    _o   ', ' --   / /\\/ ', '  -  __/\\   ', '        /   '];
+export const runnerLogo = ['  -    _o   ', ' --   / /\\/ ', '  -  __/\\   ', '        /   '];
 
 const firstSteps = [
   ['', 'Your messages, safe on disk.'],
@@ -98,7 +99,7 @@ const firstSteps = [
 export const welcomePane: Pane = {
   draw: ({ height }) => {
     const lines = firstSteps.map(([key, text], row): Line => {
-      return [span(`${runner[row]}  `, 'accent'), span(key && `${key}  `, 'key'), span(text)];
+      return [span(`${runnerLogo[row]}  `, 'accent'), span(key && `${key}  `, 'key'), span(text)];
     });
     const margin = Array.from(
       { length: Math.max(0, Math.floor((height - lines.length) / 2)) },

@@ -1,11 +1,11 @@
 import type { Subscription, Topic } from '../../../client/client.ts';
-import { waitingIn } from '../../../operations/group-view.ts';
-import type { Listed } from '../../../operations/lists-and-totals.ts';
-import { counted } from '../../../text/numbers.ts';
-import { knownText, worstFirst, worstStyle } from '../../diagnosis/verdict.ts';
-import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
+import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
+import { commaCountText } from '../../../text/numbers.ts';
+import { statOrUnknown, worstFirst, worstStyle } from '../../diagnosis/verdict.ts';
+import { countCell, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
-import type { Action } from '../../page.ts';
+import type { ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { fetchWindow, resourceColumns } from '../resource-page.ts';
@@ -13,7 +13,7 @@ import { fetchWindow, resourceColumns } from '../resource-page.ts';
 /** A topic, or one of the subscriptions below it. */
 export interface TreeRow {
   readonly topic: Topic;
-  readonly sub?: Listed['sub'] | undefined;
+  readonly sub?: ListedByNoun['sub'] | undefined;
 }
 
 /** The most subscriptions that a broker may have for them to stand below their topics. */
@@ -26,14 +26,14 @@ const idOf = ({ topic, sub }: TreeRow): string => (sub ? rowIdOf(sub) : topic.na
 const troubleOf = ({ sub }: TreeRow) => sub && worstStyle(sub.why);
 
 const topicLabel = ({ name, hiddenSubscriptions }: Topic): string =>
-  hiddenSubscriptions ? `${name} (${counted(hiddenSubscriptions, 'hidden sub')})` : name;
+  hiddenSubscriptions ? `${name} (${commaCountText(hiddenSubscriptions, 'hidden sub')})` : name;
 
 /** The id of a subscription's row. */
 export const rowIdOf = ({ filter, name }: Subscription): string =>
   `${filter.split('/', 1)[0]}/${name}`;
 
 interface TreeSpec {
-  actions(row: TreeRow | undefined): readonly Action[];
+  actions(row: TreeRow | undefined): readonly ScreenAction[];
   onMove(): void;
   /** The row that teaches how to create the first topic. */
   emptyHint(): string;
@@ -87,9 +87,9 @@ export function topicTree(screen: Screen, { actions, onMove, emptyHint }: TreeSp
         title: 'backlog',
         align: 'right',
         minWidth: 7,
-        text: ({ sub }) => (sub ? knownText(sub, countText(waitingIn(sub))) : ' '),
+        text: ({ sub }) => (sub ? statOrUnknown(sub, countCell(unsettledCount(sub))) : ' '),
       },
-      { ...rate, text: (row) => knownText(row.sub, rate.text(row)) },
+      { ...rate, text: (row) => statOrUnknown(row.sub, rate.text(row)) },
       {
         ...resourceColumns.lastMinute,
         text: ({ topic, sub }) => resourceColumns.lastMinute.text(sub ?? topic),

@@ -1,14 +1,19 @@
 import type { MqttClient } from '../../../client/client.ts';
 import { type ListWindow, windowOf } from '../../../operations/lists-and-totals.ts';
-import { clientFacts, downText, filtersText, stateOf } from '../../../text/client-text.ts';
+import {
+  clientFacts,
+  clientStateText,
+  downNodesText,
+  filtersText,
+} from '../../../text/client-text.ts';
 import { relativeText, thousandsText } from '../../../text/numbers.ts';
 import { isPartOfCommand } from '../../dialogs/command-names.ts';
-import { type Column, countText } from '../../lists/columns.ts';
+import { countCell, type ListColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
-import { type Action, type Page, type Pane, withSpare } from '../../page.ts';
+import { type Page, type Pane, type ScreenAction, withSpareRows } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { type VerbUse, verbAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/line.ts';
 import { AddressesPage, addressCommands } from '../addresses/addresses.ts';
@@ -29,13 +34,13 @@ export const clientsView: ScreenView = {
 };
 
 /** The entries of `:` that go to an MQTT client with the typed text in its name. */
-function clientCommands(screen: Screen, search: string): Action[] {
+function clientCommands(screen: Screen, search: string): ScreenAction[] {
   const fetch = (call: PollCall) =>
     screen.client.clients.list({ search, limit: 10, part: 'first' }, call);
   const { value } = screen.read(`palette clients ${search}`, fetch, { version: '', delayMs: 60 });
   return (value?.clients ?? []).map((client) => ({
     name: `client ${client.name}`,
-    label: `Go to this MQTT client: ${stateOf(client)}`,
+    label: `Go to this MQTT client: ${clientStateText(client)}`,
     run: () => screen.show('clients', client.name),
   }));
 }
@@ -77,7 +82,7 @@ function mqttPage(screen: Screen): Page {
       const [first, ...others] = tree.layout(area);
       const needed = Math.max(10, (tree.response?.total ?? 0) + 3);
       const pane: Pane = { draw: (size) => glance.draw(size, false) };
-      return [...withSpare([first!], needed, pane, 6), ...others];
+      return [...withSpareRows([first!], needed, pane, 6), ...others];
     },
     actions: () => {
       const other = tab === 'clients' ? 'addresses' : 'clients';
@@ -106,17 +111,17 @@ function mqttPage(screen: Screen): Page {
 function countOf(
   title: string,
   field: 'inFlight' | 'waiting' | 'dropped' | 'received' | 'sent',
-): Column<MqttClient> {
-  return { title, align: 'right', text: (client) => countText(client[field] ?? 0) };
+): ListColumn<MqttClient> {
+  return { title, align: 'right', text: (client) => countCell(client[field] ?? 0) };
 }
 
-const columns: readonly Column<MqttClient>[] = [
+const columns: readonly ListColumn<MqttClient>[] = [
   { title: 'client', cut: 'middle', minWidth: 12, text: ({ client }) => client },
   { title: 'user', cut: 'end', minWidth: 6, text: ({ user }) => user },
   {
     title: 'state',
     text: (client) =>
-      `${client.connected ? '●' : '○'} ${isGone(client) ? 'gone' : stateOf(client)}`,
+      `${client.connected ? '●' : '○'} ${isGone(client) ? 'gone' : clientStateText(client)}`,
     token: ({ connected }) => (connected ? undefined : 'muted'),
   },
   { title: 'node', drop: 3, text: ({ node }) => node },
@@ -176,7 +181,7 @@ function clientList(
 ): ListSpec<MqttClient> {
   let down: readonly string[] = [];
   return {
-    title: () => [...title(), span(down.length === 0 ? '' : `  ${downText(down)}`, 'warn')],
+    title: () => [...title(), span(down.length === 0 ? '' : `  ${downNodesText(down)}`, 'warn')],
     noun: 'client',
     id: ({ name }) => name,
     copy: ({ client }) => [client, client],
@@ -221,19 +226,19 @@ function clientDetails(screen: Screen, listed: MqttClient) {
   };
 }
 
-function clientActions(screen: Screen, selected: MqttClient | undefined): Action[] {
+function clientActions(screen: Screen, selected: MqttClient | undefined): ScreenAction[] {
   if (selected === undefined || isGone(selected)) {
     return [];
   }
   const { client, user, connected } = selected;
   const values = { client, user };
-  const disconnect: VerbUse = { verb: 'client disconnect', label: 'disconnect', values };
-  const remove: VerbUse = { verb: 'client rm', label: 'delete its session', values };
+  const disconnect: CommandUse = { command: 'client disconnect', label: 'disconnect', values };
+  const remove: CommandUse = { command: 'client rm', label: 'delete its session', values };
   const onKey = { key: 'delete', inFooter: true } as const;
   return connected
     ? [
-        verbAction(screen, { ...disconnect, ...onKey, alternatives: [remove] }),
-        verbAction(screen, remove),
+        commandAction(screen, { ...disconnect, ...onKey, alternatives: [remove] }),
+        commandAction(screen, remove),
       ]
-    : [verbAction(screen, { ...remove, ...onKey })];
+    : [commandAction(screen, { ...remove, ...onKey })];
 }

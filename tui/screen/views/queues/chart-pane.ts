@@ -6,21 +6,28 @@ import {
   timeMeasures,
 } from '../../../../proto/diagnosis/chart-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
-import { hasCode } from '../../../operations/has-code.ts';
-import { shortText, timeOfDayText } from '../../../text/numbers.ts';
-import type { Action, Pane } from '../../page.ts';
+import { hasErrorCode } from '../../../operations/has-code.ts';
+import { shortNumberText, timeOfDayText } from '../../../text/numbers.ts';
+import type { Pane, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import type { Size } from '../../terminal/box.ts';
 import { type Chart, chartLines, lowestCurveRows } from '../../terminal/charts.ts';
-import { type Line, lineWidth, overlayLine, paragraph, span, spread } from '../../terminal/line.ts';
-import type { Token } from '../../terminal/theme.ts';
+import {
+  justify,
+  type Line,
+  lineWidth,
+  overlayLine,
+  paragraph,
+  span,
+} from '../../terminal/line.ts';
+import type { StyleToken } from '../../terminal/theme.ts';
 
 const chosen = () => ({ span: '2m' as ChartSpan });
 const spanWords = { '2m': '2 minutes', '1h': 'hour', '1d': 'day' };
 
 /** Switches all charts to the next longer period. */
-export function spanAction(screen: Screen): Action {
+export function periodAction(screen: Screen): ScreenAction {
   const state = screen.keep(chosen);
   const next = spanNames[(spanNames.indexOf(state.span) + 1) % spanNames.length]!;
   return {
@@ -32,7 +39,7 @@ export function spanAction(screen: Screen): Action {
 }
 
 /** The periods that H switches between, with the chosen one in brackets. */
-export function spanTabs(screen: Screen): Line {
+export function periodTabs(screen: Screen): Line {
   const tabs = spanNames.map((name) =>
     name === screen.keep(chosen).span ? span(`[${name}]`, 'accent') : span(` ${name} `, 'muted'),
   );
@@ -62,7 +69,7 @@ export function readChart(
     return asked.then(
       (next) => withEarlier(next, value),
       (error: unknown) =>
-        hasCode(error, 'route_not_found') || hasCode(error, 'forbidden')
+        hasErrorCode(error, 'route_not_found') || hasErrorCode(error, 'forbidden')
           ? null
           : Promise.reject(error),
     );
@@ -115,7 +122,7 @@ export const chartPane = (screen: Screen, of: ChartSubject): Pane => ({
       span(of.name, 'accent'),
     ],
     lines: timedChartLines(readChart(screen, undefined, of), size),
-    foot: spanTabs(screen),
+    foot: periodTabs(screen),
   }),
 });
 
@@ -153,7 +160,7 @@ export function errorLines(
   { connection }: Screen,
   errors: History['errors'],
   width: number,
-  token: Token = 'plain',
+  token: StyleToken = 'plain',
 ): Line[] {
   return errors.flatMap(({ error, count, firstAt, lastAt }) => {
     const first = Date.parse(firstAt);
@@ -167,10 +174,10 @@ export function errorLines(
         'muted',
       ),
     ];
-    const times = `${shortText(count)}×`;
+    const times = `${shortNumberText(count)}×`;
     const [line = [], ...more] = paragraph(`${times} ${error}`, width).slice(0, 2);
     const rows = [overlayLine(line, 1, [span(times, isOver ? 'plain' : token)]), ...more];
     const end = lineWidth(rows.at(-1)!) + lineWidth(when) + 3 <= width ? rows.pop()! : [];
-    return [...rows, spread(end, when, width - 1)];
+    return [...rows, justify(end, when, width - 1)];
   });
 }

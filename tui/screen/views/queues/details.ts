@@ -1,20 +1,20 @@
 import type { OptionTable } from '../../../../proto/option-spec.ts';
 import type { Cluster } from '../../../client/client.ts';
-import type { Listed } from '../../../operations/lists-and-totals.ts';
+import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
 import { partitionsOf, placementText, placementTexts } from '../../../operations/placement.ts';
 import { optionDetails, type ValuesByName } from '../../../text/option-text.ts';
 import { countToken } from '../../diagnosis/verdict.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { sparkLine } from '../../terminal/charts.ts';
-import { hanging } from '../../terminal/facts.ts';
+import { hangingIndent } from '../../terminal/facts.ts';
 import { joinFacts, type Line, paragraph, span, wrapFacts } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { isStandalone } from '../cluster/health.ts';
-import { errorLines, readChart, spanTabs, timedChartLines } from './chart-pane.ts';
+import { errorLines, periodTabs, readChart, timedChartLines } from './chart-pane.ts';
 
 /** The details of the selected queue, subscription or topic. */
-export interface Details {
+export interface ResourceDetails {
   /** The verdict, which comes first at every size. */
   readonly verdict: readonly Line[];
   readonly counts: readonly (readonly [label: string, value: string])[];
@@ -36,10 +36,10 @@ export function changedOptionFacts(table: OptionTable, values: ValuesByName): st
 }
 
 /** Fits the details and the history into a box. The chart takes the rows that are left. */
-export function detailsBox(
+export function resourceDetailsBox(
   screen: Screen,
-  row: Listed[keyof Listed],
-  details: Details,
+  row: ListedByNoun[keyof ListedByNoun],
+  details: ResourceDetails,
   { width, height }: Size,
 ): Box {
   const { verdict, counts, facts, table } = details;
@@ -85,7 +85,7 @@ export function detailsBox(
     lower.length -
     clamp(others.length, 2, Math.max(6, Math.floor(0.35 * height)));
   const lines = timedChartLines(chart, { width, height: Math.max(left, chart.series.length + 1) });
-  return { title, lines: [...upper, ...lines, ...lower, ...others], foot: spanTabs(screen) };
+  return { title, lines: [...upper, ...lines, ...lower, ...others], foot: periodTabs(screen) };
 }
 
 /** Names the leader and replicas of each partition. Sums them up if that takes too many rows. */
@@ -100,7 +100,7 @@ function placementLines(
     const [leaders = '', replicas = ''] = text.split(/; (?=replicas)/);
     return whole.length === 1 || replicas === ''
       ? whole
-      : [...paragraph(leaders, width), ...hanging([span('   ')], replicas, width)];
+      : [...paragraph(leaders, width), ...hangingIndent([span('   ')], replicas, width)];
   };
 
   const lines = placementTexts(cluster, partitions).flatMap(wrap);

@@ -5,44 +5,44 @@ import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts
 import { formatRunTime } from '../../../../proto/diagnosis/words.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
-import { waitingIn } from '../../../operations/group-view.ts';
-import type { Listed } from '../../../operations/lists-and-totals.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
+import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
 import { duplicatesSentence } from '../../../text/duplicates-text.ts';
 import {
   ackTimeText,
   bytesText,
-  counted,
+  commaCountText,
   shortDurationText,
-  shortText,
+  shortNumberText,
   thousandsText,
   timeLeftText,
 } from '../../../text/numbers.ts';
-import { reasonText } from '../../diagnosis/advice-text.ts';
+import { reasonWithAdvice } from '../../diagnosis/advice-text.ts';
 import {
   advisedOption,
   advisedPostpone,
   advisedRetry,
   optionsText,
 } from '../../diagnosis/advised-actions.ts';
-import { readCompared } from '../../diagnosis/comparison.ts';
+import { readComparedReasons } from '../../diagnosis/comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
 import { refusalLines } from '../../diagnosis/refusals.ts';
 import {
   harmlessStyle,
-  knownText,
+  linesWithSign,
   reasonStyle,
-  signedLines,
+  statOrUnknown,
   troublesIn,
   worstStyle,
 } from '../../diagnosis/verdict.ts';
 import {
-  type Column,
+  countCell,
   countColumn,
-  countText,
+  type ListColumn,
   nameColumn,
-  nothing,
   plainTable,
   rateColumn,
+  zeroSign,
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { askToConsume } from '../../messages/consume.ts';
@@ -52,32 +52,32 @@ import {
   sendAction,
   watchActions,
 } from '../../messages/group-browser.ts';
-import { leasesOf } from '../../messages/leases.ts';
-import { delayedIn, type GroupName, groupClient } from '../../messages/message.ts';
+import { heldLeasesOf } from '../../messages/leases.ts';
+import { delayedCount, type GroupName, groupClient } from '../../messages/message.ts';
 import {
   postponeAction,
   postponementFacts,
   undoPostponeAction,
 } from '../../messages/postpone-actions.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
-import type { Action, Page } from '../../page.ts';
+import type { Page, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { type VerbUse, verbAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Line, paragraph } from '../../terminal/line.ts';
 import {
   createAction,
-  type Details,
   fetchWindow,
+  nounLabels,
+  type ResourceDetails,
   resourceColumns,
   resourceCommands,
   resourcePage,
-  words,
 } from '../resource-page.ts';
 import { changedOptionFacts } from './details.ts';
 
 export type GroupNoun = 'queue' | 'sub';
-export type ListedGroup = Listed[GroupNoun];
+export type ListedGroup = ListedByNoun[GroupNoun];
 
 export const nounOf = (group: ListedGroup): GroupNoun => ('filter' in group ? 'sub' : 'queue');
 export const searchHint = 'words, !word, is:dead is:paused is:full no:consumers';
@@ -118,7 +118,7 @@ export const subscriptionsView: ScreenView = {
 function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readonly string[]): Page {
   const list = new List<ListedGroup>(screen, {
     title,
-    noun: words[noun],
+    noun: nounLabels[noun],
     order: 'severity, then name',
     isRanking: true,
     id: ({ name }) => name,
@@ -156,8 +156,8 @@ export async function fetchGroup(
 
 const isFull = ({ why }: ListedGroup): boolean => why.some(({ cause }) => cause === 'full');
 
-export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedGroup>[] {
-  const filter: Column<ListedGroup> = {
+export function groupColumns(screen: Screen, hasFilter: boolean): ListColumn<ListedGroup>[] {
+  const filter: ListColumn<ListedGroup> = {
     title: 'filter',
     cut: 'end',
     drop: 2,
@@ -165,9 +165,9 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
   };
   const ready = (group: ListedGroup): string =>
     isFull(group) && group.options.maxLength > 0
-      ? `${shortText(waitingIn(group))} of ${shortText(group.options.maxLength)}`
-      : countText(group.counts.ready);
-  const columns: Column<ListedGroup>[] = [
+      ? `${shortNumberText(unsettledCount(group))} of ${shortNumberText(group.options.maxLength)}`
+      : countCell(group.counts.ready);
+  const columns: ListColumn<ListedGroup>[] = [
     {
       title: '',
       minWidth: 1,
@@ -190,9 +190,9 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
       align: 'right',
       minWidth: 5,
       drop: 1,
-      text: ({ retrying = 0 }) => countText(retrying),
+      text: ({ retrying = 0 }) => countCell(retrying),
     },
-    countColumn<ListedGroup>('sched', delayedIn, { sort: 'scheduled', drop: 2 }),
+    countColumn<ListedGroup>('sched', delayedCount, { sort: 'scheduled', drop: 2 }),
     countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1 }),
     rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 3 }),
     rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 4 }),
@@ -202,7 +202,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
       align: 'right',
       drop: 5,
       text: ({ oldestAt }) =>
-        oldestAt ? shortDurationText(screen.connection.now() - Date.parse(oldestAt)) : nothing,
+        oldestAt ? shortDurationText(screen.connection.now() - Date.parse(oldestAt)) : zeroSign,
     },
     countColumn('consumers', ({ consumers }) => consumers, { sort: 'consumers', drop: 6 }),
     { ...resourceColumns.bytes, drop: 9 },
@@ -213,7 +213,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
   return columns.map((column) => ({
     ...column,
     text: (group) =>
-      column.align === 'right' ? knownText(group, column.text(group)) : column.text(group),
+      column.align === 'right' ? statOrUnknown(group, column.text(group)) : column.text(group),
   }));
 }
 
@@ -222,8 +222,8 @@ export function groupActions(
   screen: Screen,
   noun: GroupNoun,
   group: ListedGroup | undefined,
-): Action[] {
-  const leases = screen.keep(leasesOf);
+): ScreenAction[] {
+  const leases = screen.keep(heldLeasesOf);
   const named = { noun, name: group?.name ?? '' };
   // A filter that starts with a wildcard names no topic.
   const topic = group && 'filter' in group && /^[^/*+#]+/.exec(group.filter)?.[0];
@@ -237,13 +237,17 @@ export function groupActions(
   ];
 }
 
-function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
+function manageActions(
+  screen: Screen,
+  noun: GroupNoun,
+  group: ListedGroup | undefined,
+): ScreenAction[] {
   const { name = '', paused, options } = group ?? {};
   const isOnHold = group?.why?.some(({ cause, facts }) => cause === 'on_hold' && !facts.ended);
-  const refusal = group === undefined && `No ${words[noun]} is selected.`;
+  const refusal = group === undefined && `No ${nounLabels[noun]} is selected.`;
   const values = { name };
   const focus = group && advisedOption(group.why);
-  const consume: Action = {
+  const consume: ScreenAction = {
     key: 'consume',
     label: 'consume',
     name: `${noun} work`,
@@ -253,7 +257,7 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     run: (signal) => askToConsume(screen, { noun, name }, options!.leaseMs, signal),
   };
   // Only a topic needs a new subscription. To subscribe to anything else means to consume it.
-  const subscribe: Action = {
+  const subscribe: ScreenAction = {
     ...consume,
     key: 'subscribe',
     label: 'subscribe',
@@ -262,23 +266,23 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     inFooter: noun === 'queue',
   };
   return [
-    verbAction(screen, {
-      verb: `${noun} update`,
+    commandAction(screen, {
+      command: `${noun} update`,
       key: 'options',
       label: 'options',
       values,
       refusal,
       form: { title: `Options of ${name}`, text: group && optionsText(group.why), focus },
     }),
-    verbAction(screen, {
-      verb: `${noun} pause`,
+    commandAction(screen, {
+      command: `${noun} pause`,
       key: 'pause',
       label: 'pause',
       values,
       refusal: refusal || (paused && `${name} is already paused. Z resumes.`),
     }),
-    verbAction(screen, {
-      verb: `${noun} resume`,
+    commandAction(screen, {
+      command: `${noun} resume`,
       key: 'resume',
       label: 'resume',
       inFooter: true,
@@ -294,8 +298,8 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     subscribe,
     ...(noun === 'sub'
       ? [
-          verbAction(screen, {
-            verb: 'sub seek',
+          commandAction(screen, {
+            command: 'sub seek',
             label: 'move',
             values,
             refusal,
@@ -311,18 +315,18 @@ function takeBackActions(
   screen: Screen,
   noun: GroupNoun,
   group: ListedGroup | undefined,
-): Action[] {
+): ScreenAction[] {
   const held = group?.why.find(({ cause }) => cause === 'held_too_long')?.facts;
   const id = held?.message?.toString();
   if (id === undefined) {
     return [];
   }
   const use = {
-    verb: `${noun} take-back`,
+    command: `${noun} take-back`,
     label: `take back ${id}`,
     values: { name: group!.name, id },
   } as const;
-  return [verbAction(screen, { ...use, key: 'release', inFooter: held?.freeSlots !== 0 })];
+  return [commandAction(screen, { ...use, key: 'release', inFooter: held?.freeSlots !== 0 })];
 }
 
 /**
@@ -334,29 +338,29 @@ export function deleteActions(
   noun: GroupNoun,
   group: ListedGroup | undefined,
   hasKey: boolean,
-): Action[] {
+): ScreenAction[] {
   const name = group?.name ?? '';
-  const refusal = group === undefined && `No ${words[noun]} is selected.`;
-  const purge = (scope: string, count: number, what: string): VerbUse[] =>
+  const refusal = group === undefined && `No ${nounLabels[noun]} is selected.`;
+  const purge = (scope: string, count: number, what: string): CommandUse[] =>
     count === 0
       ? []
       : [
           {
-            verb: `${noun} purge`,
-            label: `only purge ${counted(count, what)}`,
+            command: `${noun} purge`,
+            label: `only purge ${commaCountText(count, what)}`,
             values: { name, scope },
           },
         ];
   const purges = group
     ? [
-        ...purge('waiting', waitingIn(group), 'message'),
+        ...purge('waiting', unsettledCount(group), 'message'),
         ...purge('dead', group.counts.dead, 'dead letter'),
       ]
     : [];
   const [first, ...others] = purges;
   return [
-    verbAction(screen, {
-      verb: `${noun} rm`,
+    commandAction(screen, {
+      command: `${noun} rm`,
       key: hasKey ? 'delete' : undefined,
       label: 'delete',
       inFooter: true,
@@ -364,8 +368,8 @@ export function deleteActions(
       refusal,
       alternatives: purges,
     }),
-    verbAction(screen, {
-      verb: `${noun} purge`,
+    commandAction(screen, {
+      command: `${noun} purge`,
       ...first,
       label: 'purge',
       alternatives: others,
@@ -374,33 +378,33 @@ export function deleteActions(
   ];
 }
 
-function groupDetails(screen: Screen, group: ListedGroup, width: number): Details {
+function groupDetails(screen: Screen, group: ListedGroup, width: number): ResourceDetails {
   const { why, counts, options, bytes, owner, sendToAck, readySince, meanRunMs, duplicates } =
     group;
   const { ready, leased, dead, acked, expired, dropped, accepted } = counts;
   const later = {
     ...(group.retrying !== undefined && { retrying: group.retrying }),
-    scheduled: delayedIn(group),
+    scheduled: delayedCount(group),
   };
   const states = { ready, leased, ...later, dead, acked, expired, dropped, accepted };
   const named = { noun: nounOf(group), name: group.name };
   // The pane has no space for the findings about failures.
   const waits = why.filter(({ cause }) => !failureCauses.includes(cause));
-  const compared = readCompared(screen, named, waits);
+  const compared = readComparedReasons(screen, named, waits);
   const present = [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
-    signedLines(reasonStyle(reason), reasonText(reason, compared), width),
+    linesWithSign(reasonStyle(reason), reasonWithAdvice(reason, compared), width),
   );
   const past = lastIncidentLines(screen, named, troublesIn(why).length === 0, width);
   return {
     verdict: [
       ...present,
-      ...(duplicates ? signedLines(harmlessStyle, duplicatesSentence(duplicates), width) : []),
+      ...(duplicates ? linesWithSign(harmlessStyle, duplicatesSentence(duplicates), width) : []),
       ...refusalLines(screen, named, width),
       ...past,
     ],
     counts: Object.entries(states).map(([state, count]) => [
       state,
-      knownText(group, thousandsText(count)),
+      statOrUnknown(group, thousandsText(count)),
     ]),
     facts: [
       ...postponementFacts(screen, named, group),
@@ -411,7 +415,7 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
       ...changedOptionFacts(groupOptions, options),
-      `size ${knownText(group, bytesText(bytes))}`,
+      `size ${statOrUnknown(group, bytesText(bytes))}`,
       `owner ${owner}`,
     ],
     table: () => consumerLines(screen, group, width),
@@ -425,10 +429,10 @@ function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[
   const noun = nounOf(group);
   const { value = [] } = screen.read(
     `consumers ${noun} ${group.name}`,
-    (call) => screen.client[`${words[noun]}s`].consumers(group.name, call),
+    (call) => screen.client[`${nounLabels[noun]}s`].consumers(group.name, call),
     { delayMs: 60 },
   );
-  const columns: Column<Consumer>[] = [
+  const columns: ListColumn<Consumer>[] = [
     nameColumn(({ consumer, user }) => (consumer === user ? user : `${consumer} (${user})`), {
       title: 'consumer',
     }),
@@ -437,7 +441,7 @@ function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[
       title: 'lease left',
       align: 'right',
       text: ({ leaseUntil }) =>
-        leaseUntil ? timeLeftText(Date.parse(leaseUntil) - screen.connection.now()) : nothing,
+        leaseUntil ? timeLeftText(Date.parse(leaseUntil) - screen.connection.now()) : zeroSign,
     },
   ];
   const byName = value.toSorted((a, b) => a.consumer.localeCompare(b.consumer, 'en'));

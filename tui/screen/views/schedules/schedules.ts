@@ -1,12 +1,17 @@
 import type { CallOptions, Schedule } from '../../../client/client.ts';
 import { windowOf } from '../../../operations/lists-and-totals.ts';
 import { relativeText, zoneSuffix } from '../../../text/numbers.ts';
-import { lastRunText, nextText, scheduleFacts, timingText } from '../../../text/schedule-text.ts';
-import { countText, nameColumn } from '../../lists/columns.ts';
+import {
+  lastRunText,
+  nextRunText,
+  scheduleFacts,
+  timingText,
+} from '../../../text/schedule-text.ts';
+import { countCell, nameColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
-import type { Action } from '../../page.ts';
-import { verbAction } from '../../run-verb.ts';
+import type { ScreenAction } from '../../page.ts';
+import { commandAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
@@ -38,7 +43,7 @@ function factsOf(screen: Screen, row: Schedule, timeText: (instant: string) => s
   const runs = nextTimes.map((at) => `${localTime(new Date(at))}, ${notPast(timeText(at))}`);
   return {
     ...scheduleFacts(row, timeText),
-    next: row.nextAt && runs[0] ? runs : notPast(nextText(row, timeText)),
+    next: row.nextAt && runs[0] ? runs : notPast(nextRunText(row, timeText)),
   };
 }
 
@@ -55,7 +60,7 @@ const scheduleList = (
     { title: 'when', cut: 'end', minWidth: 10, drop: 1, text: timingText },
     {
       title: 'next',
-      text: (row) => notPast(nextText(row, timeText)),
+      text: (row) => notPast(nextRunText(row, timeText)),
       token: (row) => (row.paused ? 'warn' : 'plain'),
     },
     {
@@ -65,7 +70,7 @@ const scheduleList = (
       text: (row) => lastRunText(row, timeText),
       token: ({ lastRun }) => (lastRun?.skipped ? 'danger' : undefined),
     },
-    { title: 'sent', align: 'right', drop: 2, text: ({ sent }) => countText(sent) },
+    { title: 'sent', align: 'right', drop: 2, text: ({ sent }) => countCell(sent) },
     { title: 'owner', drop: 3, text: ({ owner }) => owner, token: () => 'muted' },
   ],
   window: async ({ search, at, limit }, call) => {
@@ -81,9 +86,9 @@ const scheduleList = (
   ],
 });
 
-function scheduleActions(screen: Screen, selected: Schedule | undefined): Action[] {
-  const create = verbAction(screen, {
-    verb: 'schedule create',
+function scheduleActions(screen: Screen, selected: Schedule | undefined): ScreenAction[] {
+  const create = commandAction(screen, {
+    command: 'schedule create',
     key: 'create',
     label: 'create',
     inFooter: true,
@@ -98,15 +103,15 @@ function scheduleActions(screen: Screen, selected: Schedule | undefined): Action
   const toggle = paused ? 'resume' : 'pause';
   return [
     create,
-    verbAction(screen, { ...common, verb: 'schedule run', key: 'send', label: 'run now' }),
-    verbAction(screen, { ...common, verb: `schedule ${toggle}`, key: toggle, label: toggle }),
-    verbAction(screen, {
+    commandAction(screen, { ...common, command: 'schedule run', key: 'send', label: 'run now' }),
+    commandAction(screen, { ...common, command: `schedule ${toggle}`, key: toggle, label: toggle }),
+    commandAction(screen, {
       ...common,
-      verb: 'schedule update',
+      command: 'schedule update',
       key: 'options',
       label: 'edit',
       form: { title: `Schedule ${name}` },
     }),
-    verbAction(screen, { ...common, verb: 'schedule rm', key: 'delete', label: 'delete' }),
+    commandAction(screen, { ...common, command: 'schedule rm', key: 'delete', label: 'delete' }),
   ];
 }

@@ -1,17 +1,17 @@
 import type { RouteExplanation } from '../../../client/client.ts';
-import { aimCommands } from '../../../text/command-line.ts';
+import { addConnectionFlags } from '../../../text/command-line.ts';
 import { explanationLines } from '../../../text/route-text.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { type Action, pageOf } from '../../page.ts';
+import { pageOf, type ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { verbAction } from '../../run-verb.ts';
+import { commandAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { paragraph, span } from '../../terminal/line.ts';
 
 /** Asks for an address, which starts with `address`, and shows who would get a message to it. */
-export function explainAction(screen: Screen, address: string): Action {
-  return verbAction(screen, {
-    verb: 'route explain',
+export function explainRoutingAction(screen: Screen, address: string): ScreenAction {
+  return commandAction(screen, {
+    command: 'route explain',
     key: 'explain',
     label: 'who gets it',
     changes: false,
@@ -30,10 +30,9 @@ function openExplanation(screen: Screen, first: RouteExplanation, key: string | 
       everyMs: 3_000,
     });
     const lines = explanationLines(value).flatMap(({ text, indent, tone }) =>
-      paragraph(aimCommands(text, screen.connection.target), width - indent, tone).map((line) => [
-        span(' '.repeat(indent)),
-        ...line,
-      ]),
+      paragraph(addConnectionFlags(text, screen.connection.target), width - indent, tone).map(
+        (line) => [span(' '.repeat(indent)), ...line],
+      ),
     );
     return { title: [span(`Route of ${first.address}`, 'title')], lines };
   });

@@ -1,15 +1,15 @@
 import { topicOptions } from '../../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
-import { waitingIn } from '../../../operations/group-view.ts';
+import { unsettledCount } from '../../../operations/group-view.ts';
 import { countsText, hiddenText } from '../../../text/hidden-text.ts';
 import { bytesText, durationText, thousandsText } from '../../../text/numbers.ts';
-import { pathField } from '../../dialogs/path-field.ts';
-import { allPages } from '../../lists/all-pages.ts';
+import { topicPathField } from '../../dialogs/path-field.ts';
+import { fetchAllPages } from '../../lists/all-pages.ts';
 import {
-  type Column,
+  countCell,
   countColumn,
-  countText,
+  type ListColumn,
   nameColumn,
   plainTable,
   rateColumn,
@@ -18,23 +18,23 @@ import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed-page.ts';
 import { mqttReceivers } from '../../messages/message-events.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
-import type { Action, Page } from '../../page.ts';
+import type { Page, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { type VerbUse, verbAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { paragraph } from '../../terminal/line.ts';
-import { treeLines } from '../addresses/addresses.ts';
+import { addressTreeLines } from '../addresses/addresses.ts';
 import { changedOptionFacts, isCluster } from '../queues/details.ts';
 import {
   createAction,
-  type Details,
   fetchWindow,
-  namesFor,
+  matchingNames,
+  type ResourceDetails,
   resourceColumns,
   resourceCommands,
   resourcePage,
 } from '../resource-page.ts';
-import { explainAction } from './explain.ts';
+import { explainRoutingAction } from './explain.ts';
 
 export const topicsView: ScreenView = {
   name: 'topics',
@@ -46,7 +46,7 @@ export const topicsView: ScreenView = {
   open: topicPage,
 };
 
-const partitionsColumn: Column<Topic> = {
+const partitionsColumn: ListColumn<Topic> = {
   title: 'partitions',
   align: 'right',
   drop: 9,
@@ -106,15 +106,15 @@ export function topicActions(
   screen: Screen,
   name: string | undefined,
   isInList: boolean,
-): Action[] {
+): ScreenAction[] {
   const refusal = name === undefined && 'No topic is selected.';
   const values = { topic: name ?? '' };
-  const purge: VerbUse = { verb: 'topic purge', label: 'only purge its messages', values };
+  const purge: CommandUse = { command: 'topic purge', label: 'only purge its messages', values };
   return [
     {
       ...createAction(screen, 'sub', {
         title: `Subscribe to ${name}`,
-        path: pathField('filter', `${name}/#`),
+        path: topicPathField('filter', `${name}/#`),
       }),
       key: 'subscribe',
       label: 'subscribe',
@@ -122,16 +122,16 @@ export function topicActions(
       refusal,
     },
     { ...createAction(screen, 'topic'), key: 'create', inFooter: true },
-    verbAction(screen, {
-      verb: 'topic update',
+    commandAction(screen, {
+      command: 'topic update',
       key: 'options',
       label: 'options',
       values,
       refusal,
       form: { title: `Options of ${name}` },
     }),
-    verbAction(screen, {
-      verb: 'topic rm',
+    commandAction(screen, {
+      command: 'topic rm',
       key: isInList ? 'delete' : undefined,
       label: 'delete',
       inFooter: true,
@@ -139,27 +139,27 @@ export function topicActions(
       refusal,
       alternatives: [purge],
     }),
-    verbAction(screen, { ...purge, label: 'purge', refusal }),
-    explainAction(screen, name === undefined ? '' : `${name}/`),
+    commandAction(screen, { ...purge, label: 'purge', refusal }),
+    explainRoutingAction(screen, name === undefined ? '' : `${name}/`),
   ];
 }
 
 /** The entries of `:feed TEXT`: the topics and queues that fit, and the text itself as a filter. */
-function feedCommands(screen: Screen, typed: string): Action[] {
+function feedCommands(screen: Screen, typed: string): ScreenAction[] {
   const [, text] = /^feed +'?(.+?)'?$/.exec(typed) ?? [];
   if (text === undefined) {
     return [];
   }
-  const watch = (name: string, of: Parameters<typeof openFeed>[1]): Action => ({
+  const watch = (name: string, of: Parameters<typeof openFeed>[1]): ScreenAction => ({
     name,
     label: 'Watch the live feed',
     run: () => openFeed(screen, of),
   });
   return [
-    ...namesFor(screen, 'topic', text).map((topic) =>
+    ...matchingNames(screen, 'topic', text).map((topic) =>
       watch(`feed ${topic}`, { filter: `${topic}/#` }),
     ),
-    ...namesFor(screen, 'queue', text).map((queue) => watch(`feed queue ${queue}`, { queue })),
+    ...matchingNames(screen, 'queue', text).map((queue) => watch(`feed queue ${queue}`, { queue })),
     ...(/[/#*+']/.test(typed) ? [watch(typed, { filter: text })] : []),
   ];
 }
@@ -181,13 +181,13 @@ const readersEveryMs = ({ connection }: Screen): number =>
 /** The subscriptions of a topic, once they are loaded. The node cannot list them by topic. */
 function readersOf(screen: Screen, { name, options }: Topic): Reader[] | undefined {
   const fetchByTopic = async (call: PollCall) => {
-    const all = await allPages('rows', async (page) => {
+    const all = await fetchAllPages('rows', async (page) => {
       const { subscriptions, cursor } = await screen.client.subscriptions.list(page, call);
       return {
         rows: subscriptions.map((sub) => ({
           name: sub.name,
           filter: sub.filter,
-          waiting: waitingIn(sub),
+          waiting: unsettledCount(sub),
         })),
         cursor,
       };
@@ -209,9 +209,9 @@ function readerCount(
     return '';
   }
   if (hiddenSubscriptions === undefined) {
-    return readers.length === 0 ? '?' : `${countText(readers.length)}+`;
+    return readers.length === 0 ? '?' : `${countCell(readers.length)}+`;
   }
-  return countText(readers.length + hiddenSubscriptions);
+  return countCell(readers.length + hiddenSubscriptions);
 }
 
 /** Says where the messages of a topic go. */
@@ -237,13 +237,13 @@ function receiversText(
   return `No ${kinds}${isCounted ? '' : ' that you may see'}. S subscribes.`;
 }
 
-const readerColumns: readonly Column<Reader>[] = [
+const readerColumns: readonly ListColumn<Reader>[] = [
   nameColumn(({ name }) => name, { title: 'subscription' }),
   { title: 'filter', cut: 'end', text: ({ filter }) => filter },
   countColumn('backlog', ({ waiting }) => waiting),
 ];
 
-function clientColumns(topic: string): Column<MqttClient>[] {
+function clientColumns(topic: string): ListColumn<MqttClient>[] {
   const isHere = (filter: string) =>
     (topicOfMqttFilter(parseShare(filter)?.filter ?? filter) ?? topic) === topic;
   return [
@@ -263,7 +263,7 @@ function clientColumns(topic: string): Column<MqttClient>[] {
   ];
 }
 
-function topicDetails(screen: Screen, topic: Topic, width: number): Details {
+function topicDetails(screen: Screen, topic: Topic, width: number): ResourceDetails {
   const { name, kept, accepted, bytes, partitions, retained, options, owner } = topic;
   const readers = readersOf(screen, topic);
   const mqtt = mqttReceivers(screen, `${name}/#`, 50);
@@ -286,7 +286,7 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
       return [
         ...(readers?.length ? plainTable(columns, readers, width) : []),
         ...(mqtt?.clients.length ? plainTable(clientColumns(name), mqtt.clients, width) : []),
-        ...(screen.size.height >= 50 ? [[], ...treeLines(screen, name, width, 12)] : []),
+        ...(screen.size.height >= 50 ? [[], ...addressTreeLines(screen, name, width, 12)] : []),
       ];
     },
   };

@@ -3,22 +3,22 @@ import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/htt
 import { timeLeftText } from '../../../text/numbers.ts';
 import { secretText } from '../../../text/token-text.ts';
 import { showSecret } from '../../dialogs/secret.ts';
-import { allPages } from '../../lists/all-pages.ts';
-import { type Column, nameColumn } from '../../lists/columns.ts';
+import { fetchAllPages } from '../../lists/all-pages.ts';
+import { type ListColumn, nameColumn } from '../../lists/columns.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
-import { type Action, pageOf } from '../../page.ts';
-import type { PollFetch, Reading } from '../../polls.ts';
-import { verbAction } from '../../run-verb.ts';
+import { pageOf, type ScreenAction } from '../../page.ts';
+import type { PollFetch, PollResult } from '../../polls.ts';
+import { commandAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
-const permissionsColumn: Column<Grant | ServiceToken> = {
+const permissionsColumn: ListColumn<Grant | ServiceToken> = {
   title: 'permissions',
   text: ({ rights }) => permissionsText(rights),
 };
 
-export function readGrants(screen: Screen, username: string): Reading<Grant[]> {
+export function readGrants(screen: Screen, username: string): PollResult<Grant[]> {
   const fetchGrants: PollFetch<Grant[]> = (call) =>
-    allPages('grants', (page) => screen.client.grants.list({ username, ...page }, call));
+    fetchAllPages('grants', (page) => screen.client.grants.list({ username, ...page }, call));
   return screen.read(`grants ${username}`, fetchGrants, { everyMs: 3_000 });
 }
 
@@ -46,22 +46,22 @@ export function openGrants(screen: Screen, username: string): void {
         grant?.rights.map((permission) => [permission, 'yes']) ?? [],
       );
       return [
-        verbAction(screen, {
-          verb: 'grant add',
+        commandAction(screen, {
+          command: 'grant add',
           key: 'create',
           label: 'add',
           inFooter: true,
           values: { username },
           form: { title: `Grant permissions to ${username}` },
         }),
-        verbAction(screen, {
+        commandAction(screen, {
           ...selected,
-          verb: 'grant add',
+          command: 'grant add',
           key: 'options',
           label: 'change',
           form: { title: `Permissions of ${username} on ${grant?.pattern}`, values: permissions },
         }),
-        verbAction(screen, { ...selected, verb: 'grant rm', key: 'delete', label: 'remove' }),
+        commandAction(screen, { ...selected, command: 'grant rm', key: 'delete', label: 'remove' }),
       ];
     },
   });
@@ -121,9 +121,9 @@ export function openTokens(screen: Screen): void {
       'c  create a token',
     ],
     actions: (token) => [
-      { ...createToken(screen), key: 'create', inFooter: true },
-      verbAction(screen, {
-        verb: 'token rm',
+      { ...createTokenAction(screen), key: 'create', inFooter: true },
+      commandAction(screen, {
+        command: 'token rm',
         key: 'delete',
         label: 'revoke',
         inFooter: true,
@@ -135,9 +135,9 @@ export function openTokens(screen: Screen): void {
   screen.open(pageOf(list));
 }
 
-export const createToken = (screen: Screen): Action =>
-  verbAction(screen, {
-    verb: 'token create',
+export const createTokenAction = (screen: Screen): ScreenAction =>
+  commandAction(screen, {
+    command: 'token create',
     label: 'create',
     form: {},
     onDone: ({ rows }) => {

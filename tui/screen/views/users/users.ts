@@ -1,20 +1,20 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
 import type { CommandFormName } from '../../../commands/verbs.ts';
-import { counted, shortDurationText } from '../../../text/numbers.ts';
-import { fillerLines, isFull, useText } from '../../../text/quota-text.ts';
-import { allPages } from '../../lists/all-pages.ts';
-import { type Column, nameColumn, plainTable } from '../../lists/columns.ts';
+import { commaCountText, shortDurationText } from '../../../text/numbers.ts';
+import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../../text/quota-text.ts';
+import { fetchAllPages } from '../../lists/all-pages.ts';
+import { type ListColumn, nameColumn, plainTable } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
-import type { Action, Pane } from '../../page.ts';
+import type { Pane, ScreenAction } from '../../page.ts';
 import type { PollCall, PollFetch } from '../../polls.ts';
-import { type VerbUse, verbAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { groupColumns } from '../queues/queues.ts';
 import { fetchWindow } from '../resource-page.ts';
-import { createToken, openGrants, openTokens, openTokensOf, readGrants } from './access.ts';
+import { createTokenAction, openGrants, openTokens, openTokensOf, readGrants } from './access.ts';
 
 export const usersView: ScreenView = {
   name: 'users',
@@ -33,7 +33,7 @@ export const usersView: ScreenView = {
       run: async (signal) =>
         openGrants(screen, (await screen.client.users.me({ signal })).username),
     },
-    createToken(screen),
+    createTokenAction(screen),
   ],
 };
 
@@ -41,16 +41,16 @@ const roleOf = ({ admin, disabled }: User): string =>
   disabled ? '✖ disabled' : admin ? '★ admin' : '● user';
 
 const quotaColumns = quotaNames.map(
-  (name, index): Column<User> => ({
+  (name, index): ListColumn<User> => ({
     title:
       name === 'maxQueues'
         ? 'queues+topics+subs'
         : quotaOptions[name].label.replace(' requests', 's'),
     align: 'right',
     drop: index + 1,
-    text: (user) => useText(user, name),
+    text: (user) => quotaUsageText(user, name),
     sort: ({ used }) => used?.[name] ?? 0,
-    token: (user) => (isFull(user, name) ? 'danger' : undefined),
+    token: (user) => (isQuotaFull(user, name) ? 'danger' : undefined),
   }),
 );
 
@@ -61,7 +61,7 @@ function userList(screen: Screen): ListSpec<User> {
     me = await users.me(call);
     // A token may not read the use.
     return me.admin
-      ? allPages('users', (page) => users.list({ ...page, used: true }, call))
+      ? fetchAllPages('users', (page) => users.list({ ...page, used: true }, call))
       : [await users.info('me', call).catch(() => me!)];
   };
   return {
@@ -105,7 +105,7 @@ function userDetails(screen: Screen, user: User) {
     ({ pattern, rights }) => `${pattern}: ${rights.join(', ')}`,
   );
   const quotas = Object.fromEntries(quotaColumns.map(({ title, text }) => [title, text(user)]));
-  const filledBy = isFull(user, 'maxBytes') && { 'full quota': fillerLines(user) };
+  const filledBy = isQuotaFull(user, 'maxBytes') && { 'full quota': quotaBreakdownLines(user) };
   const facts = {
     role: roleOf(user),
     ...filledBy,
@@ -124,22 +124,26 @@ const ownedQueues = (screen: Screen, { username: owner }: User): Pane => ({
     const lines = items.length === 0 ? [] : plainTable(groupColumns(screen, false), items, width);
     return {
       title: [span(`Queues of ${owner}`, 'title')],
-      foot: [span(counted(total, 'queue'), 'muted')],
+      foot: [span(commaCountText(total, 'queue'), 'muted')],
       lines,
     };
   },
 });
 
-function userActions(screen: Screen, { username, admin, disabled }: User, me: User): Action[] {
+function userActions(
+  screen: Screen,
+  { username, admin, disabled }: User,
+  me: User,
+): ScreenAction[] {
   const notAdmin = !me.admin && 'Only admins can do this.';
   const change = (
-    verb: CommandFormName,
+    command: CommandFormName,
     label: string,
     refusal: string | false,
-    more: Partial<VerbUse> = {},
+    more: Partial<CommandUse> = {},
   ) =>
-    verbAction(screen, {
-      verb,
+    commandAction(screen, {
+      command,
       label,
       values: { username },
       refusal: notAdmin || refusal,
@@ -153,8 +157,8 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
       label: 'list tokens',
       run: () => (username === me.username ? openTokens(screen) : openTokensOf(screen, username)),
     },
-    verbAction(screen, {
-      verb: 'user create',
+    commandAction(screen, {
+      command: 'user create',
       key: 'create',
       label: 'create',
       inFooter: true,
@@ -162,8 +166,8 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
       form: {},
       onDone: (_, values) => screen.show('users', values.username?.trim()),
     }),
-    verbAction(screen, {
-      verb: 'user passwd',
+    commandAction(screen, {
+      command: 'user passwd',
       label: 'set password',
       values: { username },
       form: { title: `New password for ${username}`, fields },

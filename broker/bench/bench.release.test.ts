@@ -32,9 +32,9 @@ const tinyScale: Scale = {
   logProgress: () => {},
 };
 
-for (const question of [send, receive]) {
-  test(`the benchmark ${question.name} reports rates and CPU times of a durable node`, async () => {
-    const result = await question.run(tinyScale);
+for (const benchmark of [send, receive]) {
+  test(`the benchmark ${benchmark.name} reports rates and CPU times of a durable node`, async () => {
+    const result = await benchmark.run(tinyScale);
     assert.ok(result.rows.length > 0);
     for (const { work, perSecond, clientMicros, nodeMicros } of result.rows) {
       const stats = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
@@ -44,7 +44,7 @@ for (const question of [send, receive]) {
       assert.ok(Number.isFinite(value), `${what}: ${value}`);
     }
     assert.is(result.durability.synchronous, 'FULL');
-    assert.match(reportResult(question.name, result), result.findings[0]!.what);
+    assert.match(reportResult(benchmark.name, result), result.findings[0]!.what);
   });
 }
 

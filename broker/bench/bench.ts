@@ -17,7 +17,7 @@ import { fleet, mqtt } from './mqtt.bench.ts';
 import { receive, send } from './node.bench.ts';
 import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
-import type { BenchResult, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Scale } from './question.ts';
 import { reportConditions, reportResult } from './report.ts';
 import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';
@@ -26,9 +26,9 @@ import { clusterSteady, steady } from './steady.bench.ts';
 import { timings } from './timings.bench.ts';
 import { clusterTopics, topics } from './topics.bench.ts';
 
-const questions: readonly Question[] = [send, receive];
+const benchmarks: readonly Benchmark[] = [send, receive];
 /** These benches run only when they are named. */
-const longQuestions: readonly Question[] = [
+const longBenchmarks: readonly Benchmark[] = [
   stores,
   distance,
   guards,
@@ -49,7 +49,7 @@ const longQuestions: readonly Question[] = [
   smallCluster,
 ];
 /** The benches for `--cluster`. */
-const clusterQuestions: readonly Question[] = [
+const clusterBenchmarks: readonly Benchmark[] = [
   forward,
   failover,
   partitions,
@@ -62,10 +62,10 @@ const clusterQuestions: readonly Question[] = [
 
 const usage = [
   'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against DIR] [--profile DIR] [--megabytes N] [--rate N] [--keep]',
-  ...[...questions, ...longQuestions].map(lineOf),
+  ...[...benchmarks, ...longBenchmarks].map(lineOf),
   'Without a question it runs send and receive.',
   'With --cluster, which needs ZooKeeper and Java from Debian:',
-  ...clusterQuestions.map(lineOf),
+  ...clusterBenchmarks.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
   '  --rounds N        rounds of peers, steady, stores and distance (default 5)',
   '  --only PATTERN    the rows of peers, steady, stores, distance, topics, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
@@ -96,7 +96,7 @@ const fileSystems: Readonly<Record<number, string>> = {
 };
 
 /** Reads the command line. On a mistake it prints the usage and exits. */
-function readArguments(): { asked: readonly Question[]; scale: Scale } {
+function readArguments(): { asked: readonly Benchmark[]; scale: Scale } {
   try {
     const { values, positionals } = parseArgs({
       allowPositionals: true,
@@ -112,8 +112,8 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
         keep: { type: 'boolean' },
       },
     });
-    const usual = values.cluster ? clusterQuestions : questions;
-    const known = values.cluster ? clusterQuestions : [...questions, ...longQuestions];
+    const usual = values.cluster ? clusterBenchmarks : benchmarks;
+    const known = values.cluster ? clusterBenchmarks : [...benchmarks, ...longBenchmarks];
     const asked =
       positionals.length === 0 ? usual : known.filter(({ name }) => positionals.includes(name));
     const only = values.only === undefined ? undefined : new RegExp(values.only);
@@ -153,7 +153,7 @@ function keepRunning(result: BenchResult, access: readonly string[]): Promise<vo
   return new Promise(() => {});
 }
 
-function lineOf({ name, asks }: Question): string {
+function lineOf({ name, asks }: Benchmark): string {
   return `  ${name.padEnd(10)} ${asks}`;
 }
 
@@ -163,9 +163,9 @@ process.once('SIGTERM', () => process.exit(143));
 
 const { asked, scale } = readArguments();
 let durability: BenchResult['durability'] | undefined;
-for (const question of asked) {
-  const result = await question.run(scale);
-  console.log(reportResult(`${question.name}: ${question.asks}`, result));
+for (const benchmark of asked) {
+  const result = await benchmark.run(scale);
+  console.log(reportResult(`${benchmark.name}: ${benchmark.asks}`, result));
   durability ??= result.durability;
 }
 console.log(reportConditions(durability!, fileSystems[statfsSync(tmpdir()).type] ?? 'unknown'));

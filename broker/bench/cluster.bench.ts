@@ -14,11 +14,11 @@ import {
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
 import { measureCuts } from './measure-cuts.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 import { measureSlowDisks } from './slow-rows.ts';
 import { compareTraffic } from './traffic.ts';
 
-export const forward: Question = {
+export const forward: Benchmark = {
   name: 'forward',
   asks: 'The cost of calling a node that does not lead the queue',
   run: (scale) =>
@@ -92,7 +92,7 @@ function isInLostZone({ zone }: Cluster['nodes'][number], cluster: Cluster): boo
   return zone === (controller.zone === 'b' ? 'b' : 'a');
 }
 
-export const failover: Question = {
+export const failover: Benchmark = {
   name: 'failover',
   asks: 'How long clients wait after a leader is killed or frozen, a disk gets slow, a link is cut, or a machine or a zone is lost',
   async run(scale) {
@@ -195,7 +195,7 @@ async function sendOnce(url: string, queue: string, token: string): Promise<bool
 const few = 8;
 const idleRounds = 3;
 
-export const partitions: Question = {
+export const partitions: Benchmark = {
   name: 'partitions',
   asks: 'How soon a cluster of many partitions serves, and the cost of idle partitions',
   run: (scale) =>

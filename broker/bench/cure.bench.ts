@@ -4,7 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { BenchResult, Finding, Question } from './question.ts';
+import type { Benchmark, BenchResult, Finding } from './question.ts';
 
 const jobMs = 10;
 const slots = 8;
@@ -102,7 +102,7 @@ async function cureFlood(client: Chasqui, name: string, prefetch: number) {
   return { findings, remark: `The advice was: ${command.join(' ')}` };
 }
 
-export const cure: Question = {
+export const cure: Benchmark = {
   name: 'cure',
   asks: 'After a flood of jobs of 10 ms, how long do the others wait with the advice of why, and how busy are the workers?',
   run: (scale): Promise<BenchResult> =>

@@ -12,17 +12,17 @@ import {
   type Store,
 } from './distance/sides.ts';
 import { measureStores } from './distance/store-rows.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 import { loadCheckout, loadRelease, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 
-export const stores: Question = {
+export const stores: Benchmark = {
   name: 'stores',
   asks: 'Sends and jobs on each store, with the database 0 to 60 ms away',
   run: (scale) => compareStores([nodeOf(thisCheckout, scale)], scale, new Results(scale)),
 };
 
-export const distance: Question = {
+export const distance: Benchmark = {
   name: 'distance',
   asks: 'The work of stores beside 0.7.0, a bare INSERT and Graphile Worker; an open transaction; a far worker',
   async run(scale) {

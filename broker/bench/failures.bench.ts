@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 
 interface Workload {
   readonly what: string;
@@ -99,7 +99,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   };
 }
 
-export const failures: Question = {
+export const failures: Benchmark = {
   name: 'failures',
   asks: 'How long does queue why take with a million dead letters, and with large payloads?',
   run,

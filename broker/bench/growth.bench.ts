@@ -13,14 +13,14 @@ import {
   topicPartitions,
 } from './growth/checked-traffic.ts';
 import { type Growth, growCluster, oldNodes, type Period } from './growth/grow-cluster.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 import { short, whole } from './report.ts';
 
 const backlogPayloadBytes = 16 * 1024;
 const steadyPayloadBytes = 256;
 const errorsShown = 5;
 
-export const growth: Question = {
+export const growth: Benchmark = {
   name: 'growth',
   asks: 'A cluster grows from three nodes to six, with a backlog and steady traffic (needs ZooKeeper)',
   run: (scale) => withOperator((operator) => foundAndMeasure(operator, scale), withBenchZooKeeper),

@@ -6,8 +6,8 @@ import type { NodeSettings } from '../main.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
 import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
-import { type Done, measure, median, sumTimes } from './measure.ts';
-import type { BenchResult, Finding, Question, Row, Scale } from './question.ts';
+import { measure, median, sumTimes, type WorkResult } from './measure.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './question.ts';
 import { textPayload } from './traffic.ts';
 
 const many = 500;
@@ -22,7 +22,7 @@ interface Guarded {
   readonly call: (path: string, body: string) => Promise<unknown>;
 }
 
-type Work = (guarded: Guarded) => Promise<Done>;
+type Work = (guarded: Guarded) => Promise<WorkResult>;
 
 const sendOne = JSON.stringify({ messages: [{ payload: textPayload }] });
 const sendMany = JSON.stringify({
@@ -175,7 +175,7 @@ function compared(
   });
 }
 
-async function readMetrics(url: string, times: number): Promise<Done> {
+async function readMetrics(url: string, times: number): Promise<WorkResult> {
   const pool = new Pool(url, { connections: 1 });
   for (let read = 0; read < times; read++) {
     const { body } = await pool.request({ method: 'GET', path: clusterPaths.metrics });
@@ -188,7 +188,7 @@ async function readMetrics(url: string, times: number): Promise<Done> {
 /** The node's CPU time per message, in µs. */
 const cpuOf = ({ nodeMicros }: Row) => sumTimes(nodeMicros);
 
-export const guards: Question = {
+export const guards: Benchmark = {
   name: 'guards',
   asks: 'The cost of TLS, of a rate limit and of reading the metrics',
   run,

@@ -6,11 +6,11 @@ import { extname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withNodeSettings } from '../../tui/commands/serve/process-settings.ts';
 import { readKilobytes, readThreadTimes, sumTimes } from './measure.ts';
-import type { Finding, Question } from './question.ts';
+import type { Benchmark, Finding } from './question.ts';
 
 const program = join(import.meta.dirname, `../../tui/main${extname(import.meta.filename)}`);
 
-export const idle: Question = {
+export const idle: Benchmark = {
   name: 'idle',
   asks: 'The start time of chasqui serve, and its memory and CPU while nothing happens',
   async run({ seconds }) {

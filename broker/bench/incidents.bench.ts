@@ -3,7 +3,7 @@ import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 
 const atOnce = 50;
 const minuteMs = 60_000;
@@ -119,7 +119,7 @@ function findingsOf(records: readonly Incident[], queues: number, lateAt: number
   ];
 }
 
-export const incidents: Question = {
+export const incidents: Benchmark = {
   name: 'incidents',
   asks: 'What does the node spend on 1,000 queues that turn late together?',
   run,

@@ -8,7 +8,7 @@ import {
 } from './bench-broker.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
-import type { BenchResult, Question } from './question.ts';
+import type { Benchmark, BenchResult } from './question.ts';
 import { keepSending } from './traffic.ts';
 
 const heapMegabytes = 256;
@@ -33,7 +33,7 @@ function resultOf(
   return { rows: [], findings: [], table, remarks, durability };
 }
 
-export const atTheLimits: Question = {
+export const atTheLimits: Benchmark = {
   name: 'limits',
   asks: 'What do the heaviest requests cost a node with a small heap?',
   async run(scale) {
@@ -68,7 +68,7 @@ async function rolesIn({ client, processes }: BenchBroker) {
   };
 }
 
-export const clusterAtTheLimits: Question = {
+export const clusterAtTheLimits: Benchmark = {
   name: 'limits',
   asks: 'What do the largest messages cost three nodes with small heaps?',
   run: (scale) =>

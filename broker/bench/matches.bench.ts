@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 
 const search = 'json.project:88213';
 const isMatch = (n: number) => n % 5 > 0;
@@ -99,7 +99,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   return { rows: [], findings, durability: node.durability };
 }
 
-export const matches: Question = {
+export const matches: Benchmark = {
   name: 'matches',
   asks: 'How long do postpone, its undo and delete --search take with a million messages, of which 80 % match?',
   run,

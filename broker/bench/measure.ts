@@ -6,7 +6,7 @@ import { sumOf } from '../../proto/sum.ts';
 import type { Row, ThreadTimes } from './question.ts';
 
 /** The result of a measured piece of work. */
-export interface Done {
+export interface WorkResult {
   readonly messages: number;
   readonly latency?: Percentiles | undefined;
 }
@@ -49,7 +49,7 @@ export interface Measured {
 export async function measure(
   nodes: Measured,
   work: string,
-  body: () => Promise<Done>,
+  body: () => Promise<WorkResult>,
 ): Promise<Row> {
   const { processes, profileFolder: directory } = nodes;
   if (directory === undefined) {
@@ -69,7 +69,11 @@ export async function measure(
   return measured;
 }
 
-async function row({ processes }: Measured, work: string, body: () => Promise<Done>): Promise<Row> {
+async function row(
+  { processes }: Measured,
+  work: string,
+  body: () => Promise<WorkResult>,
+): Promise<Row> {
   const pids = processes.map(({ pid }) => pid);
   const before = { nodes: readServerTimes(pids), client: readThreadTimes([process.pid]) };
   const since = performance.now();

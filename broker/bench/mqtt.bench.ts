@@ -5,8 +5,8 @@ import codec, { type IConnectPacket, type Packet } from 'mqtt-packet';
 import { sumOf } from '../../proto/sum.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { type BenchBroker, mqttUrlOf, startBroker } from './bench-broker.ts';
-import { type Done, measure } from './measure.ts';
-import type { Finding, Question, Row, Scale } from './question.ts';
+import { measure, type WorkResult } from './measure.ts';
+import type { Benchmark, Finding, Row, Scale } from './question.ts';
 import { findProgram, RivalServers } from './rivals/rival.ts';
 import { startMosquitto } from './rivals/rivals.ts';
 
@@ -49,7 +49,7 @@ async function openSocket(
   return socket;
 }
 
-async function publishWithLibrary(port: number, seconds: number): Promise<Done> {
+async function publishWithLibrary(port: number, seconds: number): Promise<WorkResult> {
   const client = await connectAsync(`mqtt://127.0.0.1:${port}`, { username: 'bench', password });
   const end = performance.now() + seconds * 1000;
   let messages = 0;
@@ -103,7 +103,7 @@ const perRound = inFlight / 2;
 const roundOf = (packet: (index: number) => Buffer) =>
   Buffer.concat(Array.from({ length: perRound }, (_, index) => packet(index)));
 
-async function publishBare(port: number, seconds: number): Promise<Done> {
+async function publishBare(port: number, seconds: number): Promise<WorkResult> {
   const socket = await openSocket(port);
   const round = (firstId: number) =>
     roundOf((index) => publishPacket('meters/a', 1, firstId + index));
@@ -121,7 +121,7 @@ async function publishBare(port: number, seconds: number): Promise<Done> {
   };
 }
 
-async function fanOut(port: number, seconds: number): Promise<Done> {
+async function fanOut(port: number, seconds: number): Promise<WorkResult> {
   const readers = await times(subscribers, () => openSocket(port, 'news/#'));
   const round = roundOf((index) => publishPacket(`news/${index}`, 0));
   const rounds = await runRounds(
@@ -226,7 +226,7 @@ async function reconnectDevices(
   ];
 }
 
-export const mqtt: Question = {
+export const mqtt: Benchmark = {
   name: 'mqtt',
   asks: 'How fast is MQTT beside Mosquitto, and what do many devices cost?',
   async run(scale) {
@@ -288,7 +288,7 @@ async function publishFromAll(
   return { messages };
 }
 
-export const fleet: Question = {
+export const fleet: Benchmark = {
   name: 'fleet',
   asks: 'What do address grants cost when many devices publish?',
   async run(scale) {

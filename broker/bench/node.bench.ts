@@ -1,10 +1,10 @@
 import { queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { measure } from './measure.ts';
-import type { Finding, Question } from './question.ts';
+import type { Benchmark, Finding } from './question.ts';
 import { drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from './traffic.ts';
 
-export const send: Question = {
+export const send: Benchmark = {
   name: 'send',
   asks: `One SDK client, ${inFlight} sends in flight: to one queue, over many, one at a time`,
   async run(scale) {
@@ -37,7 +37,7 @@ export const send: Question = {
   },
 };
 
-export const receive: Question = {
+export const receive: Benchmark = {
   name: 'receive',
   asks: `Receive and ack a backlog: ${max} per call`,
   async run(scale) {

@@ -1,7 +1,7 @@
 import { crowd, reachSecondsMax } from './overload/crowd.ts';
 import { flood, recoverySecondsMax } from './overload/flood.ts';
 import { surge } from './overload/surge.ts';
-import type { BenchResult, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Scale } from './question.ts';
 import { short, whole } from './report.ts';
 import { findProgram } from './rivals/rival.ts';
 import type { Contender } from './steady/contenders.ts';
@@ -50,7 +50,7 @@ const cases = Object.entries(workloads).flatMap(([work, run]) =>
   Object.entries(shares).map(([size, share]) => ({ title: `${work} on ${size}`, run, share })),
 );
 
-export const overload: Question = {
+export const overload: Benchmark = {
   name: 'overload',
   asks: 'A node with a fraction of a core under too much work, beside RabbitMQ. Pass --seconds 60',
   async run(scale) {

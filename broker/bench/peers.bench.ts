@@ -6,14 +6,14 @@ import {
   withBenchZooKeeper,
 } from './bench-broker.ts';
 import { type Measured, median } from './measure.ts';
-import type { BenchResult, Finding, Question, Row, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './question.ts';
 import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
 import { chasquiCalls, otherCheckout } from './rivals/chasqui.ts';
 import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';
 import { mosquitto, rabbitMq, redis } from './rivals/rivals.ts';
-import { firstSends, producerCount, type Side, type Work, works } from './rivals/works.ts';
+import { firstSends, producerCount, type Side, type Workload, workloads } from './rivals/works.ts';
 
-export const peers: Question = {
+export const peers: Benchmark = {
   name: 'peers',
   asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis and Mosquitto, in turns',
   async run(scale) {
@@ -27,7 +27,7 @@ export const peers: Question = {
   },
 };
 
-export const clusterPeers: Question = {
+export const clusterPeers: Benchmark = {
   name: 'peers',
   asks: 'The same work on three nodes of Chasqui and three of RabbitMQ, in turns',
   run: (scale) =>
@@ -54,8 +54,10 @@ async function compare(
   const isChosen = (name: string) => scale.only?.test(name) !== false;
   const sides = new Map<string, Side>();
   /** The rows of each round, by work and broker. */
-  const rounds = new Map([firstSends, ...works].map((work) => [work, new Map<string, Row[]>()]));
-  const run = async (work: Work, name: string, side: Side, counts = true) => {
+  const rounds = new Map(
+    [firstSends, ...workloads].map((work) => [work, new Map<string, Row[]>()]),
+  );
+  const run = async (work: Workload, name: string, side: Side, counts = true) => {
     const title = `${work.title}, ${name}`;
     if ((work.needs && side[work.needs] === undefined) || !isChosen(title)) {
       return;
@@ -76,7 +78,7 @@ async function compare(
   await add('Chasqui', chasquiCalls(chasqui, stack), chasqui);
   const remarks: string[] = [];
   for (const rival of rivals.filter(({ name }) =>
-    works.some(({ title }) => isChosen(`${title}, ${name}`)),
+    workloads.some(({ title }) => isChosen(`${title}, ${name}`)),
   )) {
     if (findProgram(rival.program) === undefined) {
       remarks.push(`${rival.name} is not installed. On Debian: apt-get install ${rival.package}`);
@@ -91,7 +93,7 @@ async function compare(
     scale.logProgress(round === 0 ? 'warming up' : `round ${round} of ${scale.peerRounds}`);
     // Every other round is reversed, because a broker that still tidies up slows down the next one.
     const order = round % 2 === 0 ? [...sides].reverse() : [...sides];
-    for (const work of works) {
+    for (const work of workloads) {
       for (const [name, side] of order) {
         await run(work, name, side, round > 0);
       }
@@ -104,9 +106,10 @@ async function compare(
   return { rows, findings, remarks, durability: chasqui.durability };
 }
 
-const speedOf = (row: Row, { isTimed }: Work): number => (isTimed ? 1 / row.p50Ms! : row.perSecond);
+const speedOf = (row: Row, { isTimed }: Workload): number =>
+  isTimed ? 1 / row.p50Ms! : row.perSecond;
 
-function ratiosOf(work: Work, bySide: ReadonlyMap<string, readonly Row[]>): Finding[] {
+function ratiosOf(work: Workload, bySide: ReadonlyMap<string, readonly Row[]>): Finding[] {
   const ours = bySide.get('Chasqui');
   return [...bySide].slice(ours ? 1 : bySide.size).map(([name, theirs]) => {
     const value = median(

@@ -74,7 +74,7 @@ export interface BenchResult {
   readonly durability: Readonly<Record<string, string>>;
 }
 
-export interface Question {
+export interface Benchmark {
   readonly name: string;
   readonly asks: string;
   run(scale: Scale): Promise<BenchResult>;

@@ -5,7 +5,7 @@ import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
 import { escapeKey, homeText, openScreen } from './open-screen.ts';
-import type { BenchResult, Finding, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 
@@ -177,7 +177,7 @@ async function run(scale: Scale): Promise<BenchResult> {
   };
 }
 
-export const screen: Question = {
+export const screen: Benchmark = {
   name: 'screen',
   asks: 'How soon the screen shows the result of a key among 100,000 queues, of which 1,000 fail, and its CPU at rest and under traffic',
   run,

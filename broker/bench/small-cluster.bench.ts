@@ -18,7 +18,7 @@ import {
 import { createQueues } from './create-queues.ts';
 import { Latency, readThreadTimes, sumTimes } from './measure.ts';
 import { throttle } from './overload/throttle.ts';
-import type { Question, Scale } from './question.ts';
+import type { Benchmark, Scale } from './question.ts';
 import { short, whole } from './report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { textPayload } from './traffic.ts';
@@ -42,7 +42,7 @@ const titles = {
 
 type Stats = Partial<Record<keyof typeof titles, string>>;
 
-export const smallCluster: Question = {
+export const smallCluster: Benchmark = {
   name: 'small-cluster',
   asks: 'Three nodes with a tenth of a core each, at 10 messages per second (needs ZooKeeper)',
   async run(scale) {

@@ -1,5 +1,5 @@
 import { startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { BenchResult, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Scale } from './question.ts';
 import { whole } from './report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
@@ -35,7 +35,7 @@ export async function singleNodes(scale: Scale): Promise<Entrant[]> {
   return entrants;
 }
 
-export const steady: Question = {
+export const steady: Benchmark = {
   name: 'steady',
   asks: 'Latency at a fixed rate, on slow disks and beside a backlog, with memory and disk space, beside RabbitMQ and BullMQ',
   async run(scale) {
@@ -45,7 +45,7 @@ export const steady: Question = {
   },
 };
 
-export const clusterSteady: Question = {
+export const clusterSteady: Benchmark = {
   name: 'steady',
   asks: 'Latency at a fixed rate and on slow disks, on three nodes of Chasqui and three of RabbitMQ',
   run: (scale) =>

@@ -4,7 +4,7 @@
 import { PartitionTimings } from '../core/diagnosis/timings.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { Finding, Question, Scale } from './question.ts';
+import type { Benchmark, Finding, Scale } from './question.ts';
 
 const workers = Array.from({ length: 32 }, (_, n) => ({
   user: 'bench',
@@ -71,7 +71,7 @@ function timingMicros(batch: number, count: number): number {
   return (user + system) / count;
 }
 
-export const timings: Question = {
+export const timings: Benchmark = {
   name: 'timings',
   asks: 'How much of the CPU time of a job does a node spend on measuring waits and run times?',
   async run(scale) {

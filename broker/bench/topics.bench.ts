@@ -1,7 +1,7 @@
 import type { NodeSettings } from '../main.ts';
 import { clusterSettings, withBenchZooKeeper } from './bench-broker.ts';
 import { sumTimes } from './measure.ts';
-import type { BenchResult, Question, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Scale } from './question.ts';
 import { short } from './report.ts';
 import { loadCheckout, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
@@ -38,13 +38,13 @@ interface Entrant {
   start(stack: AsyncDisposableStack): Promise<TopicBroker>;
 }
 
-export const topics: Question = {
+export const topics: Benchmark = {
   name: 'topics',
   asks: 'CPU time and delay of a delivery to subscriptions and to an MQTT session, beside RabbitMQ',
   run: (scale) => compare(scale, 1, () => [{}]),
 };
 
-export const clusterTopics: Question = {
+export const clusterTopics: Benchmark = {
   name: 'topics',
   asks: `${topics.asks}, on three nodes`,
   run: (scale) =>

@@ -1,5 +1,5 @@
 import type { Chasqui } from '../../tui/client/client.ts';
-import { type Done, Latency, type Measured, measure } from './measure.ts';
+import { Latency, type Measured, measure, type WorkResult } from './measure.ts';
 import type { Row, Scale } from './question.ts';
 
 const words =
@@ -16,7 +16,7 @@ export interface SendPlan {
 }
 
 /** Keeps `inFlight` sends running, round robin over the queues. Resolves when all are confirmed. */
-export function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
+export function sendMany(client: Chasqui, plan: SendPlan): Promise<WorkResult> {
   const targets = plan.queues.map((name) => client.queue(name));
   return keepSending(
     (index) => targets[index % targets.length]!.send({ payload: textPayload }),
@@ -56,7 +56,7 @@ export async function drain(
   queue: string,
   messages: number,
   count = consumers,
-): Promise<Done> {
+): Promise<WorkResult> {
   const latency = new Latency();
   let wanted = messages;
   let acked = 0;
@@ -116,7 +116,7 @@ export async function compareTraffic(
    * Measures the contenders alternately and keeps each one's best round, because other load only
    * makes rounds worse.
    */
-  const runAlternately = async (work: string, body: (client: Chasqui) => Promise<Done>) => {
+  const runAlternately = async (work: string, body: (client: Chasqui) => Promise<WorkResult>) => {
     const best: Row[] = [];
     for (let round = 0; round < rounds; round++) {
       for (const [index, contender] of contenders.entries()) {

@@ -3,7 +3,12 @@ import type { Scale } from '../question.ts';
 import { startRelay } from './relay.ts';
 import { type Cell, inOrderOf, type Measurement, type Results } from './results.ts';
 import { type Database, type Program, type Server, type Store, startServer } from './sides.ts';
-import { type MeasuredRun, type RelayedSide, type StoreWork, storeWorks } from './store-works.ts';
+import {
+  type MeasuredRun,
+  type RelayedSide,
+  type StoreWorkload,
+  storeWorkloads,
+} from './store-works.ts';
 
 /** A program on a store. */
 export interface Entrant {
@@ -50,7 +55,7 @@ export async function measureStores(
   results: Results,
 ): Promise<Record<string, string>> {
   await using sides = new Sides();
-  for (const work of storeWorks) {
+  for (const work of storeWorkloads) {
     const planned = await plan(work, entrants, { sides, scale, results });
     for (const side of new Set(planned.map(({ side }) => side))) {
       await work.prepare?.(side, scale);
@@ -71,7 +76,7 @@ export async function measureStores(
 }
 
 async function plan(
-  work: StoreWork,
+  work: StoreWorkload,
   entrants: readonly Entrant[],
   { sides, scale, results }: { sides: Sides; scale: Scale; results: Results },
 ): Promise<Planned[]> {

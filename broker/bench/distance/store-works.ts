@@ -17,7 +17,7 @@ export type RelayedSide = Side & { readonly relay: Relay | undefined };
 /** Runs the workload once. Returns the measurements of all runs so far. */
 export type MeasuredRun = () => Promise<Measurement[]>;
 
-export interface StoreWork {
+export interface StoreWorkload {
   readonly title: string;
   readonly delaysMs: readonly number[];
   readonly kinds: readonly Program['kind'][];
@@ -56,7 +56,7 @@ async function workOff(calls: Calls, jobs: number, relay: Relay | undefined) {
 }
 
 /** Each run has its own queue, so that no run profits from what another has read ahead. */
-const backlog: StoreWork = {
+const backlog: StoreWorkload = {
   title: 'a backlog',
   delaysMs: [...backlogSizes.keys()],
   kinds: ['node', 'library'],
@@ -88,7 +88,7 @@ function sendAtFixedRate(calls: Calls, { seconds }: Scale, latency: Latency): Pr
   return withWorker(calls, (send) => sendAtRate(send, 2_000, sleep(seconds * 500), latency));
 }
 
-const fixedRate: StoreWork = {
+const fixedRate: StoreWorkload = {
   title: '2,000 sends per second',
   delaysMs: [0, 10],
   kinds: ['node'],
@@ -110,7 +110,7 @@ const fixedRate: StoreWork = {
   },
 };
 
-const manySends: StoreWork = {
+const manySends: StoreWorkload = {
   title: `${inFlight} sends in flight`,
   delaysMs: [0, 10],
   kinds: ['node'],
@@ -128,7 +128,7 @@ const manySends: StoreWork = {
   },
 };
 
-const oneSend: StoreWork = {
+const oneSend: StoreWorkload = {
   title: 'one send',
   delaysMs: [0, 1, 10, 60],
   kinds: ['node', 'library', 'insert'],
@@ -152,5 +152,5 @@ const oneSend: StoreWork = {
   },
 };
 
-/** The works that leave messages in their queues come last. */
-export const storeWorks = [backlog, fixedRate, manySends, oneSend];
+/** The workloads that leave messages in their queues come last. */
+export const storeWorkloads = [backlog, fixedRate, manySends, oneSend];

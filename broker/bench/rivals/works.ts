@@ -1,6 +1,6 @@
-// The work that every broker is measured with. Each piece leaves the queue empty.
+// The workloads that every broker is measured with. Each leaves the queue empty.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Done, Latency, type Measured, measure } from '../measure.ts';
+import { Latency, type Measured, measure, type WorkResult } from '../measure.ts';
 import type { Row } from '../question.ts';
 import { inFlight, keepSending, messagesPerSecond, textPayload } from '../traffic.ts';
 import type { Calls, Send, WorkerPlan } from './rival.ts';
@@ -8,7 +8,7 @@ import type { Calls, Send, WorkerPlan } from './rival.ts';
 /** A broker in the comparison. `producers` are its clients with a connection of their own. */
 export type Side = Calls & Measured & { readonly producers: readonly Send[] };
 
-export interface Work {
+export interface Workload {
   readonly title: string;
   /** Whether the work is compared by its median time, not by its rate. */
   readonly isTimed?: true;
@@ -23,15 +23,19 @@ export const producerCount = 32;
 const largePayload = textPayload.repeat(260).slice(0, 64 * 1024 - 2);
 
 /** Measures sends, and empties the queue afterwards. */
-async function timeSends(side: Side, title: string, sendAll: () => Promise<Done>): Promise<Row> {
-  let sent!: Done;
+async function timeSends(
+  side: Side,
+  title: string,
+  sendAll: () => Promise<WorkResult>,
+): Promise<Row> {
+  let sent!: WorkResult;
   const row = await measure(side, title, async () => (sent = await sendAll()));
   await (side.purge?.() ?? side.drain!(sent.messages));
   return row;
 }
 
 const sends =
-  (count: number, payload = textPayload, messages = Number.POSITIVE_INFINITY): Work['run'] =>
+  (count: number, payload = textPayload, messages = Number.POSITIVE_INFINITY): Workload['run'] =>
   (side, title, seconds) =>
     timeSends(side, title, () =>
       keepSending(() => side.send(payload), { inFlight: count, seconds, messages }),
@@ -42,7 +46,7 @@ const fill = (side: Side, messages: number) =>
 
 /** Measures a worker with an empty handler, until its last ack. `perSecond` sizes the backlog. */
 const jobs =
-  (plan: Omit<WorkerPlan, 'handle'>, perSecond: number): Work['run'] =>
+  (plan: Omit<WorkerPlan, 'handle'>, perSecond: number): Workload['run'] =>
   async (side, title, seconds) => {
     const { messages } = await fill(
       side,
@@ -60,7 +64,7 @@ const jobs =
     });
   };
 
-const toHandler: Work['run'] = async (side, title, seconds) => {
+const toHandler: Workload['run'] = async (side, title, seconds) => {
   let handle = () => {};
   const stop = await side.work!({ concurrency: 1, prefetch: 0, handle: () => handle() });
   const messages = Math.ceil(seconds * 100);
@@ -80,15 +84,15 @@ const toHandler: Work['run'] = async (side, title, seconds) => {
   return row;
 };
 
-/** The first work of a broker that has just started. It can be measured only once. */
-export const firstSends: Work = {
+/** The first workload of a broker that has just started. It can be measured only once. */
+export const firstSends: Workload = {
   title: 'the first 300 single sends',
   isTimed: true,
   aims: { RabbitMQ: 0.5 },
   run: (side, title) => sends(1, textPayload, 300)(side, title, Number.POSITIVE_INFINITY),
 };
 
-export const works: readonly Work[] = [
+export const workloads: readonly Workload[] = [
   {
     title: `${producerCount} clients, one send each`,
     needs: 'openProducer',

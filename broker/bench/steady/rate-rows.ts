@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { queue } from '../bench-broker.ts';
-import { type Done, Latency, measure, median, readKilobytes } from '../measure.ts';
+import { Latency, measure, median, readKilobytes, type WorkResult } from '../measure.ts';
 import type { Row, Scale } from '../question.ts';
 import { short, whole } from '../report.ts';
 import type { Calls } from '../rivals/rival.ts';
@@ -163,7 +163,7 @@ async function measureTrickle({ sides, scale, results }: Run): Promise<void> {
 }
 
 /** Lets a worker without a prefetch do `messages` waiting jobs. */
-async function workOff(calls: Calls, messages: number, concurrency: number): Promise<Done> {
+async function workOff(calls: Calls, messages: number, concurrency: number): Promise<WorkResult> {
   const done = Promise.withResolvers<void>();
   let left = messages;
   const handle = () => --left === 0 && done.resolve();

@@ -1,10 +1,10 @@
 import * as assert from 'uvu/assert';
-import type { Ask, RestResponse } from '../faults/cluster/cluster-client.ts';
+import type { RestRequest, RestResponse } from '../faults/cluster/cluster-client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 
 /** Makes a REST call at one node and resolves with the body. Rejects unless the call succeeds. */
 export type Call = (
-  method: Ask['method'] | 'PATCH',
+  method: RestRequest['method'] | 'PATCH',
   path: string,
   body?: object,
 ) => Promise<RestResponse['body']>;

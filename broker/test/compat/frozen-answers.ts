@@ -1,8 +1,8 @@
-// Compares the responses of commands with `command-answers.json`, run by run.
+// Compares the results of commands with `command-answers.json`, run by run.
 import { missingEntries } from './missing-entries.ts';
 import { withAdditions } from './with-additions.ts';
 
-/** The responses by command and run, so that one run of a command cannot stand in for another. */
+/** The results by command and run, so that one run of a command cannot stand in for another. */
 function byRun(results: unknown): Record<string, unknown> {
   const runCounts = new Map<string, number>();
   const named = (results as { command: string }[]).map((result) => {
@@ -13,7 +13,7 @@ function byRun(results: unknown): Record<string, unknown> {
   return Object.fromEntries(named);
 }
 
-/** Lists the frozen entries that the current responses lack, as paths. */
+/** Lists the frozen entries that the current results lack, as paths. */
 export function missingResults(frozen: unknown, current: unknown): string[] {
   const promised = byRun(structuredClone(frozen));
   // `queue resend` adds no dedup id of its own since 0.5.0, as docs/upgrading.md says.
@@ -23,6 +23,6 @@ export function missingResults(frozen: unknown, current: unknown): string[] {
   return missingEntries(promised, byRun(current));
 }
 
-/** Returns the frozen responses with the new fields of each run, and then the new runs. */
+/** Returns the frozen results with the new fields of each run, and then the new runs. */
 export const resultsWithAdditions = (frozen: unknown, current: unknown): unknown[] =>
   Object.values(withAdditions(byRun(frozen), byRun(current)) as object);

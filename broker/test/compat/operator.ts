@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import type { Ask } from '../faults/cluster/cluster-client.ts';
+import type { RestRequest } from '../faults/cluster/cluster-client.ts';
 import { type FaultReport, runClusterFaults } from '../faults/cluster/cluster-faults.ts';
 import type { FaultCluster } from '../faults/cluster/fault-cluster.ts';
 import type { History } from '../faults/cluster/history.ts';
@@ -200,7 +200,7 @@ export class Operator {
         path,
         body,
         timeoutMs: patienceMs,
-      } as Ask);
+      } as RestRequest);
       if (response.status < 300) {
         return response.body;
       }

@@ -265,7 +265,7 @@ const events = [
   loseLaptop,
 ];
 
-test('a cluster keeps its messages through a bad day, behind a limit on ssh logins', () =>
+test('a cluster keeps its messages through a series of failures, behind a limit on ssh logins', () =>
   withServers(Array(6).fill('prepared'), async (laptop) => {
     const day = await setUp(laptop);
     const backups = join(laptop.clone, 'backups');

@@ -3,7 +3,7 @@ import { describeNeighbour } from './interrupted-storm.ts';
 import { killAgainAndAgain } from './kill-nine.ts';
 
 /** Kills a busy node several times, and fails if a guarantee is broken. */
-export async function expectKept(
+export async function expectGuaranteesKept(
   kills: number,
   seed: number,
   commitDelayMs: number,

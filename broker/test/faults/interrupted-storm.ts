@@ -37,7 +37,7 @@ export interface StormReport {
 }
 
 /** The target of a crash test: one node, or a whole cluster. */
-export interface Stormed {
+export interface CrashTarget {
   readonly addresses: readonly string[];
   readonly token: string;
   /** Returns the log of all nodes, across restarts. */
@@ -46,12 +46,12 @@ export interface Stormed {
   interrupt(): Promise<void>;
 }
 
-const connectTo = ({ addresses, token }: Omit<Stormed, 'interrupt'>) =>
+const connectTo = ({ addresses, token }: Omit<CrashTarget, 'interrupt'>) =>
   connect({ nodes: [...addresses], token, timeoutMs: longPatienceMs });
 
 /** Creates the queues for a crash test, before any fault is injected. */
-export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise<void> {
-  await using client = await connectTo(stormed);
+export async function prepareStorm(target: Omit<CrashTarget, 'interrupt'>): Promise<void> {
+  await using client = await connectTo(target);
   for (const name of [...queues, neighbourQueue]) {
     await client.queues.create({ name, leaseMs: 1_000, maxAttempts: 1_000 });
   }
@@ -63,16 +63,16 @@ export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise
  * broke. So every second crash, from the first on, meets a new client that is seen to use its
  * socket.
  */
-export async function stormThrough(
-  stormed: Stormed,
+export async function runCrashStorm(
+  target: CrashTarget,
   interruptions: number,
   seed: number,
 ): Promise<StormReport> {
   await using clients = new AsyncDisposableStack();
-  let client = clients.use(await connectTo(stormed));
+  let client = clients.use(await connectTo(target));
   const ledger = new StormLedger();
   const stop = new AbortController();
-  const { addresses, token } = stormed;
+  const { addresses, token } = target;
   const plan = { nodes: addresses, token, queue: neighbourQueue, everyMs: neighbourMs };
   const neighbour = await Neighbour.start(plan);
   const storm = [
@@ -85,17 +85,17 @@ export async function stormThrough(
   const interrupt = async () => {
     if (times.length % 2 === 0) {
       if (times.length > 0) {
-        client = clients.use(await connectTo(stormed));
+        client = clients.use(await connectTo(target));
       }
       await untilOnSocket(() => ledger.confirmedCount, 2 * queues.length * sendersPerQueue);
     }
     const from = Date.now();
-    await stormed.interrupt();
+    await target.interrupt();
     times.push({ from, to: Date.now() });
   };
   let sends: readonly TimedSend[] = [];
   try {
-    await interruptAtRandom({ ...stormed, interrupt }, ledger, interruptions, new Random(seed));
+    await interruptAtRandom({ ...target, interrupt }, ledger, interruptions, new Random(seed));
     // No fault interrupts these sends.
     await sleep(neighbourSeconds * 1_000);
   } finally {
@@ -115,7 +115,7 @@ export async function stormThrough(
     ...ledger.violations(),
     ...ledger.unsettled(),
     ...miscounted,
-    ...miscountsIn(stormed.log()),
+    ...miscountsIn(target.log()),
   ];
   return {
     interruptions,
@@ -146,7 +146,7 @@ export function describeNeighbour({ neighbour }: StormReport): string {
  * in flight.
  */
 async function interruptAtRandom(
-  stormed: Stormed,
+  target: CrashTarget,
   ledger: StormLedger,
   interruptions: number,
   random: Random,
@@ -157,7 +157,7 @@ async function interruptAtRandom(
       deadlineMs: longPatienceMs,
       everyMs: random.between(1, 10),
     });
-    await stormed.interrupt();
+    await target.interrupt();
   }
 }
 

@@ -1,13 +1,13 @@
 import { test } from 'uvu';
-import { expectKept } from './expect-kept.ts';
+import { expectGuaranteesKept } from './expect-kept.ts';
 import { killSettings, slowCommitMs } from './kill-nine.ts';
 
 const { kills, seed } = killSettings(2);
 
 test('kill -9 in the middle of sends and acks loses, doubles and revives nothing that was confirmed', () =>
-  expectKept(kills, seed, 0));
+  expectGuaranteesKept(kills, seed, 0));
 
 test('kill -9 loses nothing where commits are slow, so that a response before its commit would show', () =>
-  expectKept(Math.ceil(kills / 2), seed, slowCommitMs));
+  expectGuaranteesKept(Math.ceil(kills / 2), seed, slowCommitMs));
 
 test.run();

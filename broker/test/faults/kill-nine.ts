@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { withNodeProcess } from '../rig/with-node-process.ts';
-import { prepareStorm, type StormReport, stormThrough } from './interrupted-storm.ts';
+import { prepareStorm, runCrashStorm, type StormReport } from './interrupted-storm.ts';
 
 /**
  * An artificial commit delay that simulates a slow disk. A fast disk takes a millisecond or less.
@@ -28,7 +28,7 @@ export function killAgainAndAgain(
       interrupt,
     };
     await prepareStorm(stormed);
-    return stormThrough(stormed, kills, seed);
+    return runCrashStorm(stormed, kills, seed);
   });
 }
 

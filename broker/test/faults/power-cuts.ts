@@ -1,7 +1,7 @@
 import { withPower } from '../power/powered-nodes.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { Random } from '../simulation/random.ts';
-import { prepareStorm, type StormReport, stormThrough } from './interrupted-storm.ts';
+import { prepareStorm, runCrashStorm, type StormReport } from './interrupted-storm.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -30,6 +30,6 @@ export async function stormWithCuts(
   await prepareStorm(target);
   const random = new Random(seed).fork();
   return withPower(nodes, environment, (powered) =>
-    stormThrough({ ...target, interrupt: () => powered.cut(random) }, cuts, seed),
+    runCrashStorm({ ...target, interrupt: () => powered.cut(random) }, cuts, seed),
   );
 }

@@ -43,7 +43,7 @@ function createJobs(count: number) {
 export const jobs = createJobs(240);
 const workerNames = ['web-1', 'web-2', 'web-3', 'web-4'];
 
-export class Crew {
+export class SeededWorkers {
   readonly bugs: Set<WorkerBug>;
   /** The number of failed attempts of each bug. */
   readonly failures = new Map<WorkerBug, number>();
@@ -59,27 +59,31 @@ export class Crew {
    * Creates the queue `payments`, and tries each job once. With one attempt, the failed jobs are
    * then dead letters. The workers go on running.
    */
-  static async start(scene: Scene, maxAttempts: number, ...bugs: WorkerBug[]): Promise<Crew> {
+  static async start(
+    scene: Scene,
+    maxAttempts: number,
+    ...bugs: WorkerBug[]
+  ): Promise<SeededWorkers> {
     const { client } = scene;
     await client.queues.create({ name: 'payments', maxAttempts });
-    const crew = new Crew(client.queue('payments'), bugs);
-    await crew.#queue.send(jobs);
+    const workers = new SeededWorkers(client.queue('payments'), bugs);
+    await workers.#queue.send(jobs);
     for (const index of jobs.keys()) {
-      await crew.#runOneJob(workerNames[index % workerNames.length]!);
+      await workers.#runOneJob(workerNames[index % workerNames.length]!);
     }
     for (const consumer of workerNames) {
       const handle = (message: ReceivedMessage) => {
-        const error = crew.#errorOf(message, consumer);
+        const error = workers.#errorOf(message, consumer);
         if (error) {
           throw new Reject(error);
         }
       };
-      crew.#workers.set(consumer, scene.work('payments', handle, { consumer }));
+      workers.#workers.set(consumer, scene.work('payments', handle, { consumer }));
     }
     const areWaiting = async () =>
       (await client.queues.info('payments')).consumers === workerNames.length;
     await waitUntil('all workers wait for jobs', areWaiting);
-    return crew;
+    return workers;
   }
 
   async stop(worker: string): Promise<void> {

@@ -2,7 +2,7 @@
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { expectWhy, type Incident, type Staged } from './incident.ts';
 import { expectRecorded } from './past.ts';
-import { type Check, type Job, queueName, Site, usualJob, usualRunMs } from './site.ts';
+import { type Check, type Job, MeasuredQueue, queueName, usualJob, usualRunMs } from './site.ts';
 
 const slowRunMs = 6_000;
 /** The time over which a gradual incident grows. */
@@ -21,7 +21,12 @@ const halfOfSlots = '--max-leased [5-8]';
 const leavesSlots: Check = ({ culpritSlots }) => culpritSlots <= 8;
 
 /** A late queue whose advice ends with these options of `postpone`. Both texts are patterns. */
-const staged = (site: Site, options: string, cause: string, holds = keepsWorkersBusy): Staged => ({
+const staged = (
+  site: MeasuredQueue,
+  options: string,
+  cause: string,
+  holds = keepsWorkersBusy,
+): Staged => ({
   causes: [
     new RegExp(`^Late: 1 queue[^]*chasqui queue postpone ${queueName} ${options}  \\(first `),
   ],
@@ -29,10 +34,10 @@ const staged = (site: Site, options: string, cause: string, holds = keepsWorkers
   repair: (why) => site.cure(why, holds),
 });
 
-const stagedFlood = (site: Site) =>
+const stagedFlood = (site: MeasuredQueue) =>
   staged(site, '--search json.project:88213 --when-idle', 'a flood with project 88213');
 
-const stagedSlowJobs = (site: Site) =>
+const stagedSlowJobs = (site: MeasuredQueue) =>
   staged(
     site,
     `--search name:Deploy --when-idle ${halfOfSlots}`,
@@ -51,7 +56,7 @@ async function rise(begin: (share: () => number) => void): Promise<void> {
 export const lastingFlood: Incident = {
   name: 'a flood that goes on is postponed',
   async stage(scene) {
-    const site = new Site(scene, isFlood);
+    const site = new MeasuredQueue(scene, isFlood);
     await site.start();
     site.keepSending(() => 24, jobOf(88213));
     return stagedFlood(site);
@@ -61,7 +66,7 @@ export const lastingFlood: Incident = {
 export const burst: Incident = {
   name: 'a flood that came at once is postponed',
   async stage(scene) {
-    const site = new Site(scene, isFlood);
+    const site = new MeasuredQueue(scene, isFlood);
     await site.start();
     await scene.client
       .queue(queueName)
@@ -73,7 +78,7 @@ export const burst: Incident = {
 export const slowKind: Incident = {
   name: 'a slow kind of job that keeps coming is postponed',
   async stage(scene) {
-    const site = new Site(scene, isDeploy);
+    const site = new MeasuredQueue(scene, isDeploy);
     await site.start();
     site.runMs = (job) => (isDeploy(job) ? slowRunMs : usualRunMs);
     return stagedSlowJobs(site);
@@ -83,7 +88,7 @@ export const slowKind: Incident = {
 export const twoFloods: Incident = {
   name: 'two projects that flood are postponed by one command',
   async stage(scene) {
-    const site = new Site(scene, isFlood);
+    const site = new MeasuredQueue(scene, isFlood);
     await site.start();
     site.keepSending(() => 14, jobOf(88213));
     site.keepSending(() => 14, jobOf(99417));
@@ -100,7 +105,7 @@ export const twoFloods: Incident = {
 const floodAndSlowKind: Incident = {
   name: 'a flood and a slow kind of job are postponed by one rule',
   async stage(scene) {
-    const site = new Site(scene, (job) => isFlood(job) || isDeploy(job));
+    const site = new MeasuredQueue(scene, (job) => isFlood(job) || isDeploy(job));
     await site.start();
     site.runMs = (job) => (isDeploy(job) ? slowRunMs : usualRunMs);
     site.keepSending(
@@ -126,7 +131,7 @@ const floodAndSlowKind: Incident = {
 const growingProject: Incident = {
   name: 'the largest project grows gradually, and is postponed',
   async stage(scene) {
-    const site = new Site(scene, isFlood);
+    const site = new MeasuredQueue(scene, isFlood);
     await site.start((n) => (n % 5 === 0 ? jobOf(88213)(n) : usualJob(n)));
     await rise((share) => site.keepSending(() => Math.round(20 * share()), jobOf(88213)));
     return stagedFlood(site);
@@ -136,7 +141,7 @@ const growingProject: Incident = {
 const slowingKind: Incident = {
   name: 'a kind of job slows down gradually, and is postponed',
   async stage(scene) {
-    const site = new Site(scene, isDeploy);
+    const site = new MeasuredQueue(scene, isDeploy);
     await site.start();
     await rise((share) => {
       site.runMs = (job) => usualRunMs + (isDeploy(job) ? slowRunMs * share() : 0);

@@ -1,7 +1,7 @@
 // The incidents in which jobs fail.
 import * as assert from 'uvu/assert';
 import { Random } from '../simulation/random.ts';
-import { Crew, jobs, type WorkerBug } from './crew.ts';
+import { jobs, SeededWorkers, type WorkerBug } from './crew.ts';
 import { expectParagraphs, expectWhy, type Incident, whyAfterRepair } from './incident.ts';
 import type { Printed } from './on-call.ts';
 import type { Scene } from './scene.ts';
@@ -33,31 +33,31 @@ const blamesValue = (count: number, value: string) => [
   'chasqui .*  \\(first make the workers accept such messages\\)',
 ];
 
-async function stopWorker(crew: Crew, advice: Printed, verb: string): Promise<void> {
+async function stopWorker(workers: SeededWorkers, advice: Printed, verb: string): Promise<void> {
   (await advice.follow('queue consumers')).says(/web-3/);
-  await crew.stop(advice.says(/stop or repair (\S+)\)/));
+  await workers.stop(advice.says(/stop or repair (\S+)\)/));
   await advice.follow(`queue ${verb}`);
 }
 
 /** Inspects the messages that the advice selects, deploys a fix, and redrives them. */
-async function fixWorkers(crew: Crew, bug: WorkerBug, advice: Printed): Promise<void> {
+async function fixWorkers(workers: SeededWorkers, bug: WorkerBug, advice: Printed): Promise<void> {
   const selected = await advice.follow('queue browse', '--json', '--count', `${jobs.length}`);
   const rows = selected.text.split('\n').filter((line) => line.startsWith('{'));
-  assert.is(rows.length, crew.failures.get(bug));
-  crew.bugs.delete(bug);
+  assert.is(rows.length, workers.failures.get(bug));
+  workers.bugs.delete(bug);
   await advice.follow('queue redrive');
 }
 
 export const brokenWorker: Incident = {
   name: 'a broken worker',
   async stage(scene) {
-    const crew = await Crew.start(scene, 5, readOnlyDisk);
+    const workers = await SeededWorkers.start(scene, 5, readOnlyDisk);
     return {
       causes: [heading('EROFS, cannot write receipt #', 60)],
       async repair(why) {
         const advice = await why.follow('queue why');
         expectParagraphs(advice, [lines('Failing: EROFS.*', ...blamesWorker(60))]);
-        await stopWorker(crew, advice, 'retry');
+        await stopWorker(workers, advice, 'retry');
       },
     };
   },
@@ -66,8 +66,8 @@ export const brokenWorker: Incident = {
 const badValue = (name: string, bug: WorkerBug, error: string, value: string): Incident => ({
   name,
   async stage(scene) {
-    const crew = await Crew.start(scene, 1, bug);
-    const count = crew.failures.get(bug)!;
+    const workers = await SeededWorkers.start(scene, 1, bug);
+    const count = workers.failures.get(bug)!;
     return {
       causes: [heading(error, count)],
       async repair(why) {
@@ -75,7 +75,7 @@ const badValue = (name: string, bug: WorkerBug, error: string, value: string): I
         expectParagraphs(advice, [
           lines(`${count} dead letters: ${error}\\.`, ...blamesValue(count, value)),
         ]);
-        await fixWorkers(crew, bug, advice);
+        await fixWorkers(workers, bug, advice);
       },
     };
   },
@@ -84,8 +84,8 @@ const badValue = (name: string, bug: WorkerBug, error: string, value: string): I
 const twoCauses: Incident = {
   name: 'two causes at once',
   async stage(scene) {
-    const crew = await Crew.start(scene, 1, readOnlyDisk, yenHasNoCents);
-    const yen = crew.failures.get(yenHasNoCents)!;
+    const workers = await SeededWorkers.start(scene, 1, readOnlyDisk, yenHasNoCents);
+    const yen = workers.failures.get(yenHasNoCents)!;
     const yenHeading = heading('amount # is not valid', yen);
     return {
       causes: [heading('EROFS, cannot write receipt #', 60), yenHeading],
@@ -95,7 +95,7 @@ const twoCauses: Incident = {
           lines('60 dead letters: EROFS.*', ...blamesWorker(60)),
           lines(`${yen} dead letters: amount.*`, ...blamesValue(yen, 'currency JPY')),
         ]);
-        await repairOneAfterTheOther(crew, advice);
+        await repairOneAfterTheOther(workers, advice);
       },
     };
   },
@@ -105,11 +105,11 @@ const twoCauses: Incident = {
  * Stops the broken worker. Its jobs in yen then fail on the others, and the second advice must
  * cover them too.
  */
-async function repairOneAfterTheOther(crew: Crew, advice: Printed): Promise<void> {
+async function repairOneAfterTheOther(workers: SeededWorkers, advice: Printed): Promise<void> {
   const allInYen = jobs.filter(({ payload }) => payload.currency === 'JPY').length;
-  await stopWorker(crew, advice.paragraph(/EROFS/), 'redrive');
+  await stopWorker(workers, advice.paragraph(/EROFS/), 'redrive');
   await expectWhy([heading('amount # is not valid', allInYen)]);
-  await fixWorkers(crew, yenHasNoCents, advice.paragraph(/amount/));
+  await fixWorkers(workers, yenHasNoCents, advice.paragraph(/amount/));
 }
 
 const byChance: Incident = {
@@ -122,7 +122,7 @@ const byChance: Incident = {
       tried.add(order);
       return isFirst && random.chance(0.2) && `timeout after ${5_000 + order} ms`;
     };
-    const count = (await Crew.start(scene, 1, timeout)).failures.get(timeout)!;
+    const count = (await SeededWorkers.start(scene, 1, timeout)).failures.get(timeout)!;
     return {
       causes: [heading('timeout after # ms', count)],
       async repair(why) {

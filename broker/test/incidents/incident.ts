@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { expectNoHarm, type WithTwin } from './no-harm.ts';
 import { Printed, type } from './on-call.ts';
-import { expectEnded, expectRecorded, type Past } from './past.ts';
+import { type ExpectedRecord, expectEnded, expectRecorded } from './past.ts';
 import { askAt, bystander, type Scene } from './scene.ts';
 
 /** An incident that has begun. */
@@ -20,7 +20,7 @@ export interface Staged {
   /** Whether the incident stops the healthy queue too. */
   readonly hitsBystander?: boolean;
   /** The record that the incident must leave. The repair waits until the broker has made it. */
-  readonly past?: Past;
+  readonly past?: ExpectedRecord;
   /** Repairs the incident. It does only what the printed text tells it to. */
   repair(why: Printed): Promise<void>;
 }

@@ -5,7 +5,7 @@ import { missingPackage } from '../rig/test-unless.ts';
 import { type ClusterRig, withCluster } from '../rig/with-cluster.ts';
 import type { NodeProcess } from '../rig/with-node-process.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { Crew } from './crew.ts';
+import { SeededWorkers } from './crew.ts';
 import { burst, lastingFlood, slowKind, twoFloods } from './cures.ts';
 import { checkIncident, expectWhy, type Incident } from './incident.ts';
 import { expectEnded, expectRecorded } from './past.ts';
@@ -51,13 +51,17 @@ async function failOver(rig: ClusterRig, scene: Scene, queue: string): Promise<v
 const unhealthyWorker: Incident = {
   name: 'a broken worker',
   async stage(scene) {
-    const crew = await Crew.start(scene, 5, (_job, worker) => worker === 'web-3' && 'EROFS');
+    const workers = await SeededWorkers.start(
+      scene,
+      5,
+      (_job, worker) => worker === 'web-3' && 'EROFS',
+    );
     return {
       // The record counts the failures up to the node's last scan before the restart.
       causes: [/^EROFS: 1 queue, 60 messages .*All \d+ failed attempts were on web-3\./s],
       past: { queue: 'payments', cause: 'EROFS, on web-3' },
       async repair(why) {
-        await crew.stop(why.says(/stop or repair (\S+)\)/));
+        await workers.stop(why.says(/stop or repair (\S+)\)/));
         await why.follow('queue retry');
       },
     };

@@ -1,4 +1,4 @@
-// The fourth check: a person runs every command that stands on its own line, and mends nothing.
+// The fourth check: a person runs every command that stands on its own line, and fixes nothing.
 // That must not give more dead letters or fewer acks than on a twin broker with the same incident,
 // which is left alone.
 import * as assert from 'uvu/assert';

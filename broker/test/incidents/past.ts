@@ -3,7 +3,7 @@ import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { Printed, type } from './on-call.ts';
 
 /** The record that an incident must leave. */
-export interface Past {
+export interface ExpectedRecord {
   readonly queue: string;
   /** A pattern for the cause, as the record sums it up. */
   readonly cause: string;
@@ -13,7 +13,7 @@ export interface Past {
  * Waits until `chasqui why --past` lists the incident, and no other queue. `time` is a pattern for
  * the word before its time.
  */
-async function expectListed({ queue, cause }: Past, time: string): Promise<void> {
+async function expectListed({ queue, cause }: ExpectedRecord, time: string): Promise<void> {
   const wanted = new RegExp(`^queue ${queue}: \\w+ (${time}) .*: ${cause}\\.$`, 'm');
   let listed = new Printed('');
   const isListed = async () => {
@@ -25,9 +25,9 @@ async function expectListed({ queue, cause }: Past, time: string): Promise<void>
   await waitUntil(`chasqui why --past says only ${wanted}`, isListed, options);
 }
 
-export const expectRecorded = (past: Past): Promise<void> => expectListed(past, 'since');
+export const expectRecorded = (past: ExpectedRecord): Promise<void> => expectListed(past, 'since');
 
-export async function expectEnded(past: Past): Promise<void> {
+export async function expectEnded(past: ExpectedRecord): Promise<void> {
   await expectListed(past, 'from|at');
   const why = await type('queue', 'why', past.queue);
   why.says(new RegExp(`^\\d+ ready, .*\n +It was \\w+ (from|at) .*: ${past.cause}\\.$`, 'm'));

@@ -51,7 +51,7 @@ export type Check = (measured: Measured, before: Measured) => boolean;
 const isHelped = ({ othersWaitMs, culpritSlots }: Measured): boolean =>
   othersWaitMs < curedWaitMs && culpritSlots > 0;
 
-export class Site {
+export class MeasuredQueue {
   /** The time that a job takes. */
   runMs: (job: Job) => number = () => usualRunMs;
   #isSending = true;

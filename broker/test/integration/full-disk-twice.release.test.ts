@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { queuePaths, statsPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { QueueAsker } from '../rig/queue-asker.ts';
+import { QueueRestClient } from '../rig/queue-asker.ts';
 import { missingSmallDisk, withSmallDisk } from '../rig/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -37,16 +37,16 @@ interface Store {
 class Scene {
   readonly #node: NodeProcess;
   readonly #store: Store;
-  readonly #backlog: QueueAsker;
-  readonly #orders: QueueAsker;
+  readonly #backlog: QueueRestClient;
+  readonly #orders: QueueRestClient;
   /** The payloads of the confirmed orders, by id. */
   readonly #confirmed = new Map<string, string>();
 
   constructor(node: NodeProcess, store: Store) {
     this.#node = node;
     this.#store = store;
-    this.#backlog = new QueueAsker(node, 'backlog');
-    this.#orders = new QueueAsker(node, 'orders');
+    this.#backlog = new QueueRestClient(node, 'backlog');
+    this.#orders = new QueueRestClient(node, 'orders');
   }
 
   async createQueues(): Promise<void> {

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { clusterPaths, queuePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
-import { type Delivery, QueueAsker } from '../rig/queue-asker.ts';
+import { type Delivery, QueueRestClient } from '../rig/queue-asker.ts';
 import { missingSmallDisk, withSmallDisk } from '../rig/small-disk.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -17,7 +17,7 @@ const mebibyte = 1024 * 1024;
 const diskBytes = limits.freeBytesReserve + 32 * mebibyte;
 
 /** Checks the calls that must work on a full disk. */
-async function checkReads(asker: QueueAsker, waiting: number): Promise<void> {
+async function checkReads(asker: QueueRestClient, waiting: number): Promise<void> {
   assert.is((await asker.ask('GET', clusterPaths.readyz)).status, 200);
   assert.is((await asker.ask('GET', queuePaths.all)).body.queues[0].counts.ready, waiting);
   assert.is((await asker.browse()).body.messages.length, waiting);
@@ -44,7 +44,7 @@ function fillDisk(disk: string, leftBytes: number): void {
  * refused.
  */
 async function exhaust(
-  asker: QueueAsker,
+  asker: QueueRestClient,
   disk: string,
   held: Delivery[],
   acked: Set<string>,
@@ -65,7 +65,7 @@ async function exhaust(
 test('a full disk refuses sends but allows receiving and settling, and sends work again once there is space', () =>
   withSmallDisk(`${diskBytes}`, (disk) =>
     withNodeProcess({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (node) => {
-      const asker = new QueueAsker(node, 'orders');
+      const asker = new QueueRestClient(node, 'orders');
       const confirmed = new Set<string>();
       const acked = new Set<string>();
       const trySend = async () => {
@@ -116,7 +116,7 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
   ));
 
 /** Sends 24 messages of 4 MB. */
-async function buildBacklog(asker: QueueAsker): Promise<void> {
+async function buildBacklog(asker: QueueRestClient): Promise<void> {
   await asker.create(limits.leaseMsMax);
   for (let i = 0; i < 24; i++) {
     assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
@@ -127,7 +127,7 @@ for (const leftBytes of [0, 2 * mebibyte]) {
   test(`after a restart with ${leftBytes} free bytes, the node names its backlog, and a purge lets sends resume`, () =>
     withSmallDisk('200m', (disk) =>
       withNodeProcess({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (node) => {
-        const asker = new QueueAsker(node, 'orders');
+        const asker = new QueueRestClient(node, 'orders');
         await buildBacklog(asker);
         await waitUntil('the reserve is kept', () => existsSync(join(disk, 'chasqui.db.reserve')));
         await node.kill('SIGTERM');
@@ -170,7 +170,7 @@ for (const [messages, isHeld] of [
   test(`a node with ${3 * messages} MB ${isHeld ? 'all' : 'partly'} in its log starts on a full disk, again and again, and a purge frees space`, () =>
     withSmallDisk('200m', (disk) =>
       withNodeProcess({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (node) => {
-        const asker = new QueueAsker(node, 'orders');
+        const asker = new QueueRestClient(node, 'orders');
         await asker.create(limits.leaseMsMax);
         const reader = isHeld ? holdLog(join(disk, 'chasqui.db')) : undefined;
         for (let i = 0; i < messages; i++) {
@@ -201,7 +201,7 @@ for (const [messages, isHeld] of [
 test('a backup to a full disk names that disk, leaves no file, and does not say that the node has failed', () =>
   withSmallDisk('1m', (disk) =>
     withNodeProcess({}, async (node) => {
-      const asker = new QueueAsker(node, 'orders');
+      const asker = new QueueRestClient(node, 'orders');
       await asker.create(limits.leaseMsMax);
       await asker.send('x'.repeat(2_000_000));
       const { err } = await runCommandLine([

@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { askPatiently } from '../rig/ask-patiently.ts';
+import { requestWithRetries } from '../rig/ask-patiently.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { watchLoad } from '../rig/load-watch.ts';
 import { openSocket } from '../rig/open-socket.ts';
@@ -38,7 +38,7 @@ type Node = Pick<NodeProcess, 'address' | 'token' | 'pid' | 'data'>;
 
 /** Makes a call, and repeats it while a busy machine leaves a cluster without a leader. */
 async function call(node: Node, method: string, path: string, body?: object) {
-  const ask = () => askPatiently(method, `${node.address}/v1${path}`, body, node.token);
+  const ask = () => requestWithRetries(method, `${node.address}/v1${path}`, body, node.token);
   let response = await ask();
   while (response.status === 503) {
     response = await ask();

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { askPatiently } from '../rig/ask-patiently.ts';
+import { requestWithRetries } from '../rig/ask-patiently.ts';
 import { watchLoad } from '../rig/load-watch.ts';
 import { lacksLinux, missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -31,7 +31,7 @@ const sixteenTerms = (last: string): string =>
 
 /** Makes a call, and repeats it while a busy machine leaves a cluster without a leader. */
 async function call(address: string, token: string, path: string, body?: object) {
-  const ask = () => askPatiently(body ? 'POST' : 'GET', `${address}/v1${path}`, body, token);
+  const ask = () => requestWithRetries(body ? 'POST' : 'GET', `${address}/v1${path}`, body, token);
   let response = await ask();
   while (response.status === 503) {
     response = await ask();

@@ -4,7 +4,7 @@ import { clusterPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { missingGuardedDisk, withGuardedDisk } from '../rig/guarded-disk.ts';
-import { QueueAsker } from '../rig/queue-asker.ts';
+import { QueueRestClient } from '../rig/queue-asker.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
@@ -30,7 +30,7 @@ test('a node whose disk turns read-only confirms nothing, logs why and stops wit
         maintenance,
       },
       async (node) => {
-        const queue = new QueueAsker(node, 'orders');
+        const queue = new QueueRestClient(node, 'orders');
         await queue.create(limits.leaseMsMax);
         const confirmed: string[] = [];
         for (let i = 0; i < 30; i++) {

@@ -5,25 +5,25 @@ import type { Mutant } from './mutant.ts';
  * Bugs that show only after a log has gone back: in a restore, on an old disk image, or in a
  * revival.
  */
-export const goingBackMutants: readonly Mutant[] = [
+export const logRollbackMutants: readonly Mutant[] = [
   {
     name: 'going back: a restored node continues its old history',
     find: 'await markAsRolledBack(storage, identity);',
     file: 'offline/restore-store',
     replace: '',
-    killer: { seams: 'restore' },
+    killer: { matrixColumn: 'restore' },
   },
   {
     name: 'going back: an old lease is adopted for a new message',
     find: 'if (!isForThisMessage) { return; }',
     replace: '',
-    killer: { seams: 'old image' },
+    killer: { matrixColumn: 'old image' },
   },
   {
     name: 'going back: a repeated epoch repeats its leases',
     find: 'leaseNonce(group.definition, publishedAt, context.leaseCounter.next(now))',
     replace: 'candidate.offset',
-    killer: { seams: 'repeated epoch' },
+    killer: { matrixColumn: 'repeated epoch' },
   },
   {
     name: 'going back: an old handle resumes the expired lease of a new message',
@@ -35,53 +35,53 @@ export const goingBackMutants: readonly Mutant[] = [
     name: 'going back: a waiting sender gets the result of a new message',
     find: 'if (caller.digest !== digest) { caller.reject(replaced(id)); }',
     replace: '',
-    killer: { seams: 'restore' },
+    killer: { matrixColumn: 'restore' },
   },
   {
     name: 'going back: an MQTT session reads on from its old offset',
     find: 'this.#port.revivals !== this.#revivals',
     replace: 'false',
-    killer: { seams: 'revival' },
+    killer: { matrixColumn: 'revival' },
   },
   {
     name: 'going back: a $share member takes a new message for a repeat',
     find: '`${delivery.id} ${delivery.publishedAt}`',
     file: 'shared-consumer',
     replace: 'delivery.id',
-    killer: { seams: 'revival' },
+    killer: { matrixColumn: 'revival' },
   },
   {
     name: 'going back: webhook ids repeat',
     find: "${mark ? `_${mark.toString(16)}` : ''}",
     replace: '',
-    killer: { seams: 'restore' },
+    killer: { matrixColumn: 'restore' },
   },
   {
     name: 'going back: the message ids of SQS repeat',
     find: 'if (termNonce === 0)',
     file: 'message-uuid',
     replace: 'if (termNonce >= 0)',
-    killer: { seams: 'restore' },
+    killer: { matrixColumn: 'restore' },
   },
   {
     name: 'going back: the keys of moved letters repeat',
     find: 'mark ? toMessageUuid(id, mark) : id',
     file: 'dead-letter-mover',
     replace: 'id',
-    killer: { seams: 'revival' },
+    killer: { matrixColumn: 'revival' },
   },
   {
     name: 'going back: the dedup ids of queue move repeat',
     find: '`moved-${id}-${publishedAt}`',
     file: 'moved-messages',
     replace: '`moved-${id}`',
-    killer: { seams: 'revival' },
+    killer: { matrixColumn: 'revival' },
   },
   {
     name: 'going back: a revival of one partition leaves out a whole store',
     find: "? 'leftOut' : 'keepAside'",
     replace: "? 'leftOut' : 'leftOut'",
-    killer: { seams: 'revival' },
+    killer: { matrixColumn: 'revival' },
   },
   {
     name: 'going back: a leader gives up its store only for a member',

@@ -26,13 +26,13 @@ export interface SimulatorRun {
 }
 
 /**
- * A simulator, the test files whose paths contain `test`, or a column of the table of seams. The
+ * A simulator, the test files whose paths contain `test`, or a column of the failure matrix. The
  * gate must run it, so that no change with this bug can land.
  */
 export type Killer =
   | SimulatorRun
   | { readonly test: string }
-  | { readonly seams: (typeof gateColumns)[number] };
+  | { readonly matrixColumn: (typeof gateColumns)[number] };
 
 /** Path → source text. */
 export type Sources = ReadonlyMap<string, string>;

@@ -131,7 +131,7 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#shared.clients.delete(this);
   }
 
-  /** Breaks the connection. The session expires unless it is mended in time. */
+  /** Breaks the connection. The session expires unless it is restored in time. */
   cut(): void {
     // A client that is not open has no connection to lose.
     if (!this.#isOpened || !this.#connection.isOpen) {

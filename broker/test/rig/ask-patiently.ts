@@ -17,7 +17,7 @@ const tryAgainCodes = ['catalog_unavailable', 'partition_unavailable', 'not_enou
  * Sends a REST request, and resolves with the response, whatever its status. Like the SDK, it asks
  * again while the cluster changes a leader: on a busy machine that can happen at any time.
  */
-export async function askPatiently(
+export async function requestWithRetries(
   method: string,
   url: string,
   body?: unknown,

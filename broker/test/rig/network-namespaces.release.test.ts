@@ -61,7 +61,7 @@ test('programs in namespaces reach each other, and a one-way cut makes calls in 
     await waitUntil('the echo answers', async () => (await ask('b', 'a')) === 'answer');
   }));
 
-test('a link that was cut twice is mended twice', () =>
+test('a link that was cut twice must be restored twice', () =>
   withEchoes(async (ask, network) => {
     network.cut('a', 'b');
     network.cut('a', 'b');

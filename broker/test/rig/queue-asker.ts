@@ -13,7 +13,7 @@ export interface Delivery {
 }
 
 /** Makes REST calls about one queue without the SDK's retries, so a refusal shows at once. */
-export class QueueAsker {
+export class QueueRestClient {
   readonly #node: NodeProcess;
   readonly #queue: string;
 

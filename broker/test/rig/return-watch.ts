@@ -9,7 +9,7 @@ const withinMs = 120_000;
  * Notices a replica that leaves an in-sync set and returns again and again
  * (docs/internals/replication.md, rule 51).
  */
-export class ReturnWatch {
+export class FlapDetector {
   /** Partition and node → whether the replica is in sync, and the times of its recent returns. */
   readonly #replicas = new Map<string, { isInSync: boolean; returns: number[] }>();
 

@@ -5,7 +5,7 @@ import { freePorts } from './free-ports.ts';
 const startsMax = 3;
 
 /** Starts a server on a free loopback port. */
-export async function startAnywhere<Server extends { readonly process: DatabaseProcess }>(
+export async function startOnFreePort<Server extends { readonly process: DatabaseProcess }>(
   on: (port: number) => Server,
 ): Promise<Server> {
   for (let attempt = 1; ; attempt++) {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { userPaths } from '../../../proto/http/paths.ts';
-import { askPatiently } from './ask-patiently.ts';
+import { requestWithRetries } from './ask-patiently.ts';
 
 const credentials = { username: 'ana', password: 'correct horse battery' };
 
@@ -33,7 +33,7 @@ function tokenOf(response: unknown): string {
 }
 
 async function ask(address: string, path: string, request: unknown): Promise<unknown> {
-  const { status, body } = await askPatiently('POST', `${address}${path}`, request);
+  const { status, body } = await requestWithRetries('POST', `${address}${path}`, request);
   if (status >= 300) {
     throw new Error(`POST ${path} answered ${status}: ${JSON.stringify(body)}`);
   }

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import type { NodeSettings } from '../../main.ts';
-import { askPatiently, type RestResponse } from './ask-patiently.ts';
+import { type RestResponse, requestWithRetries } from './ask-patiently.ts';
 import { SlowDisk } from './slow-disk.ts';
 import { withTemporaryDirectory } from './temporary-folder.ts';
 import { registerUser } from './test-users.ts';
@@ -64,7 +64,7 @@ export class ClusterRig {
 
   /** Resolves with the response, whatever its status. */
   call(node: string, method: string, path: string, body?: object): Promise<RestResponse> {
-    return askPatiently(method, `${this.nodes.get(node)!.address}${path}`, body, this.token);
+    return requestWithRetries(method, `${this.nodes.get(node)!.address}${path}`, body, this.token);
   }
 
   async map(node: string): Promise<Cluster> {

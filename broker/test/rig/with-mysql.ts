@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { mysqlDirectory } from '../install-system-packages.ts';
 import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
-import { startAnywhere } from './start-anywhere.ts';
+import { startOnFreePort } from './start-anywhere.ts';
 import { withTemporaryDirectory } from './temporary-folder.ts';
 
 export const mariadbPackages = ['mariadb-server-core'] as const;
@@ -211,7 +211,7 @@ function withServer<T>(program: Program, body: Body<T>, args: Args, disk?: strin
       chownSync(directory, serverUser.uid, serverUser.gid);
     }
     program.initialize(directory);
-    const server = await startAnywhere((port) => new MysqlRig(program, directory, port, args));
+    const server = await startOnFreePort((port) => new MysqlRig(program, directory, port, args));
     try {
       await server.createUser();
       return await body(server);

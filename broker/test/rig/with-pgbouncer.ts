@@ -2,7 +2,7 @@ import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { DatabaseProcess, serverUser } from './database-process.ts';
-import { startAnywhere } from './start-anywhere.ts';
+import { startOnFreePort } from './start-anywhere.ts';
 import { withTemporaryDirectory } from './temporary-folder.ts';
 import type { PostgresRig } from './with-postgres.ts';
 
@@ -49,7 +49,7 @@ export function withPgbouncer(
       };
       return { host, process: new DatabaseProcess(['/usr/sbin/pgbouncer', settings], greet) };
     };
-    const pooler = await startAnywhere(start);
+    const pooler = await startOnFreePort(start);
     try {
       await body(pooler.host);
     } finally {

@@ -3,7 +3,7 @@ import { chownSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
 import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
-import { startAnywhere } from './start-anywhere.ts';
+import { startOnFreePort } from './start-anywhere.ts';
 import { withTemporaryDirectory } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
 
@@ -159,7 +159,7 @@ export async function withPostgres<T>(
     const data = join(directory, 'data');
     writeFileSync(join(directory, 'password'), password);
     initialize(data, join(directory, 'password'));
-    const server = await startAnywhere((port) => new PostgresRig(data, port, args));
+    const server = await startOnFreePort((port) => new PostgresRig(data, port, args));
     try {
       return await body(server);
     } catch (error) {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseRig } from './database-nodes.ts';
-import { startAnywhere } from './start-anywhere.ts';
+import { startOnFreePort } from './start-anywhere.ts';
 import { waitUntil } from './wait-until.ts';
 import { type MysqlRig, withMariadb } from './with-mysql.ts';
 import { PostgresRig, withPostgres } from './with-postgres.ts';
@@ -38,7 +38,7 @@ export const withPostgresReplica = (body: Body) =>
       await primary.process.start('-c', 'synchronous_standby_names=*');
 
       const source = `primary_conninfo=${primary.url('postgres', new URL(link.address).host)}`;
-      const replica = await startAnywhere((port) => new PostgresRig(data, port, ['-c', source]));
+      const replica = await startOnFreePort((port) => new PostgresRig(data, port, ['-c', source]));
       const waiting = `select query_start::text as id, pid as session from pg_stat_activity
         where wait_event = 'SyncRep'`;
       await body({

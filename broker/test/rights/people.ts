@@ -8,15 +8,15 @@ export const grantPath = (user: string, pattern: string): string =>
   `/grants/${user}/${encodeURIComponent(pattern)}`;
 
 /** The node at which a person makes calls. */
-export type Door = Pick<MqttNode, 'url' | 'connect'>;
+export type EntryNode = Pick<MqttNode, 'url' | 'connect'>;
 
 /** A user of a node, who makes REST calls and connects over MQTT. */
 export class Person {
   readonly name: string;
-  readonly #node: Door;
+  readonly #node: EntryNode;
   #token: string;
 
-  constructor(node: Door, name: string, token = '') {
+  constructor(node: EntryNode, name: string, token = '') {
     this.#node = node;
     this.name = name;
     this.#token = token;
@@ -66,7 +66,7 @@ export class Person {
 }
 
 export async function signUp(
-  node: Door & Pick<MqttNode, 'call'>,
+  node: EntryNode & Pick<MqttNode, 'call'>,
   username: string,
   { admin = false } = {},
 ): Promise<Person> {

@@ -8,7 +8,7 @@ import { trackedMax } from '../../router/diagnosis/recent-symptoms.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
-import { askPatiently } from '../rig/ask-patiently.ts';
+import { requestWithRetries } from '../rig/ask-patiently.ts';
 import { openSocket } from '../rig/open-socket.ts';
 import { registerUser, userToken } from '../rig/test-users.ts';
 import { errorOf, type SqsNode, sqsClient, withSqsNode } from '../sqs/sqs-node.ts';
@@ -51,7 +51,10 @@ class Scene {
   }
 
   logIn(username: string, password = 'a wrong password') {
-    return askPatiently('POST', `${this.rig.node.address}/v1/sessions`, { username, password });
+    return requestWithRetries('POST', `${this.rig.node.address}/v1/sessions`, {
+      username,
+      password,
+    });
   }
 
   /** The causes of clients. The moved clock may also look like a pause of the node. */

@@ -1,5 +1,6 @@
-// The table of seams: each way in which messages travel (a row) goes through each mishap (a
-// column), with clients that stay alive. `SEAMS=restore npm test -- seams.gate` runs one column.
+// The failure matrix: each way in which messages travel (a row) goes through each mishap (a
+// column), with clients that stay alive. `SEAMS=restore npm test -- failure-matrix.gate` runs one
+// column.
 import * as assert from 'uvu/assert';
 import type { SkippableTest } from '../rig/test-unless.ts';
 import { type ColumnName, columns } from './columns.ts';

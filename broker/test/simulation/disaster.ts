@@ -5,7 +5,7 @@ import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recov
 import { markAsBackup } from '../../runtime/store/store-notes.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
-import { type CommittedHistory, isSameRow, said } from './checks/committed-history.ts';
+import { type CommittedHistory, describeRow, isSameRow } from './checks/committed-history.ts';
 import type { Ledger } from './checks/ledger.ts';
 import { Survivor } from './clients/survivor.ts';
 import type { Profile } from './profile.ts';
@@ -164,7 +164,10 @@ export class Disaster implements Participant {
         first.filter((row) => row && log[row.offset] && !isSameRow(row, log[row.offset]!)),
       );
       if (differing.length > 0) {
-        ledger.insist('diverged', `partition ${partition} has ${said(differing[0]!)} only once`);
+        ledger.insist(
+          'diverged',
+          `partition ${partition} has ${describeRow(differing[0]!)} only once`,
+        );
       }
       if (this.#safe.has(partition)) {
         this.#requireAll(partition, record.leader!);
@@ -381,7 +384,7 @@ export class Disaster implements Participant {
     if (missing !== undefined) {
       ledger.insist(
         'lost',
-        `partition ${partition} is called safe, and ${node} lacks ${said(missing)}`,
+        `partition ${partition} is called safe, and ${node} lacks ${describeRow(missing)}`,
       );
     }
   }

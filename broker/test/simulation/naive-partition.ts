@@ -17,9 +17,9 @@ import {
   limitOf,
   liveIn,
   lower,
-  mustBeSaid,
-  mustBeTooMuch,
+  mustExceedLimit,
   mustHaveExpired,
+  mustMatchTotals,
   type NaiveMessage,
   type NaiveQueue,
   newQueue,
@@ -387,10 +387,10 @@ export class NaivePartition {
       new Set(all).size === all.length && all.length > 0,
       'a settling entry names a message twice, or none',
     );
-    mustBeSaid(all, settled.count ?? 0, settled.bytes ?? 0);
+    mustMatchTotals(all, settled.count ?? 0, settled.bytes ?? 0);
     const outcome = settled.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
     if (outcome === Outcome.DROPPED_OVERFLOW) {
-      mustBeTooMuch(queue, all);
+      mustExceedLimit(queue, all);
     }
     must(
       !all.some((one) => outcome === Outcome.ACKED && isBlocked(queue, one)),

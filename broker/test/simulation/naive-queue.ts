@@ -214,7 +214,7 @@ export function liveIn({ messages }: NaiveQueue): NaiveAmount {
  * Checks that no more messages are dropped than the limit requires. Dead letters have their own
  * limit.
  */
-export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): void {
+export function mustExceedLimit(queue: NaiveQueue, all: readonly NaiveMessage[]): void {
   const going = all.filter(({ state }) => state !== 'dead');
   if (going.length === 0) {
     return;
@@ -237,7 +237,7 @@ export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): 
 }
 
 /** Checks the count and size that an entry states for the messages that it ends. */
-export function mustBeSaid(all: readonly NaiveMessage[], count: number, bytes: number): void {
+export function mustMatchTotals(all: readonly NaiveMessage[], count: number, bytes: number): void {
   must(count === all.length, `a settling entry says ${count} messages and names ${all.length}`);
   const found = all.reduce((sum, { size }) => sum + size, 0);
   must(bytes === found, `a settling entry says ${bytes} bytes of messages of ${found}`);

@@ -7,7 +7,7 @@ import {
   inIntervals,
   isHeld,
   isLive,
-  mustBeSaid,
+  mustMatchTotals,
   type NaiveQueue,
   type NaiveSeek,
 } from './naive-queue.ts';
@@ -90,7 +90,7 @@ function passOver(
     said.join() === wanted.join(),
     `${queue.name} passes over ${said.join()} and not ${wanted.join()}`,
   );
-  mustBeSaid(over, count ?? 0, bytes ?? 0);
+  mustMatchTotals(over, count ?? 0, bytes ?? 0);
   for (const message of over) {
     end(message, Outcome.DROPPED_SEEK);
   }

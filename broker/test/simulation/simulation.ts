@@ -18,7 +18,7 @@ import { Device } from './clients/device.ts';
 import { Guest } from './clients/guest.ts';
 import { Host } from './clients/host.ts';
 import { LiveClient } from './clients/live-client.ts';
-import { Planner } from './clients/planner.ts';
+import { ScheduleClient } from './clients/planner.ts';
 import { Postponer } from './clients/postponer.ts';
 import { Retrier } from './clients/retrier.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
@@ -537,7 +537,7 @@ export class Simulation {
       add(new Device(`device-${n}`, this, new Random(this.#seed + n)));
     }
     if (this.#seed % 2 === 0) {
-      add(new Planner(this, new Random(this.#seed + 6)));
+      add(new ScheduleClient(this, new Random(this.#seed + 6)));
     }
     if (this.profile.postpones) {
       add(new Postponer(this, new Random(this.#seed + 33)));

@@ -10,7 +10,7 @@ import {
 } from '@aws-sdk/client-sqs';
 import { test } from 'uvu';
 import type { NodeSettings } from '../../main.ts';
-import { askPatiently } from '../rig/ask-patiently.ts';
+import { requestWithRetries } from '../rig/ask-patiently.ts';
 import { SharedServer } from '../rig/shared-server.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type TestNode, withNode } from '../rig/with-node.ts';
@@ -47,7 +47,7 @@ export function sqsClient(
 
 export async function createKey(address: string, token: string, scope: object = {}): Promise<Key> {
   const wanted = { name: 'worker', rights: ['publish', 'consume', 'admin'], sqs: true, ...scope };
-  return (await askPatiently('POST', `${address}/v1/tokens`, wanted, token)).body;
+  return (await requestWithRetries('POST', `${address}/v1/tokens`, wanted, token)).body;
 }
 
 /** The type of the error with which a call fails, or `none`. */
@@ -84,7 +84,7 @@ export class SqsNode {
 
   /** Makes a REST call as `ana`, and returns the response's body. */
   async rest(method: string, path: string, body?: object, token = this.node.token) {
-    return (await askPatiently(method, `${this.node.address}/v1${path}`, body, token)).body;
+    return (await requestWithRetries(method, `${this.node.address}/v1${path}`, body, token)).body;
   }
 
   /** Creates a queue with a new name. */

@@ -12,7 +12,7 @@ import {
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { ServedNode } from './served-node.ts';
 
-export interface Ask {
+export interface RestRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly path: string;
   readonly body?: unknown;
@@ -94,7 +94,7 @@ export class ClusterClient {
    * Sends one request to one node as the test user, without retry. Rejects on a timeout or
    * connection error.
    */
-  async ask(node: ServedNode, ask: Ask, signal?: AbortSignal): Promise<RestResponse> {
+  async ask(node: ServedNode, ask: RestRequest, signal?: AbortSignal): Promise<RestResponse> {
     const { address } = node;
     if (address === undefined) {
       throw new Error(`${node.name} does not serve`);
@@ -119,7 +119,7 @@ export class ClusterClient {
   /**
    * Tries the request on one node after another until it succeeds. Rejects with the last failure.
    */
-  insist(ask: Ask): Promise<RestResponse> {
+  insist(ask: RestRequest): Promise<RestResponse> {
     let tries = 0;
     return waitUntil(`${ask.method} ${ask.path} succeeds`, async () => {
       const node = this.#nodes()[tries++ % this.#nodes().length]!;
@@ -166,7 +166,7 @@ export class ClusterClient {
   }
 
   /** Tries the request as admin on each node until one succeeds. Returns false if all fail. */
-  async #asAdmin(ask: Ask): Promise<boolean> {
+  async #asAdmin(ask: RestRequest): Promise<boolean> {
     for (const { address } of this.#nodes()) {
       if (address === undefined) {
         continue;
@@ -240,7 +240,7 @@ export class ClusterClient {
 /** Sends one request without retry. Rejects on a timeout or connection error. */
 export async function request(
   address: string,
-  { method, path, body, timeoutMs }: Ask,
+  { method, path, body, timeoutMs }: RestRequest,
   token?: string,
   signal?: AbortSignal,
 ): Promise<RestResponse> {

@@ -16,7 +16,7 @@ export interface Target {
   readonly peers: readonly string[];
 }
 
-/** Breaks something, and returns the function that mends it. */
+/** Breaks something, and returns the function that repairs it. */
 export type Cut = (target: Target) => () => unknown;
 
 /** All links from one set of hosts to another. */
@@ -29,7 +29,7 @@ export function between(side: readonly string[], other: readonly string[]): Link
   return [...linksFrom(side, other), ...linksFrom(other, side)];
 }
 
-/** Cuts links, and returns the function that mends them. */
+/** Cuts links, and returns the function that repairs them. */
 export function cutLinks(network: NetworkNamespaces, links: readonly Link[]): () => void {
   for (const [from, to] of links) {
     network.cut(from, to);

@@ -2,13 +2,18 @@
 // end.
 import { queuePaths, schedulePaths } from '../../../../proto/http/paths.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
-import type { Ask, ClusterClient } from './cluster-client.ts';
+import type { ClusterClient, RestRequest } from './cluster-client.ts';
 import type { Run, ScheduleOutcome } from './history.ts';
 
 const name = 'ticks';
 const everyMs = 1_000;
 
-async function call(client: ClusterClient, method: Ask['method'], path: string, body?: unknown) {
+async function call(
+  client: ClusterClient,
+  method: RestRequest['method'],
+  path: string,
+  body?: unknown,
+) {
   return (await client.insist({ method, path, body, timeoutMs: 30_000 })).body;
 }
 

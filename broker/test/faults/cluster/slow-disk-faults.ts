@@ -1,5 +1,5 @@
 import { slowStoreSettings } from '../../../core/replica/store-pace.ts';
-import { ReturnWatch } from '../../rig/return-watch.ts';
+import { FlapDetector } from '../../rig/return-watch.ts';
 import type { SlowDisk } from '../../rig/slow-disk.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
@@ -64,7 +64,7 @@ async function slowOneDisk(
  * node stand in.
  */
 function watchReturns(storm: Storm, node: string): Disposable {
-  const returns = new ReturnWatch();
+  const returns = new FlapDetector();
   return setInterval(() => {
     if (!storm.isAlone) {
       return;

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterPaths, queuePaths } from '../../../../proto/http/paths.ts';
-import { type Ask, request } from '../cluster/cluster-client.ts';
+import { type RestRequest, request } from '../cluster/cluster-client.ts';
 import type { ProgramContext } from './program.ts';
 
 const timeoutMs = 10_000;
 /** A load balancer takes a node out when its health check gets no response in this time. */
 const healthCheckMs = 1_000;
 
-export const sendTo = (queue: string): Ask => ({
+export const sendTo = (queue: string): RestRequest => ({
   method: 'POST',
   path: queuePaths.messages(queue),
   body: { messages: [{ payload: {} }] },
@@ -19,7 +19,10 @@ export const sendTo = (queue: string): Ask => ({
  * balancer, they need nothing of a node that fails `/readyz`.
  */
 export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramContext): void {
-  const asks: Ask[] = [...queues.map(sendTo), { method: 'GET', path: queuePaths.all, timeoutMs }];
+  const asks: RestRequest[] = [
+    ...queues.map(sendTo),
+    { method: 'GET', path: queuePaths.all, timeoutMs },
+  ];
   for (const { name, url } of nodes) {
     const calls = asks.map((ask) => ({
       ask,

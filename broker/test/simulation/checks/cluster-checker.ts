@@ -2,10 +2,10 @@ import type { StateMachine } from '../../../core/log/fold.ts';
 import type { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { VersionedRecord } from '../../../core/replica/partition-record.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
-import { ReturnWatch } from '../../rig/return-watch.ts';
+import { FlapDetector } from '../../rig/return-watch.ts';
 import type { SimulatedDisk } from '../simulated-disk.ts';
 import type { AnomalyClass } from './anomaly.ts';
-import { type CommittedHistory, said } from './committed-history.ts';
+import { type CommittedHistory, describeRow } from './committed-history.ts';
 
 export interface CheckedNode {
   readonly name: string;
@@ -34,7 +34,7 @@ export class ClusterChecker {
   readonly #leaders = new Map<string, string>();
   /** Partition and offset → the hash of the state there. */
   readonly #hashes = new Map<string, { readonly hash: number; readonly node: string }>();
-  readonly #returns = new ReturnWatch();
+  readonly #returns = new FlapDetector();
   checks = 0;
 
   constructor(
@@ -149,7 +149,7 @@ export class ClusterChecker {
       }
       this.#report(
         'incomplete copy',
-        `${node} is in sync in partition ${partition} and has not ${said(missing)}`,
+        `${node} is in sync in partition ${partition} and has not ${describeRow(missing)}`,
       );
     }
   }

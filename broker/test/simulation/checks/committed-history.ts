@@ -57,7 +57,7 @@ export class CommittedHistory {
       } else if (!isSameRow(known, row)) {
         this.#watch.report(
           'diverged',
-          `${offset} of partition ${partition} is ${said(row)} at ${node}, not ${said(known)}`,
+          `${offset} of partition ${partition} is ${describeRow(row)} at ${node}, not ${describeRow(known)}`,
         );
       }
     }
@@ -86,6 +86,6 @@ export function isSameRow(a: CommittedRow, b: CommittedRow): boolean {
   return a.bytes === b.bytes || Buffer.compare(a.bytes, b.bytes) === 0;
 }
 
-export function said({ offset, leaderEpoch, bytes }: CommittedRow): string {
+export function describeRow({ offset, leaderEpoch, bytes }: CommittedRow): string {
   return `${bytes.length} bytes of ${leaderEpoch} at ${offset}`;
 }

@@ -9,7 +9,7 @@ import {
   type World,
 } from '../world.ts';
 import { deadTargets } from './aims.ts';
-import { GroupChores } from './group-chores.ts';
+import { GroupOperations } from './group-chores.ts';
 import { queueKind } from './group-kind.ts';
 
 type Chore =
@@ -35,14 +35,14 @@ export class Administrator implements Participant {
   readonly #world: World;
   readonly #random: Random;
   readonly #habits: AdministratorHabits;
-  readonly #groups: GroupChores;
+  readonly #groups: GroupOperations;
 
   constructor(name: string, world: World, random: Random, habits: AdministratorHabits) {
     this.name = name;
     this.#world = world;
     this.#random = random;
     this.#habits = habits;
-    this.#groups = new GroupChores(name, world, random, queueKind(world.queues));
+    this.#groups = new GroupOperations(name, world, random, queueKind(world.queues));
   }
 
   async run(): Promise<void> {

@@ -1,6 +1,6 @@
 import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 import type { World } from '../world.ts';
-import type { TakeAim } from './producer.ts';
+import type { TargetPicker } from './producer.ts';
 
 /** A topic's settings. They stay the same when the topic is recreated. */
 export interface TopicPlan {
@@ -9,7 +9,7 @@ export interface TopicPlan {
   readonly isPrivate?: boolean;
 }
 
-export function aimAtQueues({ queues, partitions }: World): TakeAim {
+export function queueTargetPicker({ queues, partitions }: World): TargetPicker {
   return (random) => {
     const queue = random.pick(queues.names);
     const partition = partitionOfQueue(queue, partitions);
@@ -21,7 +21,10 @@ export function aimAtQueues({ queues, partitions }: World): TakeAim {
  * Picks random topic addresses. The partition, which sequenced producers need, is right only for
  * topics with one partition.
  */
-export function aimAtTopics({ topics, partitions }: World, plans: readonly TopicPlan[]): TakeAim {
+export function topicTargetPicker(
+  { topics, partitions }: World,
+  plans: readonly TopicPlan[],
+): TargetPicker {
   return (random) => {
     const { name } = random.pick(plans);
     const path = Array.from({ length: random.between(0, 3) }, () => random.pick(levels)).join('/');

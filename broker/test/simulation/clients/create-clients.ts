@@ -3,7 +3,7 @@ import type { Random } from '../random.ts';
 import type { TopicProfile } from '../topic-profile.ts';
 import type { Participant, World } from '../world.ts';
 import { Administrator } from './administrator.ts';
-import { aimAtQueues, aimAtTopics } from './aims.ts';
+import { queueTargetPicker, topicTargetPicker } from './aims.ts';
 import { Consumer } from './consumer.ts';
 import { queueKind, subscriptionKind } from './group-kind.ts';
 import { Producer } from './producer.ts';
@@ -22,7 +22,7 @@ export function createClients(
   { ofQueues, ofTopics }: Generators,
   add: (participant: Participant) => void,
 ): void {
-  const atQueues = aimAtQueues(world);
+  const atQueues = queueTargetPicker(world);
   for (const [index, one] of producers.entries()) {
     add(new Producer(`producer-${index}`, world, atQueues, ofQueues.fork(), one));
   }
@@ -49,7 +49,7 @@ function createTopicClients(
       ({ partitions }) => style !== 'sequenced' || partitions === 1,
     );
     const one = plans.length === 0 ? { habits, style: 'plain' as const } : { habits, style };
-    const aim = aimAtTopics(world, plans.length === 0 ? profile.topics : plans);
+    const aim = topicTargetPicker(world, plans.length === 0 ? profile.topics : plans);
     add(new Producer(`publisher-${index}`, world, aim, random.fork(), one));
   }
   const subscriptions = subscriptionKind(world.subscriptions);

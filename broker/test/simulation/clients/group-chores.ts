@@ -7,7 +7,7 @@ const states = ['ready', 'leased', 'scheduled', 'dead'] as const;
 const scopes = ['waiting', 'dead', 'all'] as const;
 
 /** An owner's operations on the messages of a queue or subscription. */
-export class GroupChores {
+export class GroupOperations {
   readonly #who: string;
   readonly #world: World;
   readonly #random: Random;

@@ -28,7 +28,7 @@ const expected: readonly ErrorCode[] = [
  * A client that manages schedules for the queues of other clients. The model of the log checks
  * their runs.
  */
-export class Planner implements Participant {
+export class ScheduleClient implements Participant {
   readonly name = 'planner';
   readonly #around: Surroundings;
   readonly #world: World;

@@ -19,7 +19,7 @@ import {
 export type ProducerStyle = 'sequenced' | 'keyed' | 'plain';
 
 /** The destination of a message. */
-export interface Aim {
+export interface SendTarget {
   readonly queue: string;
   readonly topic?: { readonly name: string; readonly path: string };
   /** The queue name or topic address, as in the log. */
@@ -30,11 +30,11 @@ export interface Aim {
   readonly partition: number;
 }
 
-export type TakeAim = (random: Random) => Aim;
+export type TargetPicker = (random: Random) => SendTarget;
 
 interface Outgoing {
   readonly text: string;
-  readonly aim: Aim;
+  readonly aim: SendTarget;
   readonly message: MessageToSend;
   readonly removals: number;
   readonly mustExist: boolean;
@@ -54,8 +54,8 @@ const codeIn = (result: SendResult | undefined) => result && 'error' in result &
  */
 function decidedBelow(open: ReadonlySet<OpenRequest>): Record<number, number> {
   const below: Record<number, number> = {};
-  for (const { aim, message } of [...open].flatMap(({ batch }) => batch)) {
-    below[aim.partition] ??= message.sequence!;
+  for (const { aim: target, message } of [...open].flatMap(({ batch }) => batch)) {
+    below[target.partition] ??= message.sequence!;
   }
   return below;
 }
@@ -70,7 +70,7 @@ export class Producer implements Participant {
   readonly #random: Random;
   readonly #habits: Habits;
   readonly #style: ProducerStyle;
-  readonly #takeAim: TakeAim;
+  readonly #pickTarget: TargetPicker;
   readonly #sequences = new Map<number, number>();
   /** Whether some messages get a priority or their own retry options. */
   readonly #isPicky: boolean;
@@ -83,12 +83,12 @@ export class Producer implements Participant {
   constructor(
     name: string,
     world: World,
-    takeAim: TakeAim,
+    pickTarget: TargetPicker,
     random: Random,
     { habits, style }: { readonly habits: Habits; readonly style: ProducerStyle },
   ) {
     this.name = name;
-    this.#takeAim = takeAim;
+    this.#pickTarget = pickTarget;
     this.#world = world;
     this.#random = random;
     this.#habits = habits;
@@ -158,8 +158,8 @@ export class Producer implements Participant {
 
   #compose(): Outgoing {
     const { time, ledger } = this.#world;
-    const aim = this.#takeAim(this.#random);
-    const { queue, topic, target, register, partition } = aim;
+    const aimed = this.#pickTarget(this.#random);
+    const { queue, topic, target, register, partition } = aimed;
     const name = topic?.name ?? queue;
     const text = `${this.name}/${this.#sent++}`;
     const dueAt = this.#random.chance(0.15) ? time.now + this.#random.between(1, 3_000) : 0;
@@ -168,14 +168,14 @@ export class Producer implements Participant {
     if (this.#style === 'sequenced') {
       this.#sequences.set(partition, sequence + 1);
     }
-    const id = this.#drawId(aim);
+    const id = this.#drawId(aimed);
     // A longest wait may make the message due at once.
     ledger.sendAsked(text, { target, dueAt: id.maxDelayMs ? 0 : dueAt, ...id, at: time.now });
     const headers = this.#random.chance(0.2) ? [{ name: 'n', value: text }] : [];
     const key = this.#random.chance(0.3) ? `key-${this.#random.between(0, 3)}` : '';
     return {
       text,
-      aim,
+      aim: aimed,
       removals: register.removals(name),
       mustExist: register.existence(name) === 'present',
       message: {
@@ -201,7 +201,11 @@ export class Producer implements Participant {
     };
   }
 
-  #drawId({ topic }: Aim): { dedupId: string | undefined; replace?: boolean; maxDelayMs?: number } {
+  #drawId({ topic }: SendTarget): {
+    dedupId: string | undefined;
+    replace?: boolean;
+    maxDelayMs?: number;
+  } {
     const isUnique = this.#world.hasUniqueIds && topic === undefined;
     const dedupId = this.#random.chance(isUnique ? 0.7 : 0.15)
       ? `job-${this.#random.between(0, 4)}`
@@ -300,13 +304,13 @@ export class Producer implements Participant {
   }
 
   #isLegitimate(
-    { aim, message, removals, mustExist }: Outgoing,
+    { aim: target, message, removals, mustExist }: Outgoing,
     code: string,
     wasLost: boolean,
   ): boolean {
     const name = message.topic?.name ?? message.queue;
-    if (code === aim.missing) {
-      return !mustExist || aim.register.removals(name) > removals;
+    if (code === target.missing) {
+      return !mustExist || target.register.removals(name) > removals;
     }
     if (code === 'expires_before_due') {
       return message.dueAt > 0;

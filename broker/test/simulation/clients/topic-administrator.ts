@@ -5,7 +5,7 @@ import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types
 import type { Random } from '../random.ts';
 import { attempt, type Habits, type Participant, sleepRandomly, type World } from '../world.ts';
 import { levels, type TopicPlan } from './aims.ts';
-import { GroupChores } from './group-chores.ts';
+import { GroupOperations } from './group-chores.ts';
 import { subscriptionKind } from './group-kind.ts';
 
 // A simulation is too short to reach the smallest retention that the router accepts, so it lowers
@@ -44,7 +44,7 @@ export class TopicAdministrator implements Participant {
   readonly #plans: readonly TopicPlan[];
   readonly #random: Random;
   readonly #habits: TopicAdministratorHabits;
-  readonly #groups: GroupChores;
+  readonly #groups: GroupOperations;
 
   constructor(
     name: string,
@@ -58,7 +58,7 @@ export class TopicAdministrator implements Participant {
     this.#plans = plans;
     this.#random = random;
     this.#habits = habits;
-    this.#groups = new GroupChores(name, world, random, subscriptionKind(world.subscriptions));
+    this.#groups = new GroupOperations(name, world, random, subscriptionKind(world.subscriptions));
   }
 
   async run(): Promise<void> {

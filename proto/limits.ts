@@ -160,7 +160,7 @@ export const limits = {
   expiriesMax: 1_000_000,
   /** Ready, leased and scheduled messages with a dedup id, per queue with `dedupUntil: 'end'`. */
   uniqueIdsMax: 1_000_000,
-  /** Dedup ids of acked jobs, per partition. Part of the stored format (kept-ids.ts). */
+  /** Dedup ids of acked jobs, per partition. Part of the stored format (acked-ids.ts). */
   keptIdsMax: 1_000_000,
   /** Beyond this, the oldest dead letters are dropped and counted. */
   deadMax: 1_000_000,

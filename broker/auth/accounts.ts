@@ -3,7 +3,7 @@ import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
 import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
 import { nameProblem } from '../../proto/text/pattern-rules.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';

@@ -1,5 +1,5 @@
 import type { IEntry } from '../../proto/log/log-messages.ts';
-import type { CatalogState } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { After, Clock } from '../runtime/time/clock.ts';
 
 /** Read and write access to the catalog: the replicated log of users, sessions and grants. */

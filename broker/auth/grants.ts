@@ -9,9 +9,9 @@ import {
   topicOfPattern,
 } from '../../proto/text/address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
-import { revocationOf } from '../core/catalog/complete-entry.ts';
+import { revocationOf } from '../core/catalog/validate-entry.ts';
 import { existingOrAutoTopic } from '../core/catalog/creation.ts';
 import { explainAccess } from '../core/catalog/explain-access.ts';
 import {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CatalogState } from '../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../core/catalog/catalog-state.ts';
 import { admin, ana, withMqttNode } from '../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';

@@ -1,9 +1,9 @@
 import type { RemovedUser } from '../../proto/http/users.ts';
 import { userRemovalFeatureLevel } from '../../proto/log/feature-level.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
-import { clientsOf } from '../core/catalog/removed-user.ts';
+import { clientsOf } from '../core/catalog/user-deletion.ts';
 import { sleep } from '../runtime/time/clock.ts';
 import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';

@@ -1,9 +1,9 @@
 // Measures the memory of a partition's leader with a million waiting messages or keys. Run it with
 // `node --expose-gc`.
 import type { IMessage } from '../../proto/log/log-messages.ts';
-import { DataPartitionState } from '../core/groups/group-fold.ts';
+import { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
-import { PartitionLeader } from '../core/partition/queue-partition.ts';
+import { PartitionLeader } from '../core/partition/partition-leader.ts';
 
 const million = 1_000_000;
 const now = Date.now();

@@ -4,7 +4,7 @@ import type {
   ControllerSettings,
   NodeReport,
 } from '../core/controller/controller-view.ts';
-import { ControllerFailover } from '../core/controller/controller-watch.ts';
+import { ControllerFailover } from '../core/controller/controller-failover.ts';
 import { peerGroups, type Zones, zonesOf } from '../core/controller/zones.ts';
 import type { VersionedRecord } from '../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../core/replica/replica-input.ts';

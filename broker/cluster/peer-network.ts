@@ -1,12 +1,12 @@
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
-import type { Heartbeat } from '../core/node-health/outage-watch.ts';
+import type { Heartbeat } from '../core/node-health/outage-detector.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';
-import type { LivePeer } from '../core/reach/surroundings.ts';
-import type { CommittedLog } from '../core/replica/divergences.ts';
+import type { LivePeer } from '../core/reach/connectivity-view.ts';
+import type { CommittedLog } from '../core/replica/diverged-replicas.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StoreLatency } from '../core/replica/store-pace.ts';
+import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import type { RequestInputs } from '../runtime/partition/partition-runner.ts';

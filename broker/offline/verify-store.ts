@@ -7,9 +7,9 @@ import {
   StorageError,
 } from '../../storage-adapters/storage-adapter.ts';
 import { fail } from '../core/assert.ts';
-import { CatalogState } from '../core/catalog/catalog-fold.ts';
-import { DataPartitionState } from '../core/groups/group-fold.ts';
-import type { StateMachine } from '../core/log/fold.ts';
+import { CatalogState } from '../core/catalog/catalog-state.ts';
+import { DataPartitionState } from '../core/groups/data-partition-state.ts';
+import type { StateMachine } from '../core/log/state-machine.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';

@@ -7,10 +7,10 @@ import {
   PeerUnreachable,
   type PeerVitals,
 } from '../cluster/peer-network.ts';
-import type { PeerHealth } from '../core/node-health/outage-watch.ts';
-import type { PeerConnectivity } from '../core/reach/surroundings.ts';
+import type { PeerHealth } from '../core/node-health/outage-detector.ts';
+import type { PeerConnectivity } from '../core/reach/connectivity-view.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StoreLatency } from '../core/replica/store-pace.ts';
+import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';

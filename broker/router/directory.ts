@@ -4,7 +4,7 @@ import type { IEntry } from '../../proto/log/log-messages.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type {
   QueueRecord,
   SubscriptionRecord,

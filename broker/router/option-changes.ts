@@ -8,7 +8,7 @@ import type { IEntry } from '../../proto/log/log-messages.ts';
 import { deletingOptionsIn } from '../../proto/options.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import { tighteningOf } from '../core/groups/deleting-options.ts';
+import { tighteningOf } from '../core/groups/retention-options.ts';
 import { exactRange, mergeRanges } from '../runtime/messages/count-loss.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
 import type { CatalogService, RecordOf, ResourceKind } from './directory.ts';

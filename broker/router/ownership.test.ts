@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
-import { CatalogState } from '../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { Actor, Permission } from '../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';

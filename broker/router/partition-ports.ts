@@ -5,7 +5,7 @@ import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts
 import type { Actor } from '../core/catalog/may.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
-import { hostingPartitionsOf } from '../core/routing/place.ts';
+import { hostingPartitionsOf } from '../core/routing/hosting-partitions.ts';
 import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, RequestInputs } from '../runtime/partition/partition-runner.ts';

@@ -30,11 +30,11 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { payerOf } from '../core/catalog/catalog-record.ts';
-import type { DataPartitionState } from '../core/groups/group-fold.ts';
-import { ByteTally, MemoryBudget } from '../core/memory/budget.ts';
-import type { PartitionLeader } from '../core/partition/queue-partition.ts';
+import type { DataPartitionState } from '../core/groups/data-partition-state.ts';
+import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
+import type { PartitionLeader } from '../core/partition/partition-leader.ts';
 import { type After, systemAfter } from './time/clock.ts';
 import { ExhaustedBudgets } from './used-up-budgets.ts';
 import { BlockingBudget } from './waiting-budget.ts';

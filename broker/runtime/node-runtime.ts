@@ -8,7 +8,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
-import type { HistoryLimits } from '../core/log/history-span.ts';
+import type { HistoryLimits } from '../core/log/history-sampler.ts';
 import { replicaSettings } from '../core/replica/replica-settings.ts';
 import { AdmissionQueues } from './call-line.ts';
 import { DefinitionCopier } from './catalog/definitions.ts';

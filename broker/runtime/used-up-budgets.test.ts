@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MemoryBudget } from '../core/memory/budget.ts';
+import { MemoryBudget } from '../core/memory/memory-budget.ts';
 import { ExhaustedBudgets } from './used-up-budgets.ts';
 
 test('a budget is used up from a refusal until the call would fit, and for ten seconds at least', () => {

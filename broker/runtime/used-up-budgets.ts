@@ -1,4 +1,4 @@
-import type { BudgetRefusal, MemoryBudget } from '../core/memory/budget.ts';
+import type { BudgetRefusal, MemoryBudget } from '../core/memory/memory-budget.ts';
 
 /**
  * A budget counts as used up for `min` after a refusal, and up to `max` while the refused call

@@ -1,5 +1,5 @@
 import type { MemoryReservation } from '../core/dispatch/lease.ts';
-import { MemoryBudget } from '../core/memory/budget.ts';
+import { MemoryBudget } from '../core/memory/memory-budget.ts';
 import { type After, withinTime } from './time/clock.ts';
 
 // In this file, "capacity" is free memory in a user's share of a budget. node-memory.ts explains

@@ -1,6 +1,6 @@
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CatalogWriter } from '../auth-environment.ts';
 
 /**

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { CoordinatorView } from '../../core/recovery/judge-store.ts';
+import type { CoordinatorView } from '../../core/recovery/store-admission.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { mayRegister } from '../../core/controller/counted-nodes.ts';
+import { mayRegister } from '../../core/controller/expected-nodes.ts';
 import {
   ownerOfForeignStore,
   reasonForNewStorageId,

@@ -4,7 +4,7 @@ import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
-} from '../../core/recovery/judge-store.ts';
+} from '../../core/recovery/store-admission.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline } from '../../core/recovery/timeline.ts';

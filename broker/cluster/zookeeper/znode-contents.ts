@@ -3,7 +3,7 @@ import type {
   NodeAnnouncement,
   RecoveryRequest,
   WaitReason,
-} from '../../core/recovery/judge-store.ts';
+} from '../../core/recovery/store-admission.ts';
 import type {
   CatalogExtension,
   PartitionRevival,

@@ -5,11 +5,11 @@ import {
 } from '../../../proto/log/feature-level.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { assert } from '../assert.ts';
-import { ByteTally } from '../memory/budget.ts';
+import { ByteTally } from '../memory/memory-budget.ts';
 import { memoryChargeOf } from '../memory/catalog-bytes.ts';
 import type { ClientRecord } from '../mqtt/client-record.ts';
 import { ClientRecords } from '../mqtt/client-records.ts';
-import { topicOfFilter } from '../routing/filter.ts';
+import { topicOfFilter } from '../routing/topic-filter.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import {
   type CatalogRecord,

@@ -15,8 +15,8 @@ import {
   reservedTopic,
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
-import { canonicalFiltersOf } from '../routing/filter.ts';
-import type { CatalogState } from './catalog-fold.ts';
+import { canonicalFiltersOf } from '../routing/topic-filter.ts';
+import type { CatalogState } from './catalog-state.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import { existingOrAutoTopic, requireMayUseName } from './creation.ts';
 import { type Actor, forbiddenError, may, type Resource, ruleFor } from './may.ts';

@@ -4,7 +4,7 @@ import type { ClientRecord } from '../mqtt/client-record.ts';
 import { isPartitionOfRoute } from '../mqtt/client-records.ts';
 import type { Inbox } from '../mqtt/inbox.ts';
 import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
-import type { CatalogState } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-state.ts';
 
 /**
  * Yields the log entries that create, update or remove a partition's inboxes (the message queues of

@@ -8,7 +8,7 @@ import {
 import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { accessDeniedText, noTokenText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
-import type { Levels } from '../routing/filter.ts';
+import type { Levels } from '../routing/topic-filter.ts';
 import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';
 
 export type { AccessAction, Permission } from '../../../proto/access-table.ts';

@@ -11,7 +11,7 @@ import {
   storedKinds,
 } from '../../../proto/quotas.ts';
 import { concurrencyOf } from '../groups/group-options.ts';
-import { ByteTally } from '../memory/budget.ts';
+import { ByteTally } from '../memory/memory-budget.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import {
   type CatalogRecord,

@@ -17,9 +17,9 @@ import {
   formatLevels,
   type Levels,
   oneLevel,
-} from '../routing/filter.ts';
+} from '../routing/topic-filter.ts';
 import { intersectFilter, patternLevels } from './address-grants.ts';
-import type { CatalogState } from './catalog-fold.ts';
+import type { CatalogState } from './catalog-state.ts';
 import type { TopicRecord } from './catalog-record.ts';
 import {
   type Actor,

@@ -2,8 +2,8 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import { shareOwner } from '../groups/group-definition.ts';
-import { topicOfFilter } from '../routing/filter.ts';
-import type { CatalogState } from './catalog-fold.ts';
+import { topicOfFilter } from '../routing/topic-filter.ts';
+import type { CatalogState } from './catalog-state.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import {
   type AccessAction,

@@ -11,8 +11,8 @@ import {
   formatLevels,
   oneLevel,
   parseFilter,
-} from '../routing/filter.ts';
-import type { CatalogState } from './catalog-fold.ts';
+} from '../routing/topic-filter.ts';
+import type { CatalogState } from './catalog-state.ts';
 import { type Actor, may, type Resource } from './may.ts';
 import { privateTopicsByOwner, readerRoutesOf } from './readers.ts';
 

@@ -1,6 +1,6 @@
 import type { PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView } from './controller-view.ts';
-import { liveMembersOf } from './move-slots.ts';
+import { liveMembersOf } from './move-limiter.ts';
 
 /**
  * The nodes that have been down, draining or paused for so long that a partition must replace them

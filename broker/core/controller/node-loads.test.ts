@@ -1,8 +1,13 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { assertSpreadAsFounded, grownCluster, startNodes, topicExcess } from './test/growth.ts';
-import { type ClusterModel, replicasMadeBy } from './test/world.ts';
+import {
+  assertSpreadAsFounded,
+  grownCluster,
+  startNodes,
+  topicExcess,
+} from './test/cluster-growth.ts';
+import { type ClusterModel, replicasMadeBy } from './test/cluster-model.ts';
 
 const replicasOn = ({ records }: ClusterModel, node: string) =>
   [...records.values()].filter(({ record }) => record.replicas.includes(node)).length;

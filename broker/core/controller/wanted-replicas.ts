@@ -8,12 +8,12 @@ import {
   receiversOf,
   usableSourcesOf,
   weakestFirst,
-} from './move-slots.ts';
+} from './move-limiter.ts';
 import { NodeLoads } from './node-loads.ts';
-import { NodeDiskSpace } from './node-space.ts';
+import { NodeDiskSpace } from './node-disk-space.ts';
 import { bestSpareNode, placeReplicas } from './place-replicas.ts';
-import { balancePreferredLeaders } from './prefer-leaders.ts';
-import { awaitsFirstReports, mustNotLead } from './suspicion.ts';
+import { balancePreferredLeaders } from './preferred-leaders.ts';
+import { awaitsFirstReports, mustNotLead } from './suspected-nodes.ts';
 
 /** The most moves of one plan. It limits the time of a round, and a later round continues. */
 const stepsMax = 100;

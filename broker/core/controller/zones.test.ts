@@ -10,7 +10,7 @@ import {
   minute,
   names,
   replicasMadeBy,
-} from './test/world.ts';
+} from './test/cluster-model.ts';
 import { isInMinority, peerGroups, type Zones } from './zones.ts';
 
 /** Gives n1, n2 and so on the zones in `letters`. A dash is a node without a zone. */

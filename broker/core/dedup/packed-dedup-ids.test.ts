@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { GroupFoldState, type IEntry } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
-import { DataPartitionState } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/data-partition-state.ts';
 
 /** A partition's state with the queues 1 to 3, and its checkpoint. */
 class Partition {

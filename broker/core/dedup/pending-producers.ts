@@ -5,7 +5,7 @@ import {
   newProducer,
   ProducerSequences,
   recentMaxDefault,
-} from './known-producers.ts';
+} from './producer-sequences.ts';
 import type { ProducerHistory } from './packed-producers.ts';
 
 /**

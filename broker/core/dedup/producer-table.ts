@@ -8,7 +8,7 @@ import {
   openRunsMax,
   ProducerSequences,
   recentMaxDefault,
-} from './known-producers.ts';
+} from './producer-sequences.ts';
 import {
   PackedProducers,
   type ProducerHistory,

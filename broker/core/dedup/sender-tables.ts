@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/log-messages.ts';
-import { isMoveKey } from '../groups/moved-letters.ts';
-import type { ProducerSequences } from './known-producers.ts';
-import { TermNonceTable } from './mark-table.ts';
-import { hasCopyKey } from './moved-jobs.ts';
+import { isMoveKey } from '../groups/dead-letter-moves.ts';
+import type { ProducerSequences } from './producer-sequences.ts';
+import { TermNonceTable } from './term-nonce-table.ts';
+import { hasCopyKey } from './moved-job-ids.ts';
 import { PendingProducers } from './pending-producers.ts';
 import { ProducerTable } from './producer-table.ts';
 

@@ -1,7 +1,7 @@
 // A leader's memory of the failed messages of one group. It is part of the attempt history.
 import type { Lease } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
-import type { StateRow } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/message-state-table.ts';
 
 /**
  * The acks that came after their leases had run out. The times describe the slowest of these jobs,

@@ -15,7 +15,7 @@ import {
   type SearchField,
   searchTerm,
 } from '../../../proto/text/search-term.ts';
-import { withoutPrivatePrefix } from '../routing/filter.ts';
+import { withoutPrivatePrefix } from '../routing/topic-filter.ts';
 
 /**
  * The facts by which a message is compared with others. Each is a search term that the message

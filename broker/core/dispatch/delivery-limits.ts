@@ -3,10 +3,10 @@
 import type { DeliveryLimit } from '../../../proto/diagnosis/limits-reached.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { firstOf } from '../first-of.ts';
+import { firstOf } from '../first-items.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
-import type { DispatchContext } from './dispatch-step.ts';
+import type { DispatchContext } from './dispatch-context.ts';
 import { wholeGroup } from './holds.ts';
 import type { LeaseTable } from './lease-table.ts';
 

@@ -4,19 +4,19 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import type { DeliveryOrder } from '../groups/delivery-order.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
-import type { OffsetIndex } from '../groups/known-offsets.ts';
+import type { OffsetIndex } from '../groups/offset-index.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
-import { type Audience, Audiences } from './audiences.ts';
+import { type Audience, Audiences } from './share-audiences.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import { type GroupWithLeases, groupCapacity, keyCapacity } from './delivery-limits.ts';
-import type { ActionSink, DispatchContext } from './dispatch-step.ts';
+import type { ActionSink, DispatchContext } from './dispatch-context.ts';
 import type { PickedMessage } from './grant-lease.ts';
 import { wholeGroup } from './holds.ts';
 import type { WaitingConsumer } from './lease.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
 import { HoldBypassPicker } from './passing-pick.ts';
 import type { AdmissionGate } from './staged-gate.ts';
-import type { ReceiveMemory } from './waiter-rooms.ts';
+import type { ReceiveMemory } from './receive-memory.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends GroupWithLeases {

@@ -1,4 +1,4 @@
-import type { OffsetRun } from '../groups/known-offsets.ts';
+import type { OffsetRun } from '../groups/offset-index.ts';
 
 /** A message to deliver: its offset, and the offset after the previous message of its group. */
 export interface DeliveryCandidate {

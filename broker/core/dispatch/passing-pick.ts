@@ -1,4 +1,4 @@
-import { firstOf } from '../first-of.ts';
+import { firstOf } from '../first-items.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';

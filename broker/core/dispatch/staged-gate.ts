@@ -1,4 +1,4 @@
-import { firstOf } from '../first-of.ts';
+import { firstOf } from '../first-items.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';

@@ -11,19 +11,19 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { assert } from '../assert.ts';
-import type { KeptIdsCut } from '../dedup/kept-ids.ts';
+import type { KeptIdsCut } from '../dedup/acked-ids.ts';
 import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
-import { MessageStateTable, type StateRow } from './exception-set.ts';
+import { MessageStateTable, type StateRow } from './message-state-table.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
-import type { StateSize } from './fold-size.ts';
+import type { StateSize } from './state-size.ts';
 import type { MessageEndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
-import { HandedOverLeases } from './group-hand-over.ts';
-import { GroupStateTables } from './group-sets.ts';
+import { HandedOverLeases } from './handed-over-leases.ts';
+import { GroupStateTables } from './group-state-tables.ts';
 import { noIncidents } from './incident-records.ts';
 import type { OrderIndex } from './indexed-messages.ts';
-import { MessageLifetimes } from './lifetimes.ts';
+import { MessageLifetimes } from './message-lifetimes.ts';
 import {
   endInOrderIndex,
   estimateLive,
@@ -33,9 +33,9 @@ import {
   liveAmountOf,
   type MessageAmount,
   openParts,
-} from './miscounts.ts';
+} from './miscount-repair.ts';
 import { asEarlierRule, noRules, type PostponeRule } from './postpone-rule.ts';
-import { noneReclaimed, withTakeBack } from './taken-back.ts';
+import { noneReclaimed, withTakeBack } from './reclaimed-messages.ts';
 
 /**
  * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp
@@ -137,7 +137,7 @@ export class DeliveryGroup {
   /** The records of the group's incidents, oldest first. Only its first partition has them. */
   incidents = noIncidents;
   /**
-   * The offset of the entry that contradicted this state (miscounts.ts), or 0 if the counts are
+   * The offset of the entry that contradicted this state (miscount-repair.ts), or 0 if the counts are
    * exact.
    */
   miscountedAt = 0;
@@ -437,7 +437,7 @@ export class DeliveryGroup {
 
   /**
    * The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored
-   * (miscounts.ts).
+   * (miscount-repair.ts).
    */
   #fitted({ intervals }: ISettled | IReturned, areCountsCorrect: boolean, entryOffset: number) {
     if (this.miscountedAt > 0) {
@@ -815,7 +815,7 @@ export class DeliveryGroup {
     this.live = 0;
     this.liveBytes = 0;
     this.miscountedAt = 0;
-    // Only wrong entries leave live messages in the order index (miscounts.ts).
+    // Only wrong entries leave live messages in the order index (miscount-repair.ts).
     if (this.index?.order.live) {
       this.index.clear(this.dead.offsets());
     }

@@ -8,7 +8,7 @@
 
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { firstOf } from '../first-of.ts';
+import { firstOf } from '../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../packed/sorted-table.ts';
 import type { GroupOptions } from './group-options.ts';
 

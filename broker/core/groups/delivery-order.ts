@@ -31,7 +31,7 @@
 // robin hold among its matches too.
 
 import { sumOf } from '../../../proto/sum.ts';
-import { firstOf } from '../first-of.ts';
+import { firstOf } from '../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../packed/sorted-table.ts';
 import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 import type { GroupOptions } from './group-options.ts';

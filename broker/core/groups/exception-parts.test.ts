@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { Random } from '../../test/simulation/random.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { isStateTablePart } from './exception-parts.ts';
-import { DataPartitionState } from './group-fold.ts';
+import { DataPartitionState } from './data-partition-state.ts';
 
 function allowSmallBlocks({ state: { stateTableBlocks } }: OneQueueLeader): void {
   stateTableBlocks.isAllowed = () => true;

@@ -2,7 +2,7 @@ import { PartState } from '../../../proto/log/log-messages.ts';
 import type { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import type { Inboxes } from '../mqtt/inboxes.ts';
-import type { RetainedIndex } from '../mqtt/retained-addresses.ts';
+import type { RetainedIndex } from '../mqtt/retained-index.ts';
 import type { ScheduleTable } from '../schedules/schedule-table.ts';
 import type { TopicStream } from '../topics/topic-stream.ts';
 import type { DeliveryGroup } from './delivery-group.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GroupState, type IEntry, PartState } from '../../../proto/log/log-messages.ts';
-import { DataPartitionState } from './group-fold.ts';
+import { DataPartitionState } from './data-partition-state.ts';
 
 const queue = 3;
 const defined = (catalogOffset: number): IEntry => ({

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { StateMachine } from './fold.ts';
+import type { StateMachine } from './state-machine.ts';
 import { PartitionLog, type StoredLog } from './partition-log.ts';
 
 /** A log whose state machine lists the timestamps of its entries. */

@@ -14,7 +14,7 @@ import {
 import type { ClientRecord, SessionFilter } from '../mqtt/client-record.ts';
 import { partitionsOfRoute } from '../mqtt/client-records.ts';
 import { filterBytes } from '../routing/filter-trie.ts';
-import { hostingPartitionsOf } from '../routing/place.ts';
+import { hostingPartitionsOf } from '../routing/hosting-partitions.ts';
 
 interface Catalog {
   readonly topics: { get(name: string): TopicRecord | undefined };

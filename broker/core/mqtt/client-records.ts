@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 import { NamedRecords } from '../catalog/named-records.ts';
-import { ByteTally } from '../memory/budget.ts';
-import { topicOfFilter } from '../routing/filter.ts';
+import { ByteTally } from '../memory/memory-budget.ts';
+import { topicOfFilter } from '../routing/topic-filter.ts';
 import type { ClientRecord, SessionFilter } from './client-record.ts';
 
 /**

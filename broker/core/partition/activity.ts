@@ -2,7 +2,7 @@ import type { RecentLoss } from '../../../proto/diagnosis/health.ts';
 import { lossRememberedMs } from '../../../proto/diagnosis/lost-messages.ts';
 import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
 import { FailureRatio } from '../diagnosis/failure-share.ts';
-import { AckLatencyHistogram } from '../dispatch/ack-times.ts';
+import { AckLatencyHistogram } from '../dispatch/ack-latency.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';

@@ -1,6 +1,6 @@
 import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import { meanAgeOf, safetyFactor } from './overdue-matches.ts';
 
 /**

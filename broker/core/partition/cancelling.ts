@@ -2,7 +2,7 @@ import { Outcome } from '../../../proto/log/log-messages.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
 

@@ -11,7 +11,7 @@ import type {
   ISettled,
 } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 
 /** The events of committed entries. */
 export abstract class CommitListener {
@@ -29,7 +29,7 @@ export abstract class CommitListener {
   onOffered?(group: DeliveryGroup, offsets: readonly number[]): void;
   /** Messages are ready after a failure, a delay or a redrive. `onOffered` comes first. */
   onRequeued?(group: DeliveryGroup, offsets: readonly number[]): void;
-  /** The state machine has ignored an entry that settles or returns messages (`miscounts.ts`). */
+  /** The state machine has ignored an entry that settles or returns messages (`miscount-repair.ts`). */
   onIgnored?(group: DeliveryGroup): void;
   /** A group's rule of postponement was set or ended. */
   onRuleChanged?(group: number): void;

@@ -2,7 +2,7 @@
 // names that original in `replaces`, and gives its publish time as `ttlFrom`. Like a deletion, a
 // correction locks its queue until it is committed.
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { PublishMessage, RefusedOutcome } from './partition-input.ts';
 
 const gone = (fact: string): RefusedOutcome => ({

@@ -10,8 +10,8 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { TrafficStats } from './activity.ts';
 import type { DeadLetterExpiry } from './dead-expiry.ts';
 import type { HoldManager } from './holding.ts';
-import type { LeaderContext } from './leader-state.ts';
-import { LeaderPart } from './partition-part.ts';
+import type { LeaderContext } from './leader-context.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /**
  * Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and

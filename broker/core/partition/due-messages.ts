@@ -6,11 +6,11 @@ import type {
 } from '../../../proto/log/log-messages.ts';
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { StateRow } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/message-state-table.ts';
 import { isScheduled, postponedFrom } from '../groups/postponed-messages.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
 import type { InputOf } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /**
  * The delay before trying again to make due messages ready while an uncommitted operation blocks

@@ -30,16 +30,16 @@ import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { isNonceOf } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
-import type { ReadRow } from '../dispatch/read-rows.ts';
-import { messageSize } from '../groups/group-fold.ts';
-import type { OffsetRun } from '../groups/known-offsets.ts';
+import type { ReadRow } from '../dispatch/message-rows.ts';
+import { messageSize } from '../groups/data-partition-state.ts';
+import type { OffsetRun } from '../groups/offset-index.ts';
 import { isRecoveryBetween } from '../recovery/timeline.ts';
-import { runDispatcher } from './delivering.ts';
+import { runDispatcher } from './dispatch-runner.ts';
 import type { GroupLocks } from './group-locks.ts';
 import { adoptLease } from './handing-over.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /** The check of one request's tokens. */
 interface Check {

@@ -1,7 +1,7 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { startExpiryScan } from './delivering.ts';
-import { LeaderPart } from './partition-part.ts';
+import { startExpiryScan } from './dispatch-runner.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /** The minimum time between two searches for expired messages. */
 const sweepMs = 1_000;

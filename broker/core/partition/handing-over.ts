@@ -2,9 +2,9 @@ import { limits } from '../../../proto/limits.ts';
 import { leasesFeatureLevel, ruleWindowsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf, PlannedLeaderChange } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;

@@ -10,12 +10,12 @@ import type { IMessage, IReturnedMessage } from '../../../proto/log/log-messages
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import { type Hold, halfLifeOf, holdEndOf } from '../dispatch/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { OffsetRun } from '../groups/known-offsets.ts';
+import type { OffsetRun } from '../groups/offset-index.ts';
 import type { DueMessages } from './due-messages.ts';
 import { halfwayToExpiry } from './due-times.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 import { type HeldMessage, HoldBypassScanner, searchEveryMs } from './passing-search.ts';
 
 /** The time until the next search, after a message has joined a hold. */

@@ -11,7 +11,7 @@ import type { GroupOptions } from '../groups/group-options.ts';
 import type { SettleAction } from './partition-input.ts';
 import { fair, ordered, queueOf } from './test/hold-rig.ts';
 import type { OneQueueLeader } from './test/one-queue-leader.ts';
-import { ack, drain, postpone } from './test/rule-rig.ts';
+import { ack, drain, postpone } from './test/postpone-rig.ts';
 
 const { constantFrom, record } = fc;
 

@@ -1,7 +1,7 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import { hasCopyKey } from '../dedup/moved-jobs.ts';
+import { hasCopyKey } from '../dedup/moved-job-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { PublishMessage } from './partition-input.ts';
 import { type KnownHolder, mayReplace, type UniqueJobs } from './unique-sends.ts';
 

@@ -5,7 +5,7 @@ import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/lease-table.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 
 export interface LimitReport {
   readonly limit: DeliveryLimit;

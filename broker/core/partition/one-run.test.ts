@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { LeaseGrant } from '../dispatch/lease.ts';
 import type { GroupOptions } from '../groups/group-options.ts';
 import type { OneQueueLeader } from './test/one-queue-leader.ts';
-import { drain, flood, postpone, queueWith } from './test/rule-rig.ts';
+import { drain, flood, postpone, queueWith } from './test/postpone-rig.ts';
 
 interface Shape {
   readonly options?: Partial<GroupOptions>;

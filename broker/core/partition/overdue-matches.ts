@@ -12,7 +12,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';
 import { postponedShare } from './due-times.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 
 /** The run time that is assumed until a job has ended. */
 const assumedRunMs = 1_000;

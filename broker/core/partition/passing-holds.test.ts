@@ -5,7 +5,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { LeaseGrant } from '../dispatch/lease.ts';
 import { expectWait, fair, holdKinds, keysOf, nack, ordered, queueOf } from './test/hold-rig.ts';
 import { type OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
-import { postpone } from './test/rule-rig.ts';
+import { postpone } from './test/postpone-rig.ts';
 
 const longHolds = { maxHoldMs: 3_600_000 };
 const ack = (leader: OneQueueLeader, grants: readonly LeaseGrant[]) =>

@@ -10,7 +10,7 @@ import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';
 import { backlogDrainMs } from './backlog-time.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import { type PublishedBetween, PublishTimeBounds } from './publish-times.ts';
 
 /** The time between two searches of a hold. Each one looks this far ahead. */

@@ -3,7 +3,7 @@ import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/lo
 import { undatedAt } from '../../../proto/postponement.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { ReadRow } from '../dispatch/read-rows.ts';
+import type { ReadRow } from '../dispatch/message-rows.ts';
 import {
   type CheckedMessage,
   hasWaited,
@@ -17,9 +17,9 @@ import { postponedAt, ruleById } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 import { RuleChanges } from './rule-changes.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
 import type { PostponedMessage } from './settle-entries.ts';

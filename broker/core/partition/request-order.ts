@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { ProducerSequences } from '../dedup/known-producers.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { ProducerSequences } from '../dedup/producer-sequences.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 
 type Publish = InputOf<'publish'>;
 

@@ -14,7 +14,7 @@ import {
   runWorkers,
   sendersOf,
   times,
-} from './test/rule-rig.ts';
+} from './test/postpone-rig.ts';
 
 const a = { user: 'a' };
 const b = { user: 'b' };

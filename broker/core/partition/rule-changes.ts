@@ -11,7 +11,7 @@ import { followsTtl, hasConditions } from '../groups/postpone-rule.ts';
 import { postponedCount } from '../groups/postponed-messages.ts';
 import { parseSearchInSteps } from '../search/parse-search.ts';
 import type { DueMessages } from './due-messages.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
 
 /** Appends the entries that set, undo and end rules of postponement. */

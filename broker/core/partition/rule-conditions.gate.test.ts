@@ -15,7 +15,7 @@ import {
   runWorkers,
   sendersOf,
   times,
-} from './test/rule-rig.ts';
+} from './test/postpone-rig.ts';
 
 const kinds: Partial<GroupOptions>[] = [{}, { ordered: 'key' }, { fairBy: 'key' }];
 

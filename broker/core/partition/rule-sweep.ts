@@ -1,7 +1,7 @@
 import { BacklogReader } from '../dispatch/backlog-reader.ts';
 import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { OffsetIndex } from '../groups/known-offsets.ts';
+import type { OffsetIndex } from '../groups/offset-index.ts';
 import { postponedFrom } from '../groups/postponed-messages.ts';
 
 /**

@@ -10,7 +10,7 @@ import {
   queueWith,
   runWorkers,
   times,
-} from './test/rule-rig.ts';
+} from './test/postpone-rig.ts';
 
 const change = { node: 'n1', id: 'change' };
 

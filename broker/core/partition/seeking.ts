@@ -6,14 +6,14 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
-import type { ReadRow } from '../dispatch/read-rows.ts';
+import type { ReadRow } from '../dispatch/message-rows.ts';
 import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
-import { messageSize } from '../groups/group-fold.ts';
+import { messageSize } from '../groups/data-partition-state.ts';
 import { backlogStart, isSeekStalled } from '../groups/group-seek.ts';
 import { orderFieldsOf } from '../groups/indexed-messages.ts';
-import { skippableMessages } from '../topics/older-messages.ts';
+import { skippableMessages } from '../topics/time-skip.ts';
 import type { InputOf } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 import { settledFieldsOf } from './settle-entries.ts';
 
 /** The delay before a subscription's seek is retried after a failed write. */

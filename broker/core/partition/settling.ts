@@ -9,10 +9,10 @@ import type { Lease, LeaseHolder } from '../dispatch/lease.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import { retryBackoffMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { takenBackReason } from '../groups/taken-back.ts';
+import { takenBackReason } from '../groups/reclaimed-messages.ts';
 import { isFailedAttempt } from './activity.ts';
-import { runDispatcher } from './delivering.ts';
-import type { LeaderContext } from './leader-state.ts';
+import { runDispatcher } from './dispatch-runner.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type {
   InputOf,
   SettleAction,
@@ -20,7 +20,7 @@ import type {
   SettleOutcome,
   TakeBackOutcome,
 } from './partition-input.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 import { resumeLeases } from './resume-leases.ts';
 import { AckCollector, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
 import { refuseStaleLease } from './stale-leases.ts';

@@ -2,14 +2,14 @@ import { sumOf } from '../../../proto/sum.ts';
 import type { RuleConditions } from '../dispatch/rule-conditions.ts';
 import { AdmissionGate, stagedAhead } from '../dispatch/staged-gate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { StateRow } from '../groups/exception-set.ts';
+import type { StateRow } from '../groups/message-state-table.ts';
 import { followsTtl } from '../groups/postpone-rule.ts';
 import { postponedAt, ruleById, waitingUnder } from '../groups/postponed-messages.ts';
 import type { DueMessages } from './due-messages.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
-import type { LeaderContext } from './leader-state.ts';
+import type { LeaderContext } from './leader-context.ts';
 import { overdueMatches } from './overdue-matches.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
 const stagedMax = 100_000;

@@ -1,8 +1,8 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
-import { lastReclaimedAttempt } from '../groups/taken-back.ts';
-import type { LeaderContext } from './leader-state.ts';
+import { lastReclaimedAttempt } from '../groups/reclaimed-messages.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { SettleItem, SettleOutcome } from './partition-input.ts';
 
 const stale = { refused: 'stale_lease' } as const;

@@ -3,7 +3,7 @@ import type { GroupTimings } from '../diagnosis/timings.ts';
 import type { GroupWorkState } from '../diagnosis/work-log.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
-import { LeaderPart } from './partition-part.ts';
+import { LeaderPart } from './leader-part.ts';
 
 const nobody = new Map<number, never>();
 

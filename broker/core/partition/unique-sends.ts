@@ -1,13 +1,13 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IJobOrigin, IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
-import type { AckedJob } from '../dedup/kept-ids.ts';
-import { asOwnJob, hasCopyKey } from '../dedup/moved-jobs.ts';
+import type { AckedJob } from '../dedup/acked-ids.ts';
+import { asOwnJob, hasCopyKey } from '../dedup/moved-job-ids.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { messageSize } from '../groups/group-fold.ts';
+import { messageSize } from '../groups/data-partition-state.ts';
 import { scheduledAt } from '../groups/postponed-messages.ts';
-import { historyStartOf } from '../log/first-kept.ts';
-import type { LeaderContext } from './leader-state.ts';
+import { historyStartOf } from '../log/history-start.ts';
+import type { LeaderContext } from './leader-context.ts';
 import type { PublishMessage, RefusedOutcome } from './partition-input.ts';
 
 /** A holder of an id. It has `dueAt` if this leader recorded it before its commit. */
@@ -54,13 +54,13 @@ const tooManyIds: RefusedOutcome = {
  * A job whose `maxDelayMs` is over counts as leased for a replacement. A crash ends a lease, and
  * `next` stays behind that job.
  *
- * With `keepAckedIds`, a plain send is also a duplicate of an acked job (kept-ids.ts), and only
+ * With `keepAckedIds`, a plain send is also a duplicate of an acked job (acked-ids.ts), and only
  * a user who could have replaced that job may replace it. In every other respect, such an id has no
  * holders.
  *
  * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that,
  * and otherwise it runs without one. A moved copy that returns to its queue does the same, but
- * leaves a kept id alone (moved-jobs.ts).
+ * leaves a kept id alone (moved-job-ids.ts).
  *
  * A send is judged only when the fate of its id is known. So it waits behind a cancel, and for an
  * uncommitted entry that drops or revives a holder. A holder that would expire before its next

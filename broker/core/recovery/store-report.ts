@@ -1,6 +1,6 @@
 import type { LeaderEpochStart } from '../log/epoch-starts.ts';
-import type { StoredLogEnd } from './judge-store.ts';
-import type { MemberMetadata } from './member-note.ts';
+import type { StoredLogEnd } from './store-admission.ts';
+import type { MemberMetadata } from './member-metadata.ts';
 
 /** A node's description of its store, for a recovery. */
 export interface StoreReport {

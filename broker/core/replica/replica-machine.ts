@@ -1,7 +1,7 @@
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RowBatch } from '../log/row-batch.ts';
-import { FollowerRole } from './following.ts';
-import { LeaderRole } from './leading.ts';
+import { FollowerRole } from './follower-role.ts';
+import { LeaderRole } from './leader-role.ts';
 import { isMember, type VersionedRecord } from './partition-record.ts';
 import type { AppendRequest, Hello, PeerMessage } from './peer-message.ts';
 import { type LocalMember, ReplicaContext } from './replica-context.ts';

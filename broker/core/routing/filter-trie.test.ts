@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Levels, parseFilter } from './filter.ts';
+import { type Levels, parseFilter } from './topic-filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
 /** A naive reference implementation of filter matching. */

@@ -1,4 +1,10 @@
-import { anyLevels, evenPrivate, type Levels, oneLevel, withoutPrivatePrefix } from './filter.ts';
+import {
+  anyLevels,
+  evenPrivate,
+  type Levels,
+  oneLevel,
+  withoutPrivatePrefix,
+} from './topic-filter.ts';
 
 /** The heap that a filter takes in a trie, roughly: its text, and a node for each level. */
 export const filterBytes = (filter: string): number =>

@@ -15,10 +15,10 @@ import {
 import { parseByteSize } from '../../../proto/text/typed-size.ts';
 import { parseTimeOrAge } from '../../../proto/text/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
-import { addressMatcher } from '../routing/address-test.ts';
-import { withoutPrivatePrefix } from '../routing/filter.ts';
-import { errorMatcher } from './error-test.ts';
-import { jsonMatcher } from './json-test.ts';
+import { addressMatcher } from '../routing/address-matcher.ts';
+import { withoutPrivatePrefix } from '../routing/topic-filter.ts';
+import { errorMatcher } from './error-matcher.ts';
+import { jsonMatcher } from './json-matcher.ts';
 import {
   deadLetterFact,
   type SearchedMessage,
@@ -26,8 +26,8 @@ import {
   type SearchPredicate,
   type SearchRules,
 } from './searched-message.ts';
-import { numberMatcher, rangeMatcher, textMatcher, type WholeTerm } from './value-tests.ts';
-import { wordMatcher } from './words-test.ts';
+import { numberMatcher, rangeMatcher, textMatcher, type WholeTerm } from './value-matchers.ts';
+import { wordMatcher } from './word-matcher.ts';
 
 /**
  * Compiles a search. A message must match every term, and `!` negates a term.

@@ -1,8 +1,8 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
-import type { ReadRow } from '../dispatch/read-rows.ts';
+import type { ReadRow } from '../dispatch/message-rows.ts';
 import type { CheckedMessage, RuleMatchRequest, RuleMatchResult } from '../dispatch/rule-test.ts';
-import { messageSize } from '../groups/group-fold.ts';
+import { messageSize } from '../groups/data-partition-state.ts';
 import { formatMessageId } from '../routing/message-id.ts';
 import { parseSearchInSteps } from './parse-search.ts';
 

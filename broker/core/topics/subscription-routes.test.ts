@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { DataPartitionState } from '../groups/group-fold.ts';
+import { DataPartitionState } from '../groups/data-partition-state.ts';
 
 const shop = 1;
 const lab = 2;

@@ -6,8 +6,8 @@ import {
 } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
-import { type HistoryLimits, HistorySampler } from '../log/history-span.ts';
-import { UnorderedTimeRanges } from './time-order.ts';
+import { type HistoryLimits, HistorySampler } from '../log/history-sampler.ts';
+import { UnorderedTimeRanges } from './unordered-time-ranges.ts';
 
 export interface TopicDefinition
   extends DefinitionIdentity,

@@ -4,7 +4,7 @@ import Fastify from 'fastify';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { MemoryBudget } from '../../core/memory/budget.ts';
+import { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { Router } from '../../router/router.ts';
 import { accessToken, alice, scriptedRouter, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 import { limitUploads } from './request-body.ts';

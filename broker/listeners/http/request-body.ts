@@ -12,7 +12,7 @@ import {
   isNestedDeeper,
 } from '../../../proto/text/json-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { MemoryBudget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import type { PayerOf } from './pipelined-requests.ts';
 import { withResultText } from './result-json.ts';

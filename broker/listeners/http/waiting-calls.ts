@@ -4,7 +4,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { MemoryBudget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { Router } from '../../router/router.ts';
 
 /** The reason why a long-poll ended early: an error code, or that the client disconnected. */

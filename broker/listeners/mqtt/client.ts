@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { permissionsText } from '../../../proto/access-table.ts';
 import { addressOfName } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isAddress } from '../../core/routing/filter.ts';
+import { isAddress } from '../../core/routing/topic-filter.ts';
 import type { SessionEndReason } from '../../router/mqtt/client-session.ts';
 import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { BudgetReservation } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import type { ClientStats } from './client-counts.ts';
 import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';

@@ -1,4 +1,4 @@
-import type { BudgetReservation, MemoryBudget } from '../../core/memory/budget.ts';
+import type { BudgetReservation, MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { BlockingBudget } from '../../runtime/waiting-budget.ts';
 import type { ClientStats } from './client-counts.ts';
 import { heapBytes } from './mqtt-limits.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { BudgetReservation } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import type { SentMessage } from '../../core/mqtt/inbox.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
 import type { SessionMessage } from '../../router/mqtt/inbox-port.ts';

@@ -1,6 +1,6 @@
 import { matchesMqttFilter, parseShare } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { canonicalFiltersOf } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';

@@ -4,8 +4,8 @@ import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
-import { missingNodes } from '../../core/controller/counted-nodes.ts';
-import { writableBytes } from '../../core/replica/room-for-entries.ts';
+import { missingNodes } from '../../core/controller/expected-nodes.ts';
+import { writableBytes } from '../../core/replica/writable-space.ts';
 import type {
   ClusterDescription,
   LedPartition,

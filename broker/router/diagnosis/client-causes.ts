@@ -13,7 +13,7 @@ import {
 import { causeIdOfName } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { topicOfName } from '../../../proto/text/mqtt-names.ts';
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
 import type { CauseSubject } from './cause-list.ts';

@@ -8,7 +8,7 @@ import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { existingOrAutoTopic } from '../../core/catalog/creation.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isVisibleTo } from '../../core/catalog/resource-access.ts';
-import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/filter.ts';
+import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';

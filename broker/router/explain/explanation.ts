@@ -1,7 +1,7 @@
 // The explanations that apply to both subscriptions and MQTT clients.
 import type { Receiver } from '../../../proto/http/explain.ts';
 import { limits } from '../../../proto/limits.ts';
-import { anyLevels } from '../../core/routing/filter.ts';
+import { anyLevels } from '../../core/routing/topic-filter.ts';
 
 /** Whether a receiver gets a message, and why. */
 export type DeliveryExplanation = Pick<Receiver, 'gets' | 'cause' | 'level' | 'sentence'>;

@@ -10,7 +10,7 @@ import {
   parseFilter,
   topicOfFilter,
   withoutPrivatePrefix,
-} from '../../core/routing/filter.ts';
+} from '../../core/routing/topic-filter.ts';
 import {
   type FeedBuffer,
   type FeedEntry,

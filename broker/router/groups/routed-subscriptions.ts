@@ -8,7 +8,7 @@ import type {
 import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isVisibleTo, privateTopicOf, requireReadAll } from '../../core/catalog/resource-access.ts';
-import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
+import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../directory.ts';
 import type { ListPage, ListRequest } from '../lists/list-types.ts';

@@ -6,7 +6,7 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import {
   type GroupRecord,
   groupRecordOf,

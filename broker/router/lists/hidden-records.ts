@@ -4,7 +4,7 @@ import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
-import { topicOfFilter } from '../../core/routing/filter.ts';
+import { topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { CatalogService, RecordOf, ResourceKind } from '../directory.ts';
 import type { TopicView } from './view-types.ts';
 

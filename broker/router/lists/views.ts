@@ -17,7 +17,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { recalledChanges } from '../../core/diagnosis/recalled-figures.ts';
 import { detectChanges, type PartitionWork } from '../../core/diagnosis/what-changed.ts';
-import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
+import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { meanRunMsOf } from '../../runtime/lists/partition-counts.ts';
 import type {

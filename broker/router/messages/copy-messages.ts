@@ -1,5 +1,5 @@
 // Stores copies of a queue's messages in another queue, for `queue move`. A node makes the copies,
-// because a unique job has fields that no client sees (broker/core/dedup/moved-jobs.ts).
+// because a unique job has fields that no client sees (broker/core/dedup/moved-job-ids.ts).
 
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { CopyRequest } from '../../../proto/http/messages.ts';
@@ -12,8 +12,8 @@ import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { asUncorrected, copyKeyPrefix, jobOriginOf } from '../../core/dedup/moved-jobs.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import { asUncorrected, copyKeyPrefix, jobOriginOf } from '../../core/dedup/moved-job-ids.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';

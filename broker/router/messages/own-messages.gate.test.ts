@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freeAfterMs } from '../../auth/remove-user.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type BrokerEdge, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 import { isSentBy } from './own-messages.ts';

@@ -10,9 +10,9 @@ import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import { isMoveKey } from '../../core/groups/moved-letters.ts';
-import { parseFilter, withoutPrivatePrefix } from '../../core/routing/filter.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import { isMoveKey } from '../../core/groups/dead-letter-moves.ts';
+import { parseFilter, withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type {
   BrowsedRow,

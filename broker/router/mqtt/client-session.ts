@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { BudgetReservation } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
 import {
   type ClientRecord,

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { qos0Rules } from '../../core/mqtt/inboxes.ts';
-import { canonicalFiltersOf } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, ben, lineOf, passUntil, publish, withLimits } from '../test/mqtt-calls.ts';
 import type { ClientSession } from './client-session.ts';

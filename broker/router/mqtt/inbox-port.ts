@@ -1,6 +1,6 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';

@@ -1,4 +1,4 @@
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { clientName } from '../../core/mqtt/client-record.ts';
 
 /** The most devices, and the most credentials, that a node remembers. */

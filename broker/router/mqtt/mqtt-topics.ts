@@ -17,9 +17,13 @@ import {
   requireReadableParts,
 } from '../../core/catalog/readers.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
-import { messageSize } from '../../core/groups/group-fold.ts';
+import { messageSize } from '../../core/groups/data-partition-state.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
-import { canonicalFiltersOf, isAddress, withPrivatePrefix } from '../../core/routing/filter.ts';
+import {
+  canonicalFiltersOf,
+  isAddress,
+  withPrivatePrefix,
+} from '../../core/routing/topic-filter.ts';
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
 import type { CatalogService } from '../directory.ts';
 import { contentProblem } from '../input-checks.ts';

@@ -18,7 +18,7 @@
 //    when it subscribes. A route goes when no member that three checks in a row have found may read
 //    it. One check could miss a member of another node between two polls (`share-groups.ts`).
 // 2. **Leasing.** Each receive names the routes that its member may not read. The leader skips the
-//    messages that only those routes match, and reads ahead for this member (`audiences.ts`). So
+//    messages that only those routes match, and reads ahead for this member (`share-audiences.ts`). So
 //    Ana's backlog does not block Bob.
 // 3. **Sending.** A permission can end while a receive waits. So `judge` checks each message again
 //    just before it is sent. A message that is withheld goes back, and loses no attempt.
@@ -42,7 +42,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { coversRoute, privateRoutesOf } from '../../core/catalog/share-routes.ts';
 import { parseLease } from '../../core/dispatch/lease-token.ts';
-import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import type { CatalogService } from '../directory.ts';
 import { leaseKeyOf } from '../groups/routed-groups.ts';

@@ -1,10 +1,10 @@
 // Decides whether a token may take over an MQTT session of its user.
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import { patternCovers, patternLevels } from '../../core/catalog/address-grants.ts';
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, hasPermission, may } from '../../core/catalog/may.ts';
 import { toMqttFilter } from '../../core/catalog/readers.ts';
-import { canonicalFiltersOf, evenPrivate } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf, evenPrivate } from '../../core/routing/topic-filter.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 
 export type TopicPermissions = Pick<MqttTopics, 'mayPublish' | 'coversFilter'>;

@@ -18,7 +18,7 @@ import {
   mayUseSchedule,
   queueOfSchedule,
   type ScheduleAction,
-} from '../../core/schedules/schedule-rights.ts';
+} from '../../core/schedules/schedule-permissions.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, nextThreeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { BudgetReservation } from '../../core/memory/budget.ts';
+import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import type { Sighting, TopicSpan } from '../../runtime/topics/address-queries.ts';
 import type { CatalogService } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';

@@ -9,9 +9,9 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadablePart } from '../../core/catalog/readers.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
-import { canonicalFiltersOf } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../directory.ts';

@@ -9,7 +9,7 @@ import {
   type Levels,
   parseFilter,
   topicOfFilter,
-} from '../../core/routing/filter.ts';
+} from '../../core/routing/topic-filter.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import type { CatalogService } from '../directory.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';

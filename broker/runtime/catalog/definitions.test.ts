@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import type { InputOf, ReplyValue } from '../../core/partition/partition-input.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';

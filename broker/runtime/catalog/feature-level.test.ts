@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { withRuntime } from '../test/with-runtime.ts';
 import { FeatureLevel, type FeatureLevelNode } from './feature-level.ts';
 

@@ -1,7 +1,7 @@
 import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Membership } from '../membership/membership.ts';

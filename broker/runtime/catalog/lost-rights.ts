@@ -1,4 +1,4 @@
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { hasOtherToken, maySettle } from '../../core/catalog/resource-access.ts';
 import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';

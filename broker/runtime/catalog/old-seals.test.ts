@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { StaleSealRemover } from './old-seals.ts';

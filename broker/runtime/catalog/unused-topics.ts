@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 

@@ -1,6 +1,6 @@
 import type { ChartMeasure } from '../../../proto/diagnosis/chart-spans.ts';
 import type { PackedReadings } from '../../core/diagnosis/reading-series.ts';
-import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';
 import { eachRow, type FailureCause, type StepCounts, type TimeSeries } from './series.ts';
 

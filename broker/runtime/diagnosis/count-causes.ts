@@ -4,7 +4,7 @@ import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/erro
 import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { StateRow } from '../../core/groups/exception-set.ts';
+import type { StateRow } from '../../core/groups/message-state-table.ts';
 import type { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 

@@ -1,4 +1,4 @@
-import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
+import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import type { EventLog } from './event-log.ts';
 
 const checkIntervalMs = 2_000;

@@ -1,4 +1,4 @@
-import type { MemoryBudget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { FeedBuffer, FeedEntry } from './feed-buffer.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { messageSize } from '../../core/groups/group-fold.ts';
-import type { Levels } from '../../core/routing/filter.ts';
+import { messageSize } from '../../core/groups/data-partition-state.ts';
+import type { Levels } from '../../core/routing/topic-filter.ts';
 
 /**
  * The messages that a live feed shows: those of a group, or of all addresses that match a filter. A

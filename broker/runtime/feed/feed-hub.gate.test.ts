@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { MemoryBudget } from '../../core/memory/budget.ts';
+import { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import type { FeedBuffer, FeedSubject } from './feed-buffer.ts';
 import { FeedHub } from './feed-hub.ts';

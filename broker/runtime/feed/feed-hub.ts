@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
-import type { MemoryBudget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts';
-import { formatLevels, type Levels } from '../../core/routing/filter.ts';
+import { formatLevels, type Levels } from '../../core/routing/topic-filter.ts';
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Clock } from '../time/clock.ts';
 import { FeedMemory } from './buffered-messages.ts';

@@ -1,5 +1,5 @@
 import type { Filler } from '../../../proto/quotas.ts';
-import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 
 /**
  * Finds the backlog, the dead letters or the retention with the most bytes in a node's replicas.

@@ -6,7 +6,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
-import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
+import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import { consumerNames, meanRunMsOf } from '../lists/partition-counts.ts';
 import { isBefore, TopQueues } from '../lists/rank-queues.ts';
 import type { NodeRuntime } from '../node-runtime.ts';

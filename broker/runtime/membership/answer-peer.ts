@@ -1,7 +1,7 @@
 import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { areAscending } from '../../core/log/epoch-starts.ts';
-import type { CommittedLog } from '../../core/replica/divergences.ts';
+import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
 import { namesNode } from '../../core/replica/partition-record.ts';
 import type { DefinitionCopier } from '../catalog/definitions.ts';
 import type { CatalogClient } from '../catalog/shared-catalog.ts';

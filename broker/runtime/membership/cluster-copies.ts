@@ -3,7 +3,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import {
   type ReplicationSettings,
   withReplicationFactor,
-} from '../../core/replica/copy-settings.ts';
+} from '../../core/replica/replication-factor.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 
 /**

@@ -14,13 +14,13 @@ import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ControllerDecision, NodeReport } from '../../core/controller/controller-view.ts';
-import { missingNodes, wantedReplicaCount } from '../../core/controller/counted-nodes.ts';
+import { missingNodes, wantedReplicaCount } from '../../core/controller/expected-nodes.ts';
 import {
   type PartitionRecord,
   remainingMembers,
   type VersionedRecord,
 } from '../../core/replica/partition-record.ts';
-import { writableBytes } from '../../core/replica/room-for-entries.ts';
+import { writableBytes } from '../../core/replica/writable-space.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';

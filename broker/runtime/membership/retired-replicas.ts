@@ -18,8 +18,8 @@
 import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { PeerResponse } from '../../cluster/peer-network.ts';
-import { mayDeleteReplica, type StoredReplica } from '../../core/recovery/may-delete.ts';
-import type { CommittedLog } from '../../core/replica/divergences.ts';
+import { mayDeleteReplica, type StoredReplica } from '../../core/recovery/replica-deletion.ts';
+import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
 import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';

@@ -5,7 +5,7 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { emptyMetadata } from '../../core/recovery/member-note.ts';
+import { emptyMetadata } from '../../core/recovery/member-metadata.ts';
 import { aloneTimeline, recoveryEpochAbove } from '../../core/recovery/timeline.ts';
 import { replicasOf, StoreMetadata } from '../store/store-notes.ts';
 import type { BaseNodeOptions } from './enter-cluster.ts';

@@ -3,7 +3,7 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.ts';
 import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import { storedLog } from '../store/stored-rows.ts';

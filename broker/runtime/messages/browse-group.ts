@@ -1,5 +1,5 @@
 import { shownDueTime } from '../../../proto/postponement.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';

@@ -9,9 +9,9 @@ import {
   type RetentionOptions,
   soonMs,
   tighteningOf,
-} from '../../core/groups/deleting-options.ts';
+} from '../../core/groups/retention-options.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { messageSize } from '../../core/groups/group-fold.ts';
+import { messageSize } from '../../core/groups/data-partition-state.ts';
 import { followsTtl } from '../../core/groups/postpone-rule.ts';
 import { readyCount, ruleById, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import { TimeSlicedReader } from '../queries/paced-reader.ts';

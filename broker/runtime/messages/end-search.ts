@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import { Entry, type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type { MessageEnd, MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { HistoryIdSearch } from './history-ids.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IndexBlock } from '../../../storage-adapters/storage-adapter.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 

@@ -1,7 +1,7 @@
 import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
 import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';

@@ -6,7 +6,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import type { SearchRange } from './find-offsets.ts';

@@ -2,9 +2,9 @@
 // forgets ended messages.
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { lastOffsets, type SearchRange } from './find-offsets.ts';
 

@@ -1,7 +1,7 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { KeyOrder } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -1,6 +1,6 @@
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { may } from '../../core/catalog/may.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { rowsBackwards } from '../topics/topic-pages.ts';

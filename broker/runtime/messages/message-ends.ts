@@ -3,7 +3,7 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import type { EndReport, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
 import { endOfOutcome, MessageEndSearch } from './end-search.ts';

@@ -1,11 +1,11 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { shownDueTime } from '../../../proto/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { type DataPartitionState, messageSize } from '../../core/groups/group-fold.ts';
+import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
 import type {
   MessageEvent,

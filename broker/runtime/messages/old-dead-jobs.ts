@@ -2,7 +2,7 @@
 // lists the dead letters but not their ids, so they are read. The leader remembers a hash of each
 // id that it has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';

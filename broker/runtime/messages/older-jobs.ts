@@ -1,4 +1,4 @@
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import { publishTimeOf } from '../queries/paced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';

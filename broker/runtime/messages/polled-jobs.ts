@@ -1,7 +1,7 @@
 // A job that is older than the history is deleted soon after its end. A page that polls it must
 // still see that end.
 import { limits } from '../../../proto/limits.ts';
-import { historyStartOf } from '../../core/log/first-kept.ts';
+import { historyStartOf } from '../../core/log/history-start.ts';
 import type { MovedTo } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 

@@ -1,7 +1,7 @@
 // Finds the unfinished jobs whose dedup ids share a prefix. A queue keeps only hashes of its ids in
 // memory, so the ids of the candidates are read from the log.
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { ownershipPredicate } from '../../core/partition/cancelling.ts';
 import { batchSize } from '../queries/paced-reader.ts';
 import type { PrefixedJob, PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';

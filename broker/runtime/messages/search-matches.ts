@@ -2,7 +2,7 @@
 // messages.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { messageSize } from '../../core/groups/group-fold.ts';
+import { messageSize } from '../../core/groups/data-partition-state.ts';
 import { isInState } from '../../core/partition/delete-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';

@@ -1,8 +1,8 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import type { RetainedIndex, RetainedMessage } from '../../core/mqtt/retained-addresses.ts';
-import { addressMatcher } from '../../core/routing/address-test.ts';
-import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { RetainedIndex, RetainedMessage } from '../../core/mqtt/retained-index.ts';
+import { addressMatcher } from '../../core/routing/address-matcher.ts';
+import { anyLevels, formatLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -4,8 +4,8 @@ import {
   isDelayedBy,
   type NodeProblem,
 } from '../../../proto/diagnosis/node-problems.ts';
-import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-watch.ts';
-import { StoreMonitor } from '../../core/node-health/store-watch.ts';
+import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-detector.ts';
+import { StoreMonitor } from '../../core/node-health/store-monitor.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { BaseNodeOptions } from '../membership/enter-cluster.ts';
 import type { Membership } from '../membership/membership.ts';

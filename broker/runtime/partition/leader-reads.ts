@@ -1,9 +1,9 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { RuleMatchRequest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
 import { matchRule } from '../../core/search/test-rule.ts';
-import type { SkippableMessages } from '../../core/topics/older-messages.ts';
+import type { SkippableMessages } from '../../core/topics/time-skip.ts';
 import { TimeSliceQueue, TimeSlicer } from '../queries/paced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';

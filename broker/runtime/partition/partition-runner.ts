@@ -3,12 +3,12 @@ import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
-import type { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import type { CatalogInput, CatalogLeader } from '../../core/catalog/catalog-partition.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
+import type { CatalogInput, CatalogLeader } from '../../core/catalog/catalog-leader.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import type { DataPartitionState } from '../../core/groups/group-fold.ts';
-import type { StateMachine } from '../../core/log/fold.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
+import type { StateMachine } from '../../core/log/state-machine.ts';
 import {
   type AppendedEntries,
   emptyLog,
@@ -21,8 +21,8 @@ import type {
   PartitionInput,
   ReplyValue,
 } from '../../core/partition/partition-input.ts';
-import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
-import type { LeaderRole } from '../../core/replica/leading.ts';
+import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
+import type { LeaderRole } from '../../core/replica/leader-role.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';

@@ -27,7 +27,7 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { CpuMeter } from './work-meter.ts';
 
 /**

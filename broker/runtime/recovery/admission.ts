@@ -20,11 +20,15 @@ import {
   type StoreVerdict,
   staleReplicasOf,
   type WaitReason,
-} from '../../core/recovery/judge-store.ts';
-import { isRestored, type MemberMetadata, newestRecords } from '../../core/recovery/member-note.ts';
+} from '../../core/recovery/store-admission.ts';
+import {
+  isRestored,
+  type MemberMetadata,
+  newestRecords,
+} from '../../core/recovery/member-metadata.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { aloneTimeline, firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import { newestSettings, type ReplicationSettings } from '../../core/replica/copy-settings.ts';
+import { newestSettings, type ReplicationSettings } from '../../core/replica/replication-factor.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';

@@ -5,7 +5,7 @@ import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { TestLeader } from '../../core/partition/test/test-leader.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
-import type { CoordinatorView } from '../../core/recovery/judge-store.ts';
+import type { CoordinatorView } from '../../core/recovery/store-admission.ts';
 import {
   cluster,
   metadataOf,

@@ -5,8 +5,8 @@ import {
   isAccepted,
   judgeStore,
   type RecoveryRequest,
-} from '../../core/recovery/judge-store.ts';
-import { isRestored, newestRecords } from '../../core/recovery/member-note.ts';
+} from '../../core/recovery/store-admission.ts';
+import { isRestored, newestRecords } from '../../core/recovery/member-metadata.ts';
 import {
   lostPartitions,
   planRecovery,

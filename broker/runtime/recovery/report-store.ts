@@ -1,10 +1,10 @@
 import { catalogPartition, partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import { CatalogState } from '../../core/catalog/catalog-fold.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { CatalogState } from '../../core/catalog/catalog-state.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { ReplicaContent, ReplicaReport } from '../../core/recovery/store-report.ts';
-import { hostingPartitionsOf } from '../../core/routing/place.ts';
+import { hostingPartitionsOf } from '../../core/routing/hosting-partitions.ts';
 import { storedRows } from '../store/stored-rows.ts';
 import { ignoreDamage, logEndOf, type MemberStore } from './member-store.ts';
 

@@ -1,4 +1,4 @@
-import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { ScheduleProgress } from '../../core/schedules/schedule-table.ts';
 
 /** The progress of one schedule, and the catalog offset of the definition in its partition. */

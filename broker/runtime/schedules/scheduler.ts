@@ -2,7 +2,7 @@ import type { ReportEvent } from '../../../proto/event-table.ts';
 import { isSkipReason, skipReasons, skipText } from '../../../proto/schedule-options.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { planRun, type RunPlan } from '../../core/schedules/plan-run.ts';
-import { destinationOf } from '../../core/schedules/schedule-rights.ts';
+import { destinationOf } from '../../core/schedules/schedule-permissions.ts';
 import { alreadyRun, lastSent, type ScheduleState } from '../../core/schedules/schedule-table.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { nextCronTime } from './cron-times.ts';

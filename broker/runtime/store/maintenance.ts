@@ -6,10 +6,10 @@ import type {
 } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { PruneBatch } from '../../core/groups/garbage.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
-import { mustMoveAgain } from '../../core/groups/moved-letters.ts';
-import type { StateMachine, StatePart } from '../../core/log/fold.ts';
-import type { HistoryLimits } from '../../core/log/history-span.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
+import { mustMoveAgain } from '../../core/groups/dead-letter-moves.ts';
+import type { StateMachine, StatePart } from '../../core/log/state-machine.ts';
+import type { HistoryLimits } from '../../core/log/history-sampler.ts';
 import type { TrimPoint } from '../../core/log/log-history.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';

@@ -40,7 +40,7 @@ import type {
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { PruneBatch } from '../../core/groups/garbage.ts';
-import type { DataPartitionState } from '../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**

@@ -10,7 +10,7 @@ import {
   type StorageAdapter,
   StorageError,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
 import { storedLog } from './stored-rows.ts';

@@ -1,5 +1,5 @@
 import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import type { OffsetIndex, OffsetRun } from '../../core/groups/known-offsets.ts';
+import type { OffsetIndex, OffsetRun } from '../../core/groups/offset-index.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**

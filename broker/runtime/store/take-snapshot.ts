@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
-import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/room-for-entries.ts';
+import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/writable-space.ts';
 import { type After, sleep } from '../time/clock.ts';
 import { ignoreFullDisk } from './journal.ts';
 import { type SnapshotChunk, storeChunks } from './snapshot.ts';

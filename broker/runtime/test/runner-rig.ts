@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import {
   type AppendedEntries,
   PartitionLog,

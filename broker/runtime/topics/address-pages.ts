@@ -1,5 +1,5 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import { withoutPrivatePrefix } from '../../core/routing/filter.ts';
+import { withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { type QuerySource, readAtOnce, readEntries, topicIn } from '../queries/query-source.ts';

@@ -1,8 +1,8 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ReadRow } from '../../core/dispatch/read-rows.ts';
-import { addressMatcher } from '../../core/routing/address-test.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import { addressMatcher } from '../../core/routing/address-matcher.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
 import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';

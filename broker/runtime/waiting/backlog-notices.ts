@@ -1,8 +1,8 @@
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { BacklogWatchers } from '../../core/partition/leader-state.ts';
-import type { PartitionLeader } from '../../core/partition/queue-partition.ts';
+import type { BacklogWatchers } from '../../core/partition/leader-context.ts';
+import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import type { After } from '../time/clock.ts';
 import {
   type BacklogNotice,

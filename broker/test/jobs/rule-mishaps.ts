@@ -1,6 +1,6 @@
 import type { LeaseGrant } from '../../core/dispatch/lease.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
-import { ack, hour, postpone, queueWith } from '../../core/partition/test/rule-rig.ts';
+import { ack, hour, postpone, queueWith } from '../../core/partition/test/postpone-rig.ts';
 import { Random } from '../simulation/random.ts';
 
 const orders = [{}, { ordered: 'key' }, { fairBy: 'key', maxLeasedPerKey: 2 }] as const;

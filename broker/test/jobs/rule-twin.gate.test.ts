@@ -13,7 +13,7 @@ import {
   queueWith,
   runWorkers,
   times,
-} from '../../core/partition/test/rule-rig.ts';
+} from '../../core/partition/test/postpone-rig.ts';
 import { Random } from '../simulation/random.ts';
 import { queueAfterMishaps } from './rule-mishaps.ts';
 

@@ -1,7 +1,7 @@
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MemoryBudget } from '../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import { withLimits } from '../../router/test/mqtt-calls.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, type MqttNode, numbers, testsOnOneNode, withMqttNode } from './mqtt-node.ts';

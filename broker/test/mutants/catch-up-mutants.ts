@@ -1,7 +1,7 @@
 import type { Mutant } from './mutant.ts';
 
 const scenarios = { test: 'scenarios/catch-up.gate.test' };
-const rules = { test: 'replica/catch-ups.test' };
+const rules = { test: 'replica/catch-up-tracker.test' };
 
 /** Bugs in how a leader treats a follower that catches up. */
 export const catchUpMutants: readonly Mutant[] = [

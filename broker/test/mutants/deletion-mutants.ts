@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-const ofRecords = { test: 'recovery/may-delete.test' };
+const ofRecords = { test: 'recovery/replica-deletion.test' };
 const ofNodes = { test: 'scenarios/retired-replicas.gate' };
 const ofImages = { test: 'scenarios/running-images.gate' };
 

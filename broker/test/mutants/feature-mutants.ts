@@ -214,13 +214,13 @@ export const featureMutants: readonly Mutant[] = [
     name: 'recovery: a newer copy wins although it lacks committed entries',
     find: 'Number(b.isComplete) - Number(a.isComplete) || compareLogs(b.served, a.served)',
     replace: 'compareLogs(b.served, a.served)',
-    killer: { test: '/choose-copy.test' },
+    killer: { test: '/rank-replicas.test' },
   },
   {
     name: 'recovery: a store joins records that are older than its epochs',
     find: 'currentEpoch > epochOf(partition)',
     replace: 'currentEpoch > epochOf(partition) + 1',
-    killer: { test: '/judge-store.test' },
+    killer: { test: '/store-admission.test' },
   },
   {
     name: 'recovery: a partition is revived although its in-sync copy has come back',

@@ -94,19 +94,19 @@ export const logRollbackMutants: readonly Mutant[] = [
     name: 'going back: a leader that has committed nothing reports two committed logs',
     find: 'parting < this.#context.log.knownCommitted',
     replace: 'parting <= this.#context.log.knownCommitted',
-    killer: { test: 'replica/divergences.test' },
+    killer: { test: 'replica/diverged-replicas.test' },
   },
   {
     name: 'going back: a leader gives up its store although it has committed since',
     find: '&& log.knownCommitted <= end',
     replace: '',
-    killer: { test: 'replica/divergences.test' },
+    killer: { test: 'replica/diverged-replicas.test' },
   },
   {
     name: 'going back: a new member commits over entries that a member still has',
     find: '&& !this.divergences.mayBeTakenOver',
     replace: '',
-    killer: { test: 'replica/divergences.test' },
+    killer: { test: 'replica/diverged-replicas.test' },
   },
   {
     name: 'going back: why advises giving up a store that may still take over',
@@ -118,6 +118,6 @@ export const logRollbackMutants: readonly Mutant[] = [
     name: 'going back: a follower truncates committed entries',
     find: 'if (this.#refusesCut(end)) { return; }',
     replace: '',
-    killer: { test: 'replica/following.test' },
+    killer: { test: 'replica/follower-role.test' },
   },
 ];

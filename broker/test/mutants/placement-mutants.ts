@@ -12,7 +12,7 @@ export const placementMutants: readonly Mutant[] = [
     name: 'placement: a repair waits for moves that only balance',
     find: '(other) => other >= priority',
     replace: '() => true',
-    killer: { test: 'controller/move-slots.test' },
+    killer: { test: 'controller/move-limiter.test' },
   },
   {
     name: 'placement: growth moves consecutive partitions',
@@ -36,14 +36,14 @@ export const placementMutants: readonly Mutant[] = [
     name: 'placement: a paused replica is replaced below feature level 11',
     find: 'featureLevel >= pausedReplicasFeatureLevel',
     replace: 'true',
-    killer: { test: 'controller/node-space.test' },
+    killer: { test: 'controller/node-disk-space.test' },
   },
   {
     name: 'placement: open moves take no room',
     find: 'this.#reserve(partition, node); }',
     file: 'node-space',
     replace: '}',
-    killer: { test: 'controller/node-space.test' },
+    killer: { test: 'controller/node-disk-space.test' },
   },
   {
     name: 'placement: a move removes a member and keeps a paused replica',

@@ -120,13 +120,13 @@ export const postponingMutants: readonly Mutant[] = [
     name: 'deleting: a purge leaves the leases valid',
     find: "this.leader.endLeasesWith(dispatcher.leases.values(), 'purge', offset);",
     replace: '',
-    killer: { test: 'queue-partition-model.gate' },
+    killer: { test: 'partition-leader-model.gate' },
   },
   {
     name: 'locks: an operation runs on a locked group',
     find: 'return this.#held.has(group);',
     replace: 'return this.#held.has(-group);',
-    killer: { test: 'queue-partition-model.gate' },
+    killer: { test: 'partition-leader-model.gate' },
   },
   {
     name: 'locks: a hand-over does not stop deliveries',

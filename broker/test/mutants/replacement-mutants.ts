@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-const ofPauses = { test: 'replica/pauses.test' };
+const ofPauses = { test: 'replica/paused-followers.test' };
 const ofSnapshots = { test: 'store/snapshot.test' };
 
 /** Bugs in the snapshots for full disks. Each changes a condition of rules 66 and 67. */
@@ -190,18 +190,18 @@ export const replacementMutants: readonly Mutant[] = [
     name: 'replacement: a full leader is not relieved by a node that is low on space',
     find: 'isFull && !relievesLeader',
     replace: 'isFull',
-    killer: { test: 'controller/suspicion.test' },
+    killer: { test: 'controller/suspected-nodes.test' },
   },
   {
     name: 'replacement: a replica that waits for its deletion is never replaced',
     find: '[...full, ...(report.paused?.get(partition) ?? [])]',
     replace: 'report.paused?.get(partition) ?? []',
-    killer: { test: 'controller/pause-timers.test' },
+    killer: { test: 'controller/paused-replica-timers.test' },
   },
   {
     name: 'replacement: a snapshot replaces committed entries that the leader lacks',
     find: 'response.differsFrom > 0 && this.#refusesCut(response.differsFrom - 1)',
     replace: 'false',
-    killer: { test: 'replica/following.test' },
+    killer: { test: 'replica/follower-role.test' },
   },
 ];

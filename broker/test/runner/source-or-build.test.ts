@@ -8,7 +8,7 @@ const named = (name: string) => files.find(({ source }) => source.endsWith(name)
 
 test('tests of the core, the router and the screen need no build', () => {
   for (const name of [
-    '/queue-partition.test.ts',
+    '/partition-leader.test.ts',
     '/node-router.test.ts',
     'views/frames.gate.test.ts',
   ]) {

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { DataPartitionState } from '../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { DiskMishap, StruckCluster } from './disk-mishap.ts';
 import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { canonicalFiltersOf } from '../../core/routing/filter.ts';
+import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
 import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../router/node-router.ts';

@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { CatalogState } from '../../../broker/core/catalog/catalog-fold.ts';
+import { CatalogState } from '../../../broker/core/catalog/catalog-state.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
-import { emptyMetadata, type MemberMetadata } from '../../../broker/core/recovery/member-note.ts';
+import {
+  emptyMetadata,
+  type MemberMetadata,
+} from '../../../broker/core/recovery/member-metadata.ts';
 import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
 import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-notes.ts';

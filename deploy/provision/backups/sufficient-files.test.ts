@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MemberMetadata } from '../../../broker/core/recovery/member-note.ts';
-import { emptyMetadata } from '../../../broker/core/recovery/member-note.ts';
+import type { MemberMetadata } from '../../../broker/core/recovery/member-metadata.ts';
+import { emptyMetadata } from '../../../broker/core/recovery/member-metadata.ts';
 import {
   cluster,
   everywhere,

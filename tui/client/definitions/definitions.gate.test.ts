@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { formatLevels, parseFilter } from '../../../broker/core/routing/filter.ts';
+import { formatLevels, parseFilter } from '../../../broker/core/routing/topic-filter.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { type Change, type ChasquiError, connect, type DefinitionSet } from '../client.ts';

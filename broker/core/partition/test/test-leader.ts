@@ -2,14 +2,14 @@ import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { assert } from '../../assert.ts';
 import type { DefinitionChange } from '../../catalog/definition-changes.ts';
-import { DataPartitionState } from '../../groups/group-fold.ts';
-import type { OffsetBlock, OffsetRun } from '../../groups/known-offsets.ts';
+import { DataPartitionState } from '../../groups/data-partition-state.ts';
+import type { OffsetBlock, OffsetRun } from '../../groups/offset-index.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
 import { unpackOffsets } from '../../packed/offset-pack.ts';
 import { matchRule } from '../../search/test-rule.ts';
-import type { PartitionLimits } from '../leader-state.ts';
+import type { PartitionLimits } from '../leader-context.ts';
 import type { EffectOf, PartitionEffect, PartitionInput, ReplyValue } from '../partition-input.ts';
-import { PartitionLeader } from '../queue-partition.ts';
+import { PartitionLeader } from '../partition-leader.ts';
 
 type Request = PartitionInput extends infer I
   ? I extends { readonly id: number }

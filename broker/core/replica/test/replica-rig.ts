@@ -1,4 +1,4 @@
-import type { StateMachine } from '../../log/fold.ts';
+import type { StateMachine } from '../../log/state-machine.ts';
 import { emptyLog, PartitionLog, type StoredLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/row-batch.ts';
 import type { PartitionRecord } from '../partition-record.ts';

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../../../tui/client/client.ts';
 import { rejection } from '../../../../tui/client/test/rejection.ts';
-import type { MemoryBudget } from '../../../core/memory/budget.ts';
+import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
 import type { Call } from '../../../test/rig/call-app.ts';
 import { type Follower, followEvents } from '../../../test/rig/follow-events.ts';
 import { refusalOf } from '../../../test/rig/refusal-of.ts';

@@ -1,4 +1,4 @@
-import { slowStoreSettings } from '../../../core/replica/store-pace.ts';
+import { slowStoreSettings } from '../../../core/replica/slow-store-detector.ts';
 import { FlapDetector } from '../../rig/return-watch.ts';
 import type { SlowDisk } from '../../rig/slow-disk.ts';
 import { waitUntil } from '../../rig/wait-until.ts';

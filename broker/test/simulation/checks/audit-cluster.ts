@@ -1,5 +1,5 @@
 import { StorageError } from '../../../../storage-adapters/storage-adapter.ts';
-import { DataPartitionState } from '../../../core/groups/group-fold.ts';
+import { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
 import type { Router } from '../../../router/router.ts';
 import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';

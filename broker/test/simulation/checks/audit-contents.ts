@@ -1,4 +1,4 @@
-import type { DataPartitionState } from '../../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
 import { isSeekStalled } from '../../../core/groups/group-seek.ts';
 import type { NaiveDefinition } from '../naive-catalog.ts';
 import { auditGroup, liveGroups } from './audit-groups.ts';

@@ -1,7 +1,7 @@
 import type { StorageAdapter } from '../../../../storage-adapters/storage-adapter.ts';
-import { CatalogState } from '../../../core/catalog/catalog-fold.ts';
-import { DataPartitionState } from '../../../core/groups/group-fold.ts';
-import type { StateMachine } from '../../../core/log/fold.ts';
+import { CatalogState } from '../../../core/catalog/catalog-state.ts';
+import { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
+import type { StateMachine } from '../../../core/log/state-machine.ts';
 import { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { CommittedRow } from '../simulated-disk.ts';
 import type { Ledger } from './ledger.ts';

@@ -1,4 +1,4 @@
-import type { DataPartitionState } from '../../../core/groups/group-fold.ts';
+import type { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
 import type { ClientCalls } from '../client-calls.ts';
 import type { NaiveCatalog } from '../naive-catalog.ts';
 import type { NaivePartition } from '../naive-partition.ts';

@@ -1,0 +1,138 @@
+import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { deadHeaderPrefix } from '../../../proto/options.ts';
+import type { Steps } from '../../../proto/steps.ts';
+import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
+import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';
+import { withoutPrivatePrefix } from '../routing/topic-filter.ts';
+import {
+  deadLetterFact,
+  failureOf,
+  type SearchedMessage,
+  type SearchInSteps,
+  type SearchRules,
+} from './searched-message.ts';
+import { JsonUnescaper } from './json-unescaper.ts';
+import type { WholeTerm } from './value-matchers.ts';
+
+/**
+ * Builds the matcher of the terms without a field. Each is looked for in all texts of a message,
+ * whatever the case, and with or without JSON's escapes. An id matches only as a whole.
+ */
+export function wordMatcher(
+  terms: readonly WholeTerm[],
+  { isUncorrected = false }: SearchRules,
+): SearchInSteps {
+  const words = terms.map(({ value, isInverse }) => ({ word: value.toLowerCase(), isInverse }));
+  return function* (searched) {
+    const finder = new WordFinder(
+      words.map(({ word }) => word),
+      isUncorrected ? undefined : new JsonUnescaper(),
+    );
+
+    for (const id of [searched.id, deadLetterFact(searched, 'id')]) {
+      if (isUncorrected) {
+        finder.readText(`${id}\n`);
+      } else {
+        finder.missing.delete(id.toLowerCase());
+      }
+    }
+    finder.readText(textBesidePayload(searched));
+    yield* finder.readPayload(searched.message.payload ?? new Uint8Array());
+
+    return words.every(({ word, isInverse }) => finder.missing.has(word) === isInverse);
+  };
+}
+
+/** The texts of a message, except for its payload and its ids. */
+function textBesidePayload(searched: SearchedMessage): string {
+  const { address, headers, key } = searched.message;
+  const named = (headers ?? []).flatMap(({ name, value }) =>
+    name === `${deadHeaderPrefix}id` ? [name] : [name, value],
+  );
+  return [key, withoutPrivatePrefix(address ?? ''), failureOf(searched), ...named].join('\n');
+}
+
+const isInsideCharacter = (byte: number | undefined): boolean =>
+  byte !== undefined && (byte & 0xc0) === 0x80;
+
+/** Looks for words in a text that arrives piece by piece. */
+class WordFinder {
+  /** The words that have not been found yet. */
+  readonly missing: Set<string>;
+  readonly #longest: number;
+  readonly #unescaper: JsonUnescaper | undefined;
+  /** The ends of the raw and the unescaped text so far, where a word may have begun. */
+  #rawTail = '';
+  #unescapedTail = '';
+
+  /** Without an `unescaper`, it searches only in the raw text. */
+  constructor(words: readonly string[], unescaper: JsonUnescaper | undefined) {
+    this.missing = new Set(words);
+    this.#longest = Math.max(...words.map(({ length }) => length));
+    this.#unescaper = unescaper;
+  }
+
+  readText(piece: string): void {
+    const raw = this.#rawTail + piece;
+    const unescaped = this.#unescapedTail + (this.#unescaper?.read(piece) ?? piece);
+
+    this.#searchIn(raw);
+    if (unescaped !== raw) {
+      this.#searchIn(unescaped);
+    }
+
+    this.#rawTail = raw.slice(-this.#longest);
+    this.#unescapedTail = unescaped.slice(-this.#longest);
+  }
+
+  #searchIn(text: string): void {
+    const lowerCase = text.toLowerCase();
+    for (const word of this.missing) {
+      if (lowerCase.includes(word)) {
+        this.missing.delete(word);
+      }
+    }
+  }
+
+  *readPayload(payload: Uint8Array): Steps<void> {
+    yield* this.#readWithWrappedJson(payload);
+    const json = this.missing.size === 0 ? undefined : yield* unwrapInSteps(payload, 'payload');
+    if (json !== undefined) {
+      yield* this.#readWithWrappedJson(json);
+    }
+  }
+
+  /** Reads a text. If it is JSON, reads the JSON that its strings hold in base64 too. */
+  *#readWithWrappedJson(bytes: Uint8Array): Steps<void> {
+    yield* this.#readBytes(bytes);
+    const reader = new JsonReader(bytes);
+    while (this.missing.size > 0 && reader.next()) {
+      if (reader.isYieldPoint) {
+        yield;
+      }
+      if (reader.isYieldPoint || !mayBeBase64Json(bytes, reader.start + 1)) {
+        continue;
+      }
+      const inner = yield* unwrapInSteps(bytes.subarray(reader.start, reader.end), 'string');
+      if (inner !== undefined) {
+        yield* this.#readWithWrappedJson(inner);
+      }
+    }
+  }
+
+  *#readBytes(bytes: Uint8Array): Steps<void> {
+    this.readText('\n');
+    for (let start = 0; start < bytes.length && this.missing.size > 0; ) {
+      if (start > 0) {
+        yield;
+      }
+      let end = Math.min(bytes.length, start + stepBytes);
+      // A character has at most three bytes after its first.
+      for (let added = 0; added < 3 && isInsideCharacter(bytes[end]); added++) {
+        end += 1;
+      }
+      this.readText(decodeUtf8(bytes, start, end));
+      start = end;
+    }
+  }
+}

@@ -9,9 +9,8 @@ import {
   topicOfPattern,
 } from '../../proto/text/address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
-import { revocationOf } from '../core/catalog/validate-entry.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { existingOrAutoTopic } from '../core/catalog/creation.ts';
 import { explainAccess } from '../core/catalog/explain-access.ts';
 import {
@@ -23,6 +22,7 @@ import {
   patternMatchesName,
 } from '../core/catalog/may.ts';
 import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
+import { revocationOf } from '../core/catalog/validate-entry.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-of-names.ts';
 import { deletedUserError } from './accounts.ts';

@@ -1,5 +1,5 @@
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DefinitionRecord, SessionRecord } from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { delegationsOf } from '../core/catalog/standing-orders.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 

@@ -1,8 +1,8 @@
 import type { RemovedUser } from '../../proto/http/users.ts';
 import { userRemovalFeatureLevel } from '../../proto/log/feature-level.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { clientsOf } from '../core/catalog/user-deletion.ts';
 import { sleep } from '../runtime/time/clock.ts';
 import { allowedSkewMs } from '../runtime/time/compare-clocks.ts';

@@ -1,10 +1,10 @@
 import { Controller } from '../core/controller/controller.ts';
+import { ControllerFailover } from '../core/controller/controller-failover.ts';
 import type {
   ControllerDecision,
   ControllerSettings,
   NodeReport,
 } from '../core/controller/controller-view.ts';
-import { ControllerFailover } from '../core/controller/controller-failover.ts';
 import { peerGroups, type Zones, zonesOf } from '../core/controller/zones.ts';
 import type { VersionedRecord } from '../core/replica/partition-record.ts';
 import type { ProposalOutcome } from '../core/replica/replica-input.ts';

@@ -1,9 +1,9 @@
+import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
 } from '../core/recovery/store-admission.ts';
-import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../core/recovery/store-report.ts';
 import type { ClusterRecord, Timeline } from '../core/recovery/timeline.ts';
 import type { PartitionRecord, VersionedRecord } from '../core/replica/partition-record.ts';

@@ -9,8 +9,8 @@ import {
 import { fail } from '../core/assert.ts';
 import { CatalogState } from '../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../core/groups/data-partition-state.ts';
-import type { StateMachine } from '../core/log/state-machine.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
+import type { StateMachine } from '../core/log/state-machine.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';
 import { heldReplicasOf } from '../runtime/store/store-notes.ts';

@@ -4,12 +4,12 @@ import type { IEntry } from '../../proto/log/log-messages.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type {
   QueueRecord,
   SubscriptionRecord,
   TopicRecord,
 } from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { requireMayUseName } from '../core/catalog/creation.ts';
 import { type AccessAction, type Actor, may } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';

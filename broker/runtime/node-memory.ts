@@ -30,8 +30,8 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { payerOf } from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';

@@ -1,11 +1,11 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/recovery/store-admission.ts';
-import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline } from '../../core/recovery/timeline.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';

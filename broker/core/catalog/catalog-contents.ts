@@ -5,8 +5,8 @@ import {
 } from '../../../proto/log/feature-level.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { assert } from '../assert.ts';
-import { ByteTally } from '../memory/memory-budget.ts';
 import { memoryChargeOf } from '../memory/catalog-bytes.ts';
+import { ByteTally } from '../memory/memory-budget.ts';
 import type { ClientRecord } from '../mqtt/client-record.ts';
 import { ClientRecords } from '../mqtt/client-records.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';

@@ -4,8 +4,8 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
-import { CatalogState } from './catalog-state.ts';
 import { CatalogLeader } from './catalog-leader.ts';
+import { CatalogState } from './catalog-state.ts';
 
 const queue = (more: object = {}): IEntry => ({
   groupDefined: { name: 'bills', owner: 'ada', options: defaultGroupOptions, ...more },

@@ -5,8 +5,8 @@ import { PendingOperations } from '../partition/pending-operations.ts';
 import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
 import type { CatalogState } from './catalog-state.ts';
 import { timeOfClientEntry } from './mqtt-session-changes.ts';
-import { validateAndExpandEntry } from './validate-entry.ts';
 import { refuseBeyondQuota } from './quotas.ts';
+import { validateAndExpandEntry } from './validate-entry.ts';
 
 export type CatalogInput =
   | { readonly type: 'append'; readonly id: number; readonly entry: IEntry }

@@ -4,8 +4,8 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { accessDeniedText } from '../../../proto/text/refusal-text.ts';
 import { BrokerError } from '../broker-error.ts';
-import type { CatalogState } from './catalog-state.ts';
 import type { TopicRecord } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import { type Actor, may, type Resource } from './may.ts';
 
 /**

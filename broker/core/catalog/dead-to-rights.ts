@@ -1,8 +1,8 @@
 import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { arnLabel, deadChainOf } from '../../../proto/options.ts';
-import type { CatalogState } from './catalog-state.ts';
 import { type GroupRecord, type QueueRecord, versionBumpEntry } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import { type Actor, may } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './standing-orders.ts';

@@ -5,8 +5,8 @@ import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../groups/group-options.ts';
 import { TestLeader } from '../partition/test/test-leader.ts';
 import { hostingPartitionsOf } from '../routing/hosting-partitions.ts';
-import { CatalogState } from './catalog-state.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
+import { CatalogState } from './catalog-state.ts';
 import { appliedOffset, type DefinitionChanges, definitionChanges } from './definition-changes.ts';
 
 const partition = 1;

@@ -1,12 +1,12 @@
 import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import { type GroupDefinition, identityOf } from '../groups/group-definition.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
+import { type GroupDefinition, identityOf } from '../groups/group-definition.ts';
 import { hostingPartitionsOf } from '../routing/hosting-partitions.ts';
 import type { ScheduleRecord } from '../schedules/schedule-record.ts';
 import type { TopicDefinition } from '../topics/topic-stream.ts';
-import type { CatalogState } from './catalog-state.ts';
 import type { DefinitionRecord as Record, SubscriptionStart } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import { inboxDefinitions } from './inbox-definitions.ts';
 
 /**

@@ -16,8 +16,8 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { canonicalFiltersOf } from '../routing/topic-filter.ts';
-import type { CatalogState } from './catalog-state.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import { existingOrAutoTopic, requireMayUseName } from './creation.ts';
 import { type Actor, forbiddenError, may, type Resource, ruleFor } from './may.ts';
 import { readableParts } from './readers.ts';

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { levelNeededBy, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Quotas } from '../../../proto/quotas.ts';
-import { CatalogState } from './catalog-state.ts';
 import { payerOf } from './catalog-record.ts';
+import { CatalogState } from './catalog-state.ts';
 import { refuseBeyondQuota } from './quotas.ts';
 
 /** A catalog with the user `ana`, whose id is 1. Entries pass through their stored form. */

@@ -19,8 +19,8 @@ import {
   oneLevel,
 } from '../routing/topic-filter.ts';
 import { intersectFilter, patternLevels } from './address-grants.ts';
-import type { CatalogState } from './catalog-state.ts';
 import type { TopicRecord } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import {
   type Actor,
   forbiddenError,

@@ -3,8 +3,8 @@ import { BrokerError } from '../broker-error.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import { shareOwner } from '../groups/group-definition.ts';
 import { topicOfFilter } from '../routing/topic-filter.ts';
-import type { CatalogState } from './catalog-state.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import {
   type AccessAction,
   type Actor,

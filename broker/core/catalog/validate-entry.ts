@@ -2,7 +2,6 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RefusedOutcome } from '../partition/partition-input.ts';
-import type { CatalogState } from './catalog-state.ts';
 import {
   type GrantRecord,
   type GroupRecord,
@@ -12,6 +11,7 @@ import {
   type TopicRecord,
   topicRecordOf,
 } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import { markOlderPolicies } from './dead-to-rights.ts';
 
 /**

@@ -3,8 +3,8 @@
 import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { CatalogState } from './catalog-state.ts';
 import { type GroupRecord, versionBumpEntry } from './catalog-record.ts';
+import type { CatalogState } from './catalog-state.ts';
 import type { AccessAction, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 import { delegationOf, setterProblem } from './standing-orders.ts';

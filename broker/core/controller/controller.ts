@@ -12,8 +12,8 @@ import {
   type LeaderChanges,
   type NodeReport,
 } from './controller-view.ts';
-import { reconcile } from './reconcile.ts';
 import { PausedReplicaTimers } from './paused-replica-timers.ts';
+import { reconcile } from './reconcile.ts';
 import type { Zones } from './zones.ts';
 
 /**

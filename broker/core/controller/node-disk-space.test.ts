@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { DiskClusterModel, mebibyte } from './test/disk-cluster-model.ts';
 import { cluster, minute, names, replicasMadeBy } from './test/cluster-model.ts';
+import { DiskClusterModel, mebibyte } from './test/disk-cluster-model.ts';
 
 const worldOf = (nodes: number, partitions = 7) =>
   new DiskClusterModel(names.slice(0, nodes), { ...cluster, partitions });

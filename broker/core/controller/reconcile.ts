@@ -17,8 +17,8 @@ import {
   proposeLeader,
 } from './elect-leader.ts';
 import { lostNodesOf } from './lost-nodes.ts';
-import { beginMove, endMove, leadFromTarget } from './move-replicas.ts';
 import { isPaused, MoveLimiter, weakestFirst } from './move-limiter.ts';
+import { beginMove, endMove, leadFromTarget } from './move-replicas.ts';
 import { placeReplicas } from './place-replicas.ts';
 import { assignInitialLeaders } from './preferred-leaders.ts';
 import { awaitsFirstReports, nodesWithSuspicion } from './suspected-nodes.ts';

@@ -9,8 +9,8 @@ import {
   usableSourcesOf,
   weakestFirst,
 } from './move-limiter.ts';
-import { NodeLoads } from './node-loads.ts';
 import { NodeDiskSpace } from './node-disk-space.ts';
+import { NodeLoads } from './node-loads.ts';
 import { bestSpareNode, placeReplicas } from './place-replicas.ts';
 import { balancePreferredLeaders } from './preferred-leaders.ts';
 import { awaitsFirstReports, mustNotLead } from './suspected-nodes.ts';

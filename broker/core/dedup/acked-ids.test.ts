@@ -5,8 +5,8 @@ import { TableBlock } from '../packed/sorted-table.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { applyOne } from '../partition/test/test-leader.ts';
-import { hashOf } from './id-table.ts';
 import { KeptIds } from './acked-ids.ts';
+import { hashOf } from './id-table.ts';
 
 const keeping = { dedupUntil: 'end', keepAckedIds: true } as const;
 const plain = { dedupId: 'a' } as const;

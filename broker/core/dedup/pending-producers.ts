@@ -1,12 +1,12 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
+import type { ProducerHistory } from './packed-producers.ts';
 import {
   addSequence,
   newProducer,
   ProducerSequences,
   recentMaxDefault,
 } from './producer-sequences.ts';
-import type { ProducerHistory } from './packed-producers.ts';
 
 /**
  * A table of producers as the leader sees it: with its uncommitted messages, so that a retry finds

@@ -2,6 +2,13 @@ import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import {
+  PackedProducers,
+  type ProducerHistory,
+  producerBytesOf,
+  runBytes,
+  type SequenceRun,
+} from './packed-producers.ts';
+import {
   addSequence,
   allDecided,
   newProducer,
@@ -9,13 +16,6 @@ import {
   ProducerSequences,
   recentMaxDefault,
 } from './producer-sequences.ts';
-import {
-  PackedProducers,
-  type ProducerHistory,
-  producerBytesOf,
-  runBytes,
-  type SequenceRun,
-} from './packed-producers.ts';
 
 /**
  * Under a limit in bytes, a producer that says which numbers it will not repeat keeps so many of

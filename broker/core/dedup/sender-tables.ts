@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/log-messages.ts';
 import { isMoveKey } from '../groups/dead-letter-moves.ts';
-import type { ProducerSequences } from './producer-sequences.ts';
-import { TermNonceTable } from './term-nonce-table.ts';
 import { hasCopyKey } from './moved-job-ids.ts';
 import { PendingProducers } from './pending-producers.ts';
+import type { ProducerSequences } from './producer-sequences.ts';
 import { ProducerTable } from './producer-table.ts';
+import { TermNonceTable } from './term-nonce-table.ts';
 
 interface SendersState extends Record<'producers' | 'oneShots' | 'moveKeys', IProducerState[]> {
   marks: number[];

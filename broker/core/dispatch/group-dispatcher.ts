@@ -1,24 +1,24 @@
 import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { assert } from '../assert.ts';
+import { type DataPartitionState, messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
-import { type DataPartitionState, messageSize } from '../groups/data-partition-state.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import { groupCapacity, keyCapacity } from './delivery-limits.ts';
 import type { ActionSink, DispatchAction, DispatchContext } from './dispatch-context.ts';
-import { grantLease, type PickedMessage } from './grant-lease.ts';
 import { ExpiryScan } from './expiry-scan.ts';
+import { grantLease, type PickedMessage } from './grant-lease.ts';
 import type { EndingMessage, Lease, WaitingConsumer } from './lease.ts';
 import { LeaseTable } from './lease-table.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import { MessagePicker } from './message-picker.ts';
-import type { DeliveryCandidate } from './offset-window.ts';
 import { expiredAmong, pairWithRows, type ReadRow } from './message-rows.ts';
-import { readyMatchRequestOf } from './rule-test.ts';
+import type { DeliveryCandidate } from './offset-window.ts';
 import { ReceiveMemory } from './receive-memory.ts';
+import { readyMatchRequestOf } from './rule-test.ts';
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
 export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined): number {

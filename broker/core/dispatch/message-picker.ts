@@ -6,7 +6,6 @@ import type { DeliveryOrder } from '../groups/delivery-order.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
 import type { OffsetIndex } from '../groups/offset-index.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
-import { type Audience, Audiences } from './share-audiences.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import { type GroupWithLeases, groupCapacity, keyCapacity } from './delivery-limits.ts';
 import type { ActionSink, DispatchContext } from './dispatch-context.ts';
@@ -15,8 +14,9 @@ import { wholeGroup } from './holds.ts';
 import type { WaitingConsumer } from './lease.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
 import { HoldBypassPicker } from './passing-pick.ts';
-import type { AdmissionGate } from './staged-gate.ts';
 import type { ReceiveMemory } from './receive-memory.ts';
+import { type Audience, Audiences } from './share-audiences.ts';
+import type { AdmissionGate } from './staged-gate.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends GroupWithLeases {

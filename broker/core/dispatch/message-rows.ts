@@ -1,9 +1,9 @@
 // The messages in the rows that a dispatcher has read, for delivery or for an expiry check.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
+import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
-import { messageSize } from '../groups/data-partition-state.ts';
 import type { PickedMessage } from './grant-lease.ts';
 import type { EndingMessage } from './lease.ts';
 

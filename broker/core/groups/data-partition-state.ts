@@ -17,13 +17,13 @@ import {
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
-import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
 import { KeptIds, keptIdsCutOf } from '../dedup/acked-ids.ts';
+import { DedupTable, type KnownId } from '../dedup/dedup-table.ts';
 import { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
 import { SenderTables } from '../dedup/sender-tables.ts';
 import { UniqueIdTables } from '../dedup/unique-ids.ts';
-import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
+import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { Inboxes } from '../mqtt/inboxes.ts';
 import { RetainedIndex } from '../mqtt/retained-index.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
@@ -34,8 +34,8 @@ import { DeliveryGroup } from './delivery-group.ts';
 import { isStateTablePart, StateTableBlocks } from './exception-parts.ts';
 import { encodePart, hashParts, restoreTablePart } from './fold-parts.ts';
 import { type MessageEndObserver, PrunableEntries } from './garbage.ts';
-import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { applyBackfill } from './group-backfill.ts';
+import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState } from './group-state.ts';
 import { IncidentTable } from './incident-table.ts';

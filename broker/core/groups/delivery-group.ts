@@ -14,16 +14,15 @@ import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/acked-ids.ts';
 import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
-import { MessageStateTable, type StateRow } from './message-state-table.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
-import type { StateSize } from './state-size.ts';
 import type { MessageEndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
-import { HandedOverLeases } from './handed-over-leases.ts';
 import { GroupStateTables } from './group-state-tables.ts';
+import { HandedOverLeases } from './handed-over-leases.ts';
 import { noIncidents } from './incident-records.ts';
 import type { OrderIndex } from './indexed-messages.ts';
 import { MessageLifetimes } from './message-lifetimes.ts';
+import { MessageStateTable, type StateRow } from './message-state-table.ts';
 import {
   endInOrderIndex,
   estimateLive,
@@ -36,6 +35,7 @@ import {
 } from './miscount-repair.ts';
 import { asEarlierRule, noRules, type PostponeRule } from './postpone-rule.ts';
 import { noneReclaimed, withTakeBack } from './reclaimed-messages.ts';
+import type { StateSize } from './state-size.ts';
 
 /**
  * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../test/simulation/random.ts';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
-import { isStateTablePart } from './exception-parts.ts';
 import { DataPartitionState } from './data-partition-state.ts';
+import { isStateTablePart } from './exception-parts.ts';
 
 function allowSmallBlocks({ state: { stateTableBlocks } }: OneQueueLeader): void {
   stateTableBlocks.isAllowed = () => true;

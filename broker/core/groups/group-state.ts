@@ -3,12 +3,12 @@ import { keptIdsCutOf } from '../dedup/acked-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
 import type { StateTableBlocks } from './exception-parts.ts';
-import { MessageStateTable } from './message-state-table.ts';
 import type { MessageEndObserver } from './garbage.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { GroupStateTables, type StateTableKind, stateTableKinds } from './group-state-tables.ts';
 import { decodeIncident } from './incident-records.ts';
 import { MessageLifetimes } from './message-lifetimes.ts';
+import { MessageStateTable } from './message-state-table.ts';
 import { decodePostponeRule, encodePostponeRule } from './postpone-rule.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { StateMachine } from './state-machine.ts';
 import { PartitionLog, type StoredLog } from './partition-log.ts';
+import type { StateMachine } from './state-machine.ts';
 
 /** A log whose state machine lists the timestamps of its entries. */
 function open(stored?: StoredLog) {

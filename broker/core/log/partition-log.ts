@@ -3,9 +3,9 @@ import { Entry, type IEntry, ReplicaState } from '../../../proto/log/log-message
 import { sumOf } from '../../../proto/sum.ts';
 import { assert, fail } from '../assert.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
-import type { StateMachine } from './state-machine.ts';
 import { LogHistory } from './log-history.ts';
 import { batchEndOf, type RowBatch } from './row-batch.ts';
+import type { StateMachine } from './state-machine.ts';
 
 /** A leader's new entries, encoded. The runtime adds the checksums. */
 export type AppendedEntries = Omit<RowBatch, 'crcs'>;

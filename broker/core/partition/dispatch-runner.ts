@@ -2,13 +2,13 @@
 import { type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { DispatchAction } from '../dispatch/dispatch-context.ts';
-import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { ExpiryScan } from '../dispatch/expiry-scan.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseGrant, WaitingConsumer } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 
 /** Wakes the dispatcher of a group when a commit may have given it something to deliver. */
 export class DispatchRunner extends LeaderPart {

@@ -9,8 +9,8 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
 import { isScheduled, postponedFrom } from '../groups/postponed-messages.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 
 /**
  * The delay before trying again to make due messages ready while an uncommitted operation blocks

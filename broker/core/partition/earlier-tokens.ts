@@ -38,8 +38,8 @@ import { runDispatcher } from './dispatch-runner.ts';
 import type { GroupLocks } from './group-locks.ts';
 import { adoptLease } from './handing-over.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 
 /** The check of one request's tokens. */
 interface Check {

@@ -3,8 +3,8 @@ import { leasesFeatureLevel, ruleWindowsFeatureLevel } from '../../../proto/log/
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf, PlannedLeaderChange } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf, PlannedLeaderChange } from './partition-input.ts';
 
 /** The most leases in one log entry when a leader passes its leases to its successor. */
 const sliceMax = 1_000;

@@ -14,8 +14,8 @@ import type { OffsetRun } from '../groups/offset-index.ts';
 import type { DueMessages } from './due-messages.ts';
 import { halfwayToExpiry } from './due-times.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 import { type HeldMessage, HoldBypassScanner, searchEveryMs } from './passing-search.ts';
 
 /** The time until the next search, after a message has joined a hold. */

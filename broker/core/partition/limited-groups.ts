@@ -6,8 +6,8 @@ import {
 } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { type DataPartitionState, messageSize } from '../groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { MessageAmount } from '../groups/miscount-repair.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { EvictionPicker } from './oldest-first.ts';

@@ -1,13 +1,13 @@
 import { Entry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
-import type { OffsetRun } from '../groups/offset-index.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { MessageAmount } from '../groups/miscount-repair.ts';
+import type { OffsetRun } from '../groups/offset-index.ts';
+import { LeaderPart } from './leader-part.ts';
 import { type BacklogLimit, liveAmountReplacedBy } from './limited-groups.ts';
 import type { InputOf, OverQuota, PublishMessage, RefusedOutcome } from './partition-input.ts';
-import { LeaderPart } from './leader-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
 /** The most messages read at a time to find the oldest ones of a full group. */

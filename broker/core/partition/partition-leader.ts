@@ -5,17 +5,17 @@ import type { AttemptHistory, WorkerReport } from '../diagnosis/attempt-record.t
 import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import type { RateLimits } from '../dispatch/rate-limits.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { ByteTally } from '../memory/memory-budget.ts';
 import { ScheduleRunner } from '../schedules/schedule-runs.ts';
 import type { TrafficStats } from './activity.ts';
+import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
 import { cancelUniqueJob, cancelUniqueJobs } from './cancelling.ts';
 import { CommitEvents } from './commit-events.ts';
 import { TrafficCounter } from './counting.ts';
 import { DeadLetterExpiry } from './dead-expiry.ts';
-import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
 import { DispatchRunner, handleReadResult, runWokenDispatchers } from './dispatch-runner.ts';
 import { DueMessages } from './due-messages.ts';
 import { LeaseAdoption } from './earlier-tokens.ts';
@@ -28,6 +28,7 @@ import { LeaseHandover } from './handing-over.ts';
 import { HoldManager } from './holding.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import { LeaderContext, type PartitionLimits } from './leader-context.ts';
+import type { LeaderPart } from './leader-part.ts';
 import { type LimitReport, reportLimits } from './limit-report.ts';
 import { OverflowHandler } from './overflow.ts';
 import type {
@@ -36,7 +37,6 @@ import type {
   PartitionInput,
   PlannedLeaderChange,
 } from './partition-input.ts';
-import type { LeaderPart } from './leader-part.ts';
 import { Postponer } from './postponing.ts';
 import { PublishHandler } from './publishing.ts';
 import { ReceiveHandler } from './receive-handler.ts';

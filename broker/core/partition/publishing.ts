@@ -4,8 +4,8 @@ import { lifetimesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IDedupRule, IMessage, ISenderRule } from '../../../proto/log/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../dedup/dedup-table.ts';
-import type { SequenceVerdict } from '../dedup/producer-sequences.ts';
 import { hasCopyKey } from '../dedup/moved-job-ids.ts';
+import type { SequenceVerdict } from '../dedup/producer-sequences.ts';
 import { PendingSenders } from '../dedup/sender-tables.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isIndexed, orderFieldsOf } from '../groups/indexed-messages.ts';
@@ -15,6 +15,7 @@ import type { TrafficCounter } from './counting.ts';
 import { UniqueIdGate } from './id-gate.ts';
 import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderContext } from './leader-context.ts';
+import { LeaderPart } from './leader-part.ts';
 import { refuseOverQuota } from './over-quota.ts';
 import { limitRefusal, type OverflowHandler } from './overflow.ts';
 import type {
@@ -26,7 +27,6 @@ import type {
   PublishOutcome,
   RefusedOutcome,
 } from './partition-input.ts';
-import { LeaderPart } from './leader-part.ts';
 import { ReorderBuffer } from './request-order.ts';
 import { UniqueJobs } from './unique-sends.ts';
 

@@ -5,8 +5,8 @@ import { fixedReservation } from '../dispatch/receive-memory.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 import type { Stager } from './staging.ts';
 
 /**

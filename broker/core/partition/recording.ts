@@ -1,8 +1,8 @@
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type IncidentChange, isSameIncident } from '../groups/incident-records.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 import type { PublishHandler } from './publishing.ts';
 
 /** Appends changes to the records of incidents. They never wait: their writer tries again later. */

@@ -2,8 +2,8 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { ProducerSequences } from '../dedup/producer-sequences.ts';
 import type { LeaderContext } from './leader-context.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 
 type Publish = InputOf<'publish'>;
 

@@ -7,13 +7,13 @@ import {
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
-import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
+import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../groups/group-seek.ts';
 import { orderFieldsOf } from '../groups/indexed-messages.ts';
 import { skippableMessages } from '../topics/time-skip.ts';
-import type { InputOf } from './partition-input.ts';
 import { LeaderPart } from './leader-part.ts';
+import type { InputOf } from './partition-input.ts';
 import { settledFieldsOf } from './settle-entries.ts';
 
 /** The delay before a subscription's seek is retried after a failed write. */

@@ -13,6 +13,7 @@ import { takenBackReason } from '../groups/reclaimed-messages.ts';
 import { isFailedAttempt } from './activity.ts';
 import { runDispatcher } from './dispatch-runner.ts';
 import type { LeaderContext } from './leader-context.ts';
+import { LeaderPart } from './leader-part.ts';
 import type {
   InputOf,
   SettleAction,
@@ -20,7 +21,6 @@ import type {
   SettleOutcome,
   TakeBackOutcome,
 } from './partition-input.ts';
-import { LeaderPart } from './leader-part.ts';
 import { resumeLeases } from './resume-leases.ts';
 import { AckCollector, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
 import { refuseStaleLease } from './stale-leases.ts';

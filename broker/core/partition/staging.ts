@@ -8,8 +8,8 @@ import { postponedAt, ruleById, waitingUnder } from '../groups/postponed-message
 import type { DueMessages } from './due-messages.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import type { LeaderContext } from './leader-context.ts';
-import { overdueMatches } from './overdue-matches.ts';
 import { LeaderPart } from './leader-part.ts';
+import { overdueMatches } from './overdue-matches.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
 const stagedMax = 100_000;

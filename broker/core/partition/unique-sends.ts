@@ -3,8 +3,8 @@ import type { IJobOrigin, IMessage, IRevivedJob } from '../../../proto/log/log-m
 import type { AckedJob } from '../dedup/acked-ids.ts';
 import { asOwnJob, hasCopyKey } from '../dedup/moved-job-ids.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { scheduledAt } from '../groups/postponed-messages.ts';
 import { historyStartOf } from '../log/history-start.ts';
 import type { LeaderContext } from './leader-context.ts';

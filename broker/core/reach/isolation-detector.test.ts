@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { IsolationDetector } from './isolation-detector.ts';
 import type { ConnectivityView } from './connectivity-view.ts';
+import { IsolationDetector } from './isolation-detector.ts';
 
 /** The connectivity view of n1. With `peerEnd`, it has just seen n2, whose catalog ends there. */
 function around(

@@ -5,9 +5,9 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../replica/partition-record.ts';
+import { isRestored } from './member-metadata.ts';
 import { commonEnd, hasAllCommitted, rankReplicas } from './rank-replicas.ts';
 import { type CoordinatorView, isLost, type RecoveryRequest } from './store-admission.ts';
-import { isRestored } from './member-metadata.ts';
 import type { ReplicaReport, ReportedDefinition, StoreReport } from './store-report.ts';
 import {
   type MissingNode,

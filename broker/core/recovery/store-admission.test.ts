@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyMetadata, type MemberMetadata } from './member-metadata.ts';
 import {
   type CoordinatorView,
   type JudgedStore,
   judgeStore,
   staleReplicasOf,
 } from './store-admission.ts';
-import { emptyMetadata, type MemberMetadata } from './member-metadata.ts';
 import {
   cluster,
   everywhere,

@@ -1,6 +1,6 @@
 import type { LeaderEpochStart } from '../log/epoch-starts.ts';
-import type { StoredLogEnd } from './store-admission.ts';
 import type { MemberMetadata } from './member-metadata.ts';
+import type { StoredLogEnd } from './store-admission.ts';
 
 /** A node's description of its store, for a recovery. */
 export interface StoreReport {

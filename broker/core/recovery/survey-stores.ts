@@ -1,7 +1,7 @@
-import { newestSettings, type ReplicationSettings } from '../replica/replication-factor.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import { type CoordinatorView, staleReplicasOf } from './store-admission.ts';
+import { newestSettings, type ReplicationSettings } from '../replica/replication-factor.ts';
 import { isRestored, newestRecords } from './member-metadata.ts';
+import { type CoordinatorView, staleReplicasOf } from './store-admission.ts';
 import type { StoreReport } from './store-report.ts';
 import type { ClusterRecord, PartitionRevival, Timeline } from './timeline.ts';
 

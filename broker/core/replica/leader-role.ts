@@ -1,10 +1,10 @@
 import type { CatchUpStop } from '../../../proto/catch-up.ts';
 import { EpochStarts } from '../log/epoch-starts.ts';
 import { CatchUpTracker } from './catch-up-tracker.ts';
-import { LeadershipChecks } from './leadership-checks.ts';
 import { DivergedReplicas } from './diverged-replicas.ts';
 import { type FollowerState, FollowerTracker, type HelloPlan } from './follower-tracker.ts';
 import { InSyncView, neededAmongSlow, nextInSync } from './in-sync-set.ts';
+import { LeadershipChecks } from './leadership-checks.ts';
 import {
   type InSyncMember,
   isMember,

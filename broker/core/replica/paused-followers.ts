@@ -18,9 +18,9 @@
 // A follower does not know that it is paused. Its hello gets no response, so it repeats the hello,
 // and each one brings its current free space. The leader decides anew each time.
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
-import type { LeadershipChecks } from './leadership-checks.ts';
 import type { FollowerState, FollowerTracker, HelloPlan } from './follower-tracker.ts';
 import type { InSyncView } from './in-sync-set.ts';
+import type { LeadershipChecks } from './leadership-checks.ts';
 import { type InSyncMember, isMember, namesNode } from './partition-record.ts';
 import type { Hello } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';

@@ -1,5 +1,5 @@
-import { parseFilter, withoutPrivatePrefix } from './topic-filter.ts';
 import { FilterTrie } from './filter-trie.ts';
+import { parseFilter, withoutPrivatePrefix } from './topic-filter.ts';
 
 /**
  * Compiles a topic filter into a predicate on addresses, or returns undefined if it is invalid.

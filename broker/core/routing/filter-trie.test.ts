@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Levels, parseFilter } from './topic-filter.ts';
 import { FilterTrie } from './filter-trie.ts';
+import { type Levels, parseFilter } from './topic-filter.ts';
 
 /** A naive reference implementation of filter matching. */
 function isMatch(filter: Levels, address: Levels): boolean {

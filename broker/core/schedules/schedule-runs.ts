@@ -1,7 +1,7 @@
 import type { LeaderContext } from '../partition/leader-context.ts';
+import { LeaderPart } from '../partition/leader-part.ts';
 import type { OverflowHandler } from '../partition/overflow.ts';
 import type { InputOf } from '../partition/partition-input.ts';
-import { LeaderPart } from '../partition/leader-part.ts';
 import type { PublishHandler } from '../partition/publishing.ts';
 import { messageOfRun } from './schedule-record.ts';
 

@@ -4,6 +4,7 @@ import type { Steps } from '../../../proto/steps.ts';
 import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';
 import { withoutPrivatePrefix } from '../routing/topic-filter.ts';
+import { JsonUnescaper } from './json-unescaper.ts';
 import {
   deadLetterFact,
   failureOf,
@@ -11,7 +12,6 @@ import {
   type SearchInSteps,
   type SearchRules,
 } from './searched-message.ts';
-import { JsonUnescaper } from './json-unescaper.ts';
 import type { WholeTerm } from './value-matchers.ts';
 
 /**

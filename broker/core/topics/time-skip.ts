@@ -1,5 +1,5 @@
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { topicOfFilter, withoutPrivatePrefix } from '../routing/topic-filter.ts';
 import type { TopicStream } from './topic-stream.ts';
 

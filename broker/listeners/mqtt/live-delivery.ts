@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/sum.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
-import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
+import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import { BridgeStates } from './bridge-states.ts';
 import type { MqttContext } from './mqtt-context.ts';

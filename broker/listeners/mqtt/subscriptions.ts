@@ -1,7 +1,7 @@
 import { matchesMqttFilter, parseShare } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
+import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { forEachTimeSliced } from './in-turns.ts';

@@ -6,12 +6,12 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import {
   type GroupRecord,
   groupRecordOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { isDeadToOutdated } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { authorized } from '../../core/catalog/resource-access.ts';

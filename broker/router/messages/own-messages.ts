@@ -1,8 +1,8 @@
 // Decides who the sender of a message is. A message stores only a name, and a freed name can have a
 // new user.
 import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { allowedSkewMs } from '../../runtime/time/compare-clocks.ts';

@@ -12,8 +12,8 @@ import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isMoveKey } from '../../core/groups/dead-letter-moves.ts';
-import { parseFilter, withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
+import { parseFilter, withoutPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import type {
   BrowsedRow,
   BrowseState,

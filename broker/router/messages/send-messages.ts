@@ -14,8 +14,8 @@ import type {
   PublishOutcome,
 } from '../../core/partition/partition-input.ts';
 import { escapedSlash } from '../../core/partition/publishing.ts';
-import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
+import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type CatalogService, isUnknownName } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';

@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
+import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import {
   type ClientRecord,
   changedFilters,

@@ -1,8 +1,8 @@
 // Finds the subscription behind an MQTT `$share` filter, and the clients that are its members.
 import { createHash } from 'node:crypto';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
 import { storedFilterOf } from '../../core/catalog/share-routes.ts';

@@ -8,17 +8,17 @@ import { requireMayCreate } from '../../core/catalog/resource-access.ts';
 import { delegationOf, replacesToken } from '../../core/catalog/standing-orders.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import {
-  messageOfRun,
-  type ScheduleRecord,
-  scheduleOf,
-} from '../../core/schedules/schedule-record.ts';
-import {
   destinationOf,
   explainScheduleRefusal,
   mayUseSchedule,
   queueOfSchedule,
   type ScheduleAction,
 } from '../../core/schedules/schedule-permissions.ts';
+import {
+  messageOfRun,
+  type ScheduleRecord,
+  scheduleOf,
+} from '../../core/schedules/schedule-record.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, nextThreeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';

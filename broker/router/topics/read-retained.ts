@@ -4,13 +4,13 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/may.ts';
 import { narrowedFilter, requireReadableParts, toMqttFilter } from '../../core/catalog/readers.ts';
+import { parseMessageId } from '../../core/routing/message-id.ts';
 import {
   formatLevels,
   type Levels,
   parseFilter,
   topicOfFilter,
 } from '../../core/routing/topic-filter.ts';
-import { parseMessageId } from '../../core/routing/message-id.ts';
 import type { CatalogService } from '../directory.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { Page } from '../lists/list-types.ts';

@@ -5,8 +5,8 @@ import {
   teamsFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isVisibleTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
 import { type CatalogService, isInternalUser } from '../directory.ts';

@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 
 const checkIntervalMs = 10_000;

@@ -4,8 +4,8 @@ import { reachedSizeLimitOf, type Symptoms } from '../../../proto/diagnosis/heal
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled } from '../../core/groups/postponed-messages.ts';
 import type { TrafficMeters } from '../../core/partition/activity.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';

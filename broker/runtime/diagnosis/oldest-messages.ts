@@ -1,5 +1,5 @@
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isMoveKey } from '../../core/groups/dead-letter-moves.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { waitingInOrder } from '../messages/find-offsets.ts';
 import { type QuerySource, readAtOnce, readEntries } from '../queries/query-source.ts';
 

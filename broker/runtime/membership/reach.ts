@@ -3,14 +3,14 @@ import { joinWords } from '../../../proto/text/list-words.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { zoneMatesOf, zonesOf } from '../../core/controller/zones.ts';
-import { cutOffMs, IsolationDetector } from '../../core/reach/isolation-detector.ts';
-import { LinkMonitor } from '../../core/reach/link-monitor.ts';
 import {
   type ConnectivityView,
   isSeenByPeer,
   type PeerConnectivity,
   relayPeerTo,
 } from '../../core/reach/connectivity-view.ts';
+import { cutOffMs, IsolationDetector } from '../../core/reach/isolation-detector.ts';
+import { LinkMonitor } from '../../core/reach/link-monitor.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, sleep } from '../time/clock.ts';

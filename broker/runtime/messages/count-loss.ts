@@ -3,6 +3,10 @@
 import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
+import { messageSize } from '../../core/groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import { followsTtl } from '../../core/groups/postpone-rule.ts';
+import { readyCount, ruleById, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import {
   deadKeptMs,
   expiredKeptMs,
@@ -10,10 +14,6 @@ import {
   soonMs,
   tighteningOf,
 } from '../../core/groups/retention-options.ts';
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { messageSize } from '../../core/groups/data-partition-state.ts';
-import { followsTtl } from '../../core/groups/postpone-rule.ts';
-import { readyCount, ruleById, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import { TimeSlicedReader } from '../queries/paced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';

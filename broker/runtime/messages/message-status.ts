@@ -2,8 +2,8 @@ import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/l
 import { shownDueTime } from '../../../proto/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';

@@ -1,8 +1,8 @@
 // Searches that return only the positions of their matches, for the verbs that change many
 // messages.
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isInState } from '../../core/partition/delete-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';

@@ -3,12 +3,11 @@ import { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CatalogInput, CatalogLeader } from '../../core/catalog/catalog-leader.ts';
-import { RateMeter } from '../../core/dispatch/rate-meter.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
+import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
-import type { StateMachine } from '../../core/log/state-machine.ts';
 import {
   type AppendedEntries,
   emptyLog,
@@ -16,6 +15,7 @@ import {
   type StoredLog,
 } from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
+import type { StateMachine } from '../../core/log/state-machine.ts';
 import type {
   PartitionEffect,
   PartitionInput,

@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
-import type { StateMachine } from '../../core/log/state-machine.ts';
 import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
+import type { StateMachine } from '../../core/log/state-machine.ts';
 import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf } from '../../core/replica/replica-input.ts';

@@ -10,9 +10,9 @@ import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/wait-sample.ts';
 import type { PartitionWork } from '../../core/diagnosis/what-changed.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import type { RetentionOptions } from '../../core/groups/retention-options.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { EncodedRule, PostponeRule } from '../../core/groups/postpone-rule.ts';
+import type { RetentionOptions } from '../../core/groups/retention-options.ts';
 import type { HistoryLimits } from '../../core/log/history-sampler.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import type {

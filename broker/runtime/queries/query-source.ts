@@ -1,10 +1,10 @@
 import type { HealthProblem } from '../../../proto/diagnosis/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
+import type { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';

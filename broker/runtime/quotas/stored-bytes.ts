@@ -1,8 +1,8 @@
 import type { IRetainedBlock } from '../../../proto/log/log-messages.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { DefinitionIdentity } from '../../core/groups/group-definition.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
+import type { DefinitionIdentity } from '../../core/groups/group-definition.ts';
 import { type Payer, payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import { activeGroups } from '../lists/partition-counts.ts';
 import type { QueryOf, QueryResults, StoredPart } from '../queries/partition-query.ts';

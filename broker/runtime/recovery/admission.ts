@@ -12,6 +12,11 @@ import type {
 } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import {
+  isRestored,
+  type MemberMetadata,
+  newestRecords,
+} from '../../core/recovery/member-metadata.ts';
+import {
   type CoordinatorView,
   isLost,
   type JudgedStore,
@@ -21,15 +26,10 @@ import {
   staleReplicasOf,
   type WaitReason,
 } from '../../core/recovery/store-admission.ts';
-import {
-  isRestored,
-  type MemberMetadata,
-  newestRecords,
-} from '../../core/recovery/member-metadata.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { aloneTimeline, firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import { newestSettings, type ReplicationSettings } from '../../core/replica/replication-factor.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import { newestSettings, type ReplicationSettings } from '../../core/replica/replication-factor.ts';
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';

@@ -39,8 +39,8 @@ import type {
   PruneSlice,
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
-import type { PruneBatch } from '../../core/groups/garbage.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
+import type { PruneBatch } from '../../core/groups/garbage.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**

@@ -5,13 +5,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Controller } from '../../core/controller/controller.ts';
-import { DiskClusterModel } from '../../core/controller/test/disk-cluster-model.ts';
 import {
   assertSpreadAsFounded,
   grownCluster,
   startNodes,
 } from '../../core/controller/test/cluster-growth.ts';
 import { type ClusterModel, minute } from '../../core/controller/test/cluster-model.ts';
+import { DiskClusterModel } from '../../core/controller/test/disk-cluster-model.ts';
 import { unpackRelease } from './releases.ts';
 
 const released: { Controller: typeof Controller } = await import(

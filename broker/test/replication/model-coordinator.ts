@@ -7,17 +7,17 @@ import type {
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
 import { mayRegister } from '../../core/controller/expected-nodes.ts';
+import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
 } from '../../core/recovery/store-admission.ts';
-import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import { withReplicationFactor } from '../../core/replica/replication-factor.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
+import { withReplicationFactor } from '../../core/replica/replication-factor.ts';
 import {
   ownerOfForeignStore,
   type RegisteredStore,

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import { withReplicationFactor } from '../../replica/replication-factor.ts';
 import {
   isMember,
   type PartitionRecord,
   type VersionedRecord,
 } from '../../replica/partition-record.ts';
+import { withReplicationFactor } from '../../replica/replication-factor.ts';
 import { Controller } from '../controller.ts';
 import {
   type ControllerDecision,

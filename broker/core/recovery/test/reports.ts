@@ -1,7 +1,7 @@
 import type { PartitionRecord, VersionedRecord } from '../../replica/partition-record.ts';
 import { member, record } from '../../replica/test/replica-rig.ts';
-import type { CoordinatorView } from '../store-admission.ts';
 import { emptyMetadata, type MemberMetadata } from '../member-metadata.ts';
+import type { CoordinatorView } from '../store-admission.ts';
 import type { ReplicaContent, ReplicaReport, StoreReport } from '../store-report.ts';
 import type { OperatorFacts } from '../survey-stores.ts';
 import { type ClusterRecord, firstTimeline, type Timeline } from '../timeline.ts';

@@ -1,6 +1,6 @@
-import type { StateMachine } from '../../log/state-machine.ts';
 import { emptyLog, PartitionLog, type StoredLog } from '../../log/partition-log.ts';
 import type { RowBatch } from '../../log/row-batch.ts';
+import type { StateMachine } from '../../log/state-machine.ts';
 import type { PartitionRecord } from '../partition-record.ts';
 import type { Hello, PeerMessage } from '../peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../replica-input.ts';

@@ -1,8 +1,8 @@
 import type { StorageAdapter } from '../../../../storage-adapters/storage-adapter.ts';
 import { CatalogState } from '../../../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../../../core/groups/data-partition-state.ts';
-import type { StateMachine } from '../../../core/log/state-machine.ts';
 import { PartitionLog } from '../../../core/log/partition-log.ts';
+import type { StateMachine } from '../../../core/log/state-machine.ts';
 import type { CommittedRow } from '../simulated-disk.ts';
 import type { Ledger } from './ledger.ts';
 

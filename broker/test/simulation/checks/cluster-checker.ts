@@ -1,5 +1,5 @@
-import type { StateMachine } from '../../../core/log/state-machine.ts';
 import type { PartitionLog } from '../../../core/log/partition-log.ts';
+import type { StateMachine } from '../../../core/log/state-machine.ts';
 import type { VersionedRecord } from '../../../core/replica/partition-record.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import { FlapDetector } from '../../rig/return-watch.ts';

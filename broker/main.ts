@@ -51,7 +51,7 @@ import { readPeerTls, readSettingFiles } from './start/setting-files.ts';
 import { isInUse } from './start/stand-by.ts';
 import { StartupStatusServer } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
-import { WebhookManager } from './webhooks/webhooks.ts';
+import { WebhookManager } from './webhooks/webhook-manager.ts';
 
 /** The settings of a node. proto/node-settings.ts describes those that an operator can set. */
 export interface NodeSettings

@@ -4,7 +4,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import { endsWithKey } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
-import type { Identity } from './known-user.ts';
+import type { Identity } from './authenticated-user.ts';
 import { mustNotBeExpired } from './token-expiry.ts';
 
 /**

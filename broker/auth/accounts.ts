@@ -7,7 +7,7 @@ import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
-import type { KeyedMutex } from './jobs-in-order.ts';
+import type { KeyedMutex } from './keyed-mutex.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
 import { networkOf, type RateAllowance, Throttle } from './throttle.ts';
 

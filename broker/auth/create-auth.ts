@@ -9,7 +9,7 @@ import { may, patternMatchesName, requireAllowed } from '../core/catalog/may.ts'
 import { userView as viewOf } from '../core/catalog/quotas.ts';
 import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
-import { pageByName } from '../router/lists/page-of-names.ts';
+import { pageByName } from '../router/lists/page-by-name.ts';
 import { type After, systemAfter } from '../runtime/time/clock.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 import { AccessKeys } from './access-keys.ts';
@@ -43,14 +43,14 @@ import {
   type CatalogWriter,
   randomText,
 } from './auth-environment.ts';
-import { TokenOwnerLookup } from './claimants.ts';
+import { TokenOwnerLookup } from './token-owner-lookup.ts';
 import { definitionsDependingOn, describeAffected } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
-import { HeartbeatRateLimit } from './heartbeat-allowance.ts';
-import { KeyedMutex } from './jobs-in-order.ts';
-import { AuthenticatedUser } from './known-user.ts';
+import { HeartbeatRateLimit } from './heartbeat-rate-limit.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
+import { AuthenticatedUser } from './authenticated-user.ts';
 import {
   isUnrecorded,
   LiveSessions,
@@ -58,7 +58,7 @@ import {
   unrecordedSessionId,
 } from './live-sessions.ts';
 import { type ConnectionHost, LoggedInConnection } from './logged-in-connection.ts';
-import { TokensInUse } from './needed-tokens.ts';
+import { TokensInUse } from './tokens-in-use.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
 import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './remove-user.ts';
 import { replaceSigningKey } from './replace-signing-key.ts';

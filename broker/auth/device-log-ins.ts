@@ -4,7 +4,7 @@ import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { claimedTokenId, isToken } from './access-tokens.ts';
 import type { Accounts, PasswordAttempt } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import { KeyedMutex } from './jobs-in-order.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
 import { networkOf } from './throttle.ts';
 
 /**

@@ -4,7 +4,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { FeedOf } from '../router/feed/feed-types.ts';
 import { type AccessClaims, derivedKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import type { Identity } from './known-user.ts';
+import type { Identity } from './authenticated-user.ts';
 import { isUnrecorded, passwordFingerprintOf } from './live-sessions.ts';
 import { mustNotBeExpired } from './token-expiry.ts';
 

@@ -24,7 +24,7 @@ import {
 import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
 import { revocationOf } from '../core/catalog/validate-entry.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
-import { pageByName } from '../router/lists/page-of-names.ts';
+import { pageByName } from '../router/lists/page-by-name.ts';
 import { deletedUserError } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 

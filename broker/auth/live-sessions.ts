@@ -5,7 +5,7 @@ import { limits } from '../../proto/limits.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import type { Identity } from './known-user.ts';
+import type { Identity } from './authenticated-user.ts';
 
 const unrecordedPrefix = 'unrecorded.';
 const reasonsMax = 10_000;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BrokerError } from '../core/broker-error.ts';
 import type { AccessClaims } from './access-tokens.ts';
-import type { Identity } from './known-user.ts';
+import type { Identity } from './authenticated-user.ts';
 import type { Throttle } from './throttle.ts';
 
 /** The state and checks that all connections of a node share. */

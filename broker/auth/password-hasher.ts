@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { limits } from '../../proto/limits.ts';
 import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
 import { assert } from '../core/assert.ts';
-import { ConcurrencyLimiter } from './bounded-work.ts';
+import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 
 export interface HashCost {
   readonly memoryKib: number;

@@ -4,7 +4,7 @@ import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
 import { requireAllowed } from '../core/catalog/may.ts';
 import { createSigningKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import type { Identity } from './known-user.ts';
+import type { Identity } from './authenticated-user.ts';
 
 /**
  * Replaces the signing key, and reports what has ended. If two calls race, the catalog takes the

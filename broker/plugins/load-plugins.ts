@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { Logger } from 'pino';
 import { addStoreKind, isKnownStore } from '../../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { AuthenticatedUser } from '../auth/known-user.ts';
+import { AuthenticatedUser } from '../auth/authenticated-user.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { OpenListener } from '../listeners/listener.ts';
 import { type Credentials, contractVersion, type Plugin } from '../plugin.ts';

@@ -16,10 +16,10 @@ import type { AddressGuard } from '../webhook-security/address-guard.ts';
 import { changeSettings, readSettings } from './cluster/cluster-settings.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { buildClusterView } from './cluster/cluster-view.ts';
-import { IncidentExaminer } from './diagnosis/examiner.ts';
+import { IncidentExaminer } from './diagnosis/incident-examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
-import { RefusedProgramTracker } from './diagnosis/program-watch.ts';
-import { CatalogService, type ResourceKind } from './directory.ts';
+import { RefusedProgramTracker } from './diagnosis/refused-program-tracker.ts';
+import { CatalogService, type ResourceKind } from './catalog-service.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
 import { explainRoute } from './explain/explain-route.ts';
@@ -30,8 +30,8 @@ import { moveDeadLetters } from './groups/dead-letter-mover.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './groups/group-options.ts';
 import type { GroupCalls } from './groups/group-types.ts';
 import { QueueDefinitions } from './groups/queue-definitions.ts';
-import { GroupService, optionsUpdate } from './groups/routed-groups.ts';
-import { SubscriptionService } from './groups/routed-subscriptions.ts';
+import { GroupService, optionsUpdate } from './groups/group-service.ts';
+import { SubscriptionService } from './groups/subscription-service.ts';
 import { SqsDeliveries } from './groups/sqs-deliveries.ts';
 import { checkSend } from './input-checks.ts';
 import type {
@@ -41,12 +41,12 @@ import type {
   StatsQuery,
   StatsView,
 } from './lists/list-types.ts';
-import { listPage } from './lists/listing.ts';
-import { OverviewService } from './lists/overview.ts';
+import { listPage } from './lists/resource-lister.ts';
+import { OverviewService } from './lists/overview-service.ts';
 import { readDefinition } from './lists/read-definition.ts';
 import { readStatistics } from './lists/statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
-import { groupView, groupViews } from './lists/views.ts';
+import { groupView, groupViews } from './lists/resource-views.ts';
 import { copyMessages } from './messages/copy-messages.ts';
 import { type Correction, correctMessage } from './messages/correct-message.ts';
 import { cancelJob, findJob } from './messages/jobs-by-id.ts';
@@ -59,16 +59,16 @@ import type { Ends, EndsQuery } from './messages/result-types.ts';
 import { sendMessages } from './messages/send-messages.ts';
 import { ClientSessions } from './mqtt/client-sessions.ts';
 import { MqttTopics } from './mqtt/mqtt-topics.ts';
-import { MqttClientService } from './mqtt/routed-clients.ts';
+import { MqttClientService } from './mqtt/client-service.ts';
 import { ShareGroups } from './mqtt/share-groups.ts';
 import { SharedSubscriptions } from './mqtt/shared-subscriptions.ts';
 import { changeOptions, type OptionChange, previewChange } from './option-changes.ts';
 import { expectReply } from './partition-ports.ts';
 import { UserQuotas } from './quotas/user-quotas.ts';
 import type { Router } from './router.ts';
-import { pauseSchedulesOf, ScheduleService } from './schedules/routed-schedules.ts';
+import { pauseSchedulesOf, ScheduleService } from './schedules/schedule-service.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
-import { TopicService } from './topics/routed-topics.ts';
+import { TopicService } from './topics/topic-service.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
 /**

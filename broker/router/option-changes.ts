@@ -11,7 +11,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import { tighteningOf } from '../core/groups/retention-options.ts';
 import { exactRange, mergeRanges } from '../runtime/messages/count-loss.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
-import type { CatalogService, RecordOf, ResourceKind } from './directory.ts';
+import type { CatalogService, RecordOf, ResourceKind } from './catalog-service.ts';
 import { toGroupOptions } from './groups/group-options.ts';
 import { checkFields } from './input-checks.ts';
 import type { PartitionPort } from './partition-ports.ts';

@@ -1,5 +1,5 @@
 import type { Logger } from 'pino';
-import { openStartupPage } from '../listeners/http/waiting-page.ts';
+import { openStartupPage } from '../listeners/http/startup-page.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
 
 type PageSettings = Pick<ListenerContext, 'insecure' | 'tls' | 'now'> & {

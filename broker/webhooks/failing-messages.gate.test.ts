@@ -7,7 +7,7 @@ import { NodeRouter } from '../router/node-router.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { WebhookPusher } from './pusher.ts';
-import { RequestSlotPool } from './slot-pool.ts';
+import { RequestSlotPool } from './request-slot-pool.ts';
 import { secret } from './test/with-target.ts';
 import type { TargetResponse, WebhookClient } from './webhook-client.ts';
 

@@ -14,9 +14,9 @@ import type { GroupCalls } from '../router/groups/group-types.ts';
 import type { Delivery, ReceiveRequest } from '../router/messages/message-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { withinTime } from '../runtime/time/clock.ts';
-import { errorBodyText, redirectText } from './refusal-text.ts';
+import { errorBodyText, redirectText } from './error-body-text.ts';
 import { requestHeaders } from './request-headers.ts';
-import type { RequestSlot, RequestSlotPool, SlotHolder } from './slot-pool.ts';
+import type { RequestSlot, RequestSlotPool, SlotHolder } from './request-slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
 import type { TargetResponse, WebhookClient } from './webhook-client.ts';
 

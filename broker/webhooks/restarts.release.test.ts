@@ -4,7 +4,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../../tui/client/client.ts';
 import { withNodeProcess } from '../test/rig/with-node-process.ts';
-import { allowing, causeAppears, clientOf, countsReach, fillQueue } from './test/with-scene.ts';
+import {
+  allowing,
+  causeAppears,
+  clientOf,
+  countsReach,
+  fillQueue,
+} from './test/with-webhook-node.ts';
 import { secret, withTarget } from './test/with-target.ts';
 
 const token = 'tok3n-of-ana';

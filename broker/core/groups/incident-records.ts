@@ -1,5 +1,5 @@
 // The incidents that a queue or subscription keeps in its first partition.
-// `router/diagnosis/examiner.ts` explains how they come about.
+// `router/diagnosis/incident-examiner.ts` explains how they come about.
 import type { IIncident } from '../../../proto/log/log-messages.ts';
 
 /**

@@ -25,7 +25,7 @@ import * as updatePreview from '../../../proto/http/update-preview.ts';
 import * as users from '../../../proto/http/users.ts';
 import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
-import { exampleOf } from './describe-route.ts';
+import { exampleOf } from './define-route.ts';
 import { toProblem } from './error-responses.ts';
 import { toCodegenSchema } from './generator-forms.ts';
 

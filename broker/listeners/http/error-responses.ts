@@ -9,7 +9,7 @@ import { nameProblem, withPatternInWords } from '../../../proto/text/pattern-rul
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
-import { countFailed } from './heartbeats.ts';
+import { countFailed } from './heartbeat-rate-limit.ts';
 import { thoroughValidator, type Validate } from './request-body.ts';
 
 type Log = ListenerContext['log'];

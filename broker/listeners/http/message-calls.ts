@@ -4,7 +4,7 @@
 
 import type * as schemas from '../../../proto/http/messages.ts';
 import type { Identity } from '../../auth/auth.ts';
-import type { CallOrigin } from '../../router/diagnosis/program-watch.ts';
+import type { CallOrigin } from '../../router/diagnosis/refused-program-tracker.ts';
 import { GroupConsumer, leasesOf } from '../../router/groups/group-consumer.ts';
 import { checkSendIdentity, checkSettle } from '../../router/input-checks.ts';
 import type {
@@ -14,7 +14,7 @@ import type {
 } from '../../router/messages/message-types.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { RefusedCall } from './error-responses.ts';
-import { countIfStale, countUnlessHeartbeat } from './heartbeats.ts';
+import { countIfStale, countUnlessHeartbeat } from './heartbeat-rate-limit.ts';
 import { withInstants } from './instant.ts';
 import { deliveriesJson, packDeliveries } from './message-json.ts';
 import {
@@ -25,8 +25,8 @@ import {
 } from './outgoing-messages.ts';
 import { toReceiptRuns } from './packed-body.ts';
 import type { RouteContext } from './request-handling.ts';
-import { sendWhenAdmitted } from './send-in-turn.ts';
-import { tickToBuild } from './unsent-answers.ts';
+import { sendWhenAdmitted } from './send-admission.ts';
+import { tickToBuild } from './unsent-responses.ts';
 
 interface CallWithBody<Body> {
   readonly identity: Identity;

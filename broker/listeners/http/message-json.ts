@@ -11,7 +11,7 @@ import type {
 } from '../../router/messages/message-types.ts';
 import type { FinishedMessage, FinishedPage } from '../../router/messages/read-finished.ts';
 import type { TopicMessage } from '../../router/topics/topic-types.ts';
-import { joinSmallParts, largePayloadBytes } from '../shared-payloads.ts';
+import { joinSmallParts, largePayloadBytes } from '../zero-copy-payloads.ts';
 import { instantFormatter, withInstants } from './instant.ts';
 
 // Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes

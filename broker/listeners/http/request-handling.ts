@@ -8,10 +8,10 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { auditedFields } from '../audited-fields.ts';
 import type { ListenerContext } from '../listener.ts';
 import type { ListenerClock } from './events/event-stream.ts';
-import type { EventStreamRegistry } from './events/event-streams.ts';
+import type { EventStreamRegistry } from './events/event-stream-registry.ts';
 import type { FeedViewers } from './events/feed-viewers.ts';
-import { isSmallBody } from './heartbeats.ts';
-import type { LongPolls } from './waiting-calls.ts';
+import { isSmallBody } from './heartbeat-rate-limit.ts';
+import type { LongPolls } from './long-polls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 

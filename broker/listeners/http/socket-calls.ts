@@ -13,15 +13,15 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CallOrigin } from '../../router/diagnosis/program-watch.ts';
+import type { CallOrigin } from '../../router/diagnosis/refused-program-tracker.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
-import { GroupParams } from './describe-route.ts';
+import { GroupParams } from './define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from './error-responses.ts';
-import { countFailed } from './heartbeats.ts';
+import { countFailed } from './heartbeat-rate-limit.ts';
 import { AckBatcher } from './held-acks.ts';
 import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
-import { recordFailure } from './refused-calls.ts';
+import { recordFailure } from './report-refusals.ts';
 import { parseAnyJson, parseSendBody, readBody, type Validate } from './request-body.ts';
 import {
   bearerToken,
@@ -30,9 +30,9 @@ import {
   requestIdOf,
 } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
-import { startWhenAdmitted } from './send-in-turn.ts';
+import { startWhenAdmitted } from './send-admission.ts';
 import { SocketMemory } from './socket-memory.ts';
-import { UnsentResponses } from './unsent-answers.ts';
+import { UnsentResponses } from './unsent-responses.ts';
 import { ServerWebSocket } from './web-socket.ts';
 
 /** The number of responses with leased messages that a client can still cancel. */

@@ -12,7 +12,7 @@ import {
   WebSocketReader,
 } from '../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { createPingResponder } from '../answer-pings.ts';
+import { createPingResponder } from '../ping-responder.ts';
 
 /**
  * How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it.

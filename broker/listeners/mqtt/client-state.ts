@@ -2,7 +2,7 @@ import type { Identity } from '../../auth/auth.ts';
 import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
 import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
-import type { ClientStats } from './client-counts.ts';
+import type { ClientStats } from './client-stats.ts';
 import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import type { Outbox } from './outbox.ts';

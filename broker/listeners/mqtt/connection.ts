@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
-import { SlowReaderDetector } from '../read-progress.ts';
-import { joinSmallParts, largePayloadBytes } from '../shared-payloads.ts';
-import { forEachTimeSliced } from './in-turns.ts';
+import { SlowReaderDetector } from '../slow-reader-detector.ts';
+import { joinSmallParts, largePayloadBytes } from '../zero-copy-payloads.ts';
+import { forEachTimeSliced } from './time-sliced-loop.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { budgetFullText, type OutgoingMemory, smallBytes } from './outgoing-memory.ts';

@@ -6,7 +6,7 @@ import * as net from 'node:net';
 import * as tls from 'node:tls';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import { createPingResponder } from '../answer-pings.ts';
+import { createPingResponder } from '../ping-responder.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
 import {
   datedResponses,

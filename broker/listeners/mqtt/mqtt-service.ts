@@ -9,7 +9,7 @@ import { type ClientHost, ConnectedClient } from './client.ts';
 import { MqttConnection, type RemoteEnd } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import { logIn } from './log-in.ts';
-import { recordLogin, recordRefusal } from './login-symptoms.ts';
+import { recordLogin, recordRefusal } from './report-logins.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { decodeConnect } from './packets/decode.ts';

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { BudgetReservation } from '../../core/memory/memory-budget.ts';
-import type { ClientStats } from './client-counts.ts';
+import type { ClientStats } from './client-stats.ts';
 import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';

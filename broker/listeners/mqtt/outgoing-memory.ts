@@ -1,6 +1,6 @@
 import type { BudgetReservation, MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { BlockingBudget } from '../../runtime/waiting-budget.ts';
-import type { ClientStats } from './client-counts.ts';
+import type { ClientStats } from './client-stats.ts';
 import { heapBytes } from './mqtt-limits.ts';
 
 /** A page or a packet up to this size is sent even while the user's share is used up. */

@@ -6,7 +6,7 @@ import { nameOfAddress } from '../../../proto/text/mqtt-names.ts';
 import { contentProblem } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt/mqtt-topics.ts';
-import { largePayloadBytes } from '../shared-payloads.ts';
+import { largePayloadBytes } from '../zero-copy-payloads.ts';
 import { smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { encodePublish } from './packets/encode.ts';

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { MqttCounts } from '../../metrics/mqtt-counts.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
-import { ClientStats } from './client-counts.ts';
+import { ClientStats } from './client-stats.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 import type { MqttError, Qos } from './packets/packet.ts';

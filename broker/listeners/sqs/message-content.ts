@@ -9,7 +9,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { payloadProblem } from '../../router/input-checks.ts';
 import type { MessageContent, StoredMessage } from '../../router/messages/message-types.ts';
 import { isObject, parseObject, RequestFields } from './decode-request.ts';
-import { forbiddenCharacter } from './encode-answer.ts';
+import { forbiddenCharacter } from './encode-response.ts';
 import { invalid, SqsError } from './sqs-error.ts';
 
 /** A message attribute. A binary value is in base64. */

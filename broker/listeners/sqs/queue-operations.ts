@@ -11,7 +11,7 @@ import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { GroupView } from '../../router/lists/view-types.ts';
 import { throwMissing } from './decode-request.ts';
-import { mapOf } from './encode-answer.ts';
+import { mapOf } from './encode-response.ts';
 import {
   attributeNames,
   attributeOf,

@@ -5,7 +5,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { MessageToSend, SendResult } from '../../router/messages/message-types.ts';
-import { sendWhenAdmitted } from '../http/send-in-turn.ts';
+import { sendWhenAdmitted } from '../http/send-admission.ts';
 import type { RequestFields } from './decode-request.ts';
 import { digestOf, readContent, type SqsContent, sizeOf, toStored } from './message-content.ts';
 import { attributeOf } from './queue-attributes.ts';

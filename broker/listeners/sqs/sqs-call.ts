@@ -5,7 +5,7 @@ import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../listener.ts';
 import { RequestFields } from './decode-request.ts';
-import type { SqsResult } from './encode-answer.ts';
+import type { SqsResult } from './encode-response.ts';
 import { SqsError } from './sqs-error.ts';
 
 /** One authenticated request, with the services that operations use. */

@@ -15,7 +15,7 @@ import {
 } from '../../runtime/charts/read-charts.ts';
 import { causesMax, keptSeconds, sameMarkerMs } from '../../runtime/charts/series.ts';
 import { chartQuery } from '../../runtime/queries/carried-queries.ts';
-import type { CatalogService, RecordOf, ResourceKind } from '../directory.ts';
+import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
 import type { EventsView } from '../events/gather-events.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { OverviewCalls } from '../lists/list-types.ts';

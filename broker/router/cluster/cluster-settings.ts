@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type Actor, requireAllowed } from '../../core/catalog/may.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
-import type { CatalogService, ResourceKind } from '../directory.ts';
+import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 
 /**

@@ -15,7 +15,7 @@ import { mergeWorkerReports } from '../../core/diagnosis/merge-workers.ts';
 import { findUnhealthyWorkers } from '../../core/diagnosis/sick-workers.ts';
 import { withFailureCauses } from '../../core/diagnosis/with-causes.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 

@@ -20,7 +20,7 @@ import {
   type StoredIncident,
   withoutFindings,
 } from '../../core/groups/incident-records.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 
 export const retentionOf = ({ runtime }: CatalogService): RetentionContext => ({

@@ -5,7 +5,7 @@ import {
   type MergedWorker,
   mergeWorkerReports,
 } from '../../core/diagnosis/merge-workers.ts';
-import type { RoutingTarget } from '../directory.ts';
+import type { RoutingTarget } from '../catalog-service.ts';
 import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-types.ts';
 
 /** Reads the counts of a group's workers from the leaders of its partitions. */

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { causesToBlame } from '../../../proto/diagnosis/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { nodeCauses } from './node-causes.ts';
-import { subjectOfReason } from './subjects.ts';
+import { subjectOfReason } from './cause-subjects.ts';
 
 type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;
 

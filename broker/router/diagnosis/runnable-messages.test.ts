@@ -5,7 +5,7 @@ import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { postponementFieldsOf } from '../groups/routed-matches.ts';
+import { postponementFieldsOf } from '../groups/search-match-service.ts';
 import { ann, type Builds, buildsOf, metricsOf } from '../test/troubled-queue.ts';
 
 /** Runs the body with an empty queue `q` that is late after 5 s, and whose rule covers a flood. */

@@ -9,9 +9,9 @@ import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
-import { askGroups, diagnosedHealth } from '../lists/views.ts';
+import { askGroups, diagnosedHealth } from '../lists/resource-views.ts';
 
 /** The examiner reads everything. The responses decide who sees the values. */
 export const examinerActor = { user: '$examiner', admin: true };

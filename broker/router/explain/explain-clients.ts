@@ -10,7 +10,7 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { ClientCalls } from '../mqtt/client-types.ts';
 import type { MqttTopics } from '../mqtt/mqtt-topics.ts';
 import {
@@ -21,7 +21,7 @@ import {
   isMeantFor,
   matches,
   notDelivered,
-} from './explanation.ts';
+} from './delivery-explanation.ts';
 
 export interface MqttSources {
   readonly clients: ClientCalls;

@@ -11,7 +11,7 @@ import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
 import {
@@ -22,7 +22,7 @@ import {
   isMeantFor,
   matches,
   privateTopic,
-} from './explanation.ts';
+} from './delivery-explanation.ts';
 
 type Refusal = RouteExplanation['refusal'];
 

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { formatCursor } from '../lists/cursor.ts';
 import { ClusterFeeds } from './cluster-feeds.ts';
 import type { FeedQuery } from './feed-types.ts';

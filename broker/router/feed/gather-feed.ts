@@ -2,7 +2,7 @@ import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { After } from '../../runtime/time/clock.ts';
-import { isNotFound } from '../directory.ts';
+import { isNotFound } from '../catalog-service.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { FeedQuery, FeedView } from './feed-types.ts';
 

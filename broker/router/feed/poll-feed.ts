@@ -18,7 +18,7 @@ import {
   gapMarker,
 } from '../../runtime/feed/feed-buffer.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';

@@ -28,7 +28,7 @@ import {
   defaultGroupOptions,
   type GroupOptions as LoggedOptions,
 } from '../../core/groups/group-options.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 

@@ -19,7 +19,7 @@ import type {
   SettleResult,
 } from '../messages/message-types.ts';
 import type { FinishedPage, FinishedQuery } from '../messages/read-finished.ts';
-import type { SearchMatchService } from './routed-matches.ts';
+import type { SearchMatchService } from './search-match-service.ts';
 
 export type PurgeScope = 'waiting' | 'dead' | 'all';
 

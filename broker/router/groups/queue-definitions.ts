@@ -7,11 +7,11 @@ import {
 } from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isVisibleTo } from '../../core/catalog/resource-access.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
-import { pageByName } from '../lists/page-of-names.ts';
+import { pageByName } from '../lists/page-by-name.ts';
 import type { QueueView } from '../lists/view-types.ts';
-import { groupView } from '../lists/views.ts';
+import { groupView } from '../lists/resource-views.ts';
 
 /** A queue or subscription without its counts and its webhook. */
 export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'> {

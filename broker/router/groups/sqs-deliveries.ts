@@ -12,9 +12,9 @@ import { isNonceOf } from '../../core/dispatch/lease-nonce.ts';
 import { type LeaseClaim, parseLease } from '../../core/dispatch/lease-token.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';
 import type { BrowsedRow } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { leaseKeyOf } from './routed-groups.ts';
+import { leaseKeyOf } from './group-service.ts';
 
 /**
  * The state of a lease's message after a late ack. `gone`: it is acked or has ended otherwise.

@@ -5,7 +5,7 @@ import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { topicOfFilter } from '../../core/routing/topic-filter.ts';
-import type { CatalogService, RecordOf, ResourceKind } from '../directory.ts';
+import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
 import type { TopicView } from './view-types.ts';
 
 /** Lists the queues, topics or subscriptions that the actor may not see. */

@@ -11,7 +11,7 @@ import type {
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
 /** A leader that does not respond within this time counts as missing. */

@@ -5,7 +5,7 @@ import {
 } from '../../../proto/http/partition-contents.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isVisibleTo } from '../../core/catalog/resource-access.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { invalidField } from '../input-checks.ts';
 
 const noNames = () => ({ names: [] as string[], total: 0, hidden: 0 });

@@ -5,9 +5,9 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { rankQueues } from '../../runtime/lists/rank-queues.ts';
 import type { RankPosition } from '../../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
-import type { CatalogService } from '../directory.ts';
-import { ResourceLister } from './listing.ts';
-import { mergeSortedPage, type SortedSource } from './ranked-page.ts';
+import type { CatalogService } from '../catalog-service.ts';
+import { ResourceLister } from './resource-lister.ts';
+import { mergeSortedPage, type SortedSource } from './merge-sorted-page.ts';
 
 /** An actor like a logged-in user: a class whose grants come from a getter. */
 class LoggedIn implements Actor {

@@ -1,11 +1,11 @@
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService, ResourceKind } from '../directory.ts';
+import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import type { DefinitionView } from './view-types.ts';
-import { fromGroupOptions } from './views.ts';
+import { fromGroupOptions } from './resource-views.ts';
 
 /** How long to wait for the catalog's leader. After that, this node's replica must do. */
 const catchUpMs = 1_000;

@@ -5,14 +5,14 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { formatCursor, parseNumberCursor } from './cursor.ts';
 import { hiddenRecords } from './hidden-records.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { StatsQuery, StatsView } from './list-types.ts';
-import { ResourceLister } from './listing.ts';
-import { groupViews, sumFields } from './views.ts';
+import { ResourceLister } from './resource-lister.ts';
+import { groupViews, sumFields } from './resource-views.ts';
 
 const fullQuotasMax = 100;
 

@@ -1,6 +1,6 @@
 import { postponedStateFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { parseSearch, searchFeatureLevel } from '../../core/search/parse-search.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 
 /**
  * Checks a search before any partition is asked, so that a mistake is reported even if there are no

@@ -17,11 +17,11 @@ import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { SendResult } from './message-types.ts';
-import { isSameAccount } from './own-messages.ts';
+import { isSameAccount } from './message-ownership.ts';
 import { storedMessage } from './read-messages.ts';
 import { refusal, resultOf, toEntry } from './send-messages.ts';
 

@@ -8,10 +8,10 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend } from './message-types.ts';
-import { isSameAccount } from './own-messages.ts';
+import { isSameAccount } from './message-ownership.ts';
 import { producerOf, toEntry } from './send-messages.ts';
 
 export interface Correction {

@@ -5,9 +5,9 @@ import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type AccessAction, type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { ownJobsFrom } from './own-messages.ts';
+import { ownJobsFrom } from './message-ownership.ts';
 import { readEndOfJob } from './read-results.ts';
 import type { EndedMessage } from './result-types.ts';
 

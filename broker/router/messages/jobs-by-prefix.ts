@@ -12,10 +12,10 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { authorized } from '../../core/catalog/resource-access.ts';
 import { notUnique } from '../../core/partition/cancelling.ts';
 import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import { ownJobsFrom } from './own-messages.ts';
+import { ownJobsFrom } from './message-ownership.ts';
 import { mayReadEnd } from './read-results.ts';
 
 const examplesMax = 3;

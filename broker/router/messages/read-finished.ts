@@ -1,5 +1,5 @@
 import type { MessageEnd } from '../../runtime/queries/partition-query.ts';
-import type { RoutingTarget } from '../directory.ts';
+import type { RoutingTarget } from '../catalog-service.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { BrowseMessages, StoredMessage } from './message-types.ts';
 import { messageOfRow, pageOfGroup } from './read-messages.ts';

@@ -21,7 +21,7 @@ import type {
   PageOf,
   TopicSelection,
 } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService, RoutingTarget } from '../directory.ts';
+import type { CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
@@ -33,7 +33,7 @@ import type {
   MessageStatus,
   StoredMessage,
 } from './message-types.ts';
-import { isSentBy } from './own-messages.ts';
+import { isSentBy } from './message-ownership.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;

@@ -4,10 +4,10 @@ import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { isSentBy } from './own-messages.ts';
+import { isSentBy } from './message-ownership.ts';
 import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
 
 /** One error for three cases, so that a caller cannot find out which messages exist. */

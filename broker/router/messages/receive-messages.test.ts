@@ -8,7 +8,7 @@ import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { RoutingTarget } from '../directory.ts';
+import { RoutingTarget } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { type LeasedMessage, receiveMessages } from './receive-messages.ts';
 

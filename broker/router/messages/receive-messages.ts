@@ -8,7 +8,7 @@ import { type After, withinTime } from '../../runtime/time/clock.ts';
 import type { BacklogWatch } from '../../runtime/waiting/backlog-watch.ts';
 import type { WaitingReceive, WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
-import type { RoutingTarget } from '../directory.ts';
+import type { RoutingTarget } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { ReceiveRequest } from './message-types.ts';
 

@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 import type { MessageToSend, SendResult } from './message-types.ts';

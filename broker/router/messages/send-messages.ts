@@ -17,10 +17,10 @@ import { escapedSlash } from '../../core/partition/publishing.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import { type CatalogService, isUnknownName } from '../directory.ts';
+import { type CatalogService, isUnknownName } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend, SendIdentity, SendRefusal, SendResult } from './message-types.ts';
-import { limitReplacing } from './own-messages.ts';
+import { limitReplacing } from './message-ownership.ts';
 
 /**
  * The messages of a request that go to one partition. `indexes` are their positions in the request.

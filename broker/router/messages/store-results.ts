@@ -5,7 +5,7 @@ import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, contentTypeProblem, invalidField, payloadProblem } from '../input-checks.ts';
 
 type ResultAck = readonly [

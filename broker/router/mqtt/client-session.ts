@@ -11,7 +11,7 @@ import {
 } from '../../core/mqtt/client-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
-import { type ConnectionRecorder, sessionLimitError } from './client-log.ts';
+import { type ConnectionRecorder, sessionLimitError } from './connection-recorder.ts';
 import type { InboxPort } from './inbox-port.ts';
 import { SessionInbox } from './session-inbox.ts';
 

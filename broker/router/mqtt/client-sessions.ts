@@ -7,21 +7,21 @@ import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';
-import { ConnectionRecorder } from './client-log.ts';
+import { ConnectionRecorder } from './connection-recorder.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
-import { DeviceProblemTracker } from './device-watch.ts';
+import { DeviceProblemTracker } from './device-problem-tracker.ts';
 import { InboxPort } from './inbox-port.ts';
 import type { MqttMessage, MqttTopics } from './mqtt-topics.ts';
-import { SessionRouteUpdater } from './route-updates.ts';
+import { SessionRouteUpdater } from './session-route-updater.ts';
 import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
 import {
   claimantOf,
   mayTakeOver,
   type SessionHoldings,
   type TopicPermissions,
-} from './takeover-rights.ts';
+} from './takeover-permissions.ts';
 
 /** The session settings of a CONNECT packet. */
 export interface SessionSettings {

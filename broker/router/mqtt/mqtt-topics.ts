@@ -25,7 +25,7 @@ import {
   withPrivatePrefix,
 } from '../../core/routing/topic-filter.ts';
 import { messageOverheadBytes } from '../../runtime/quotas/stored-bytes.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { contentProblem } from '../input-checks.ts';
 import type { SendRefusal, SendResult } from '../messages/message-types.ts';
 import { refusal } from '../messages/send-messages.ts';

@@ -1,6 +1,6 @@
 import { type ClientRecord, hasExpired, owesWill } from '../../core/mqtt/client-record.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
-import type { ConnectionRecorder, DisconnectOptions } from './client-log.ts';
+import type { ConnectionRecorder, DisconnectOptions } from './connection-recorder.ts';
 
 const sweepMs = 500;
 /** A node's clients count as disconnected when the node has not been registered for this long. */

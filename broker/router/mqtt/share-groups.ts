@@ -8,8 +8,8 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { readableRoutes, storedFilterOf, widenedRoutes } from '../../core/catalog/share-routes.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
-import type { CatalogService } from '../directory.ts';
-import type { ShareFields, SubscriptionService } from '../groups/routed-subscriptions.ts';
+import type { CatalogService } from '../catalog-service.ts';
+import type { ShareFields, SubscriptionService } from '../groups/subscription-service.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import {
   brokerActor,

@@ -44,8 +44,8 @@ import { coversRoute, privateRoutesOf } from '../../core/catalog/share-routes.ts
 import { parseLease } from '../../core/dispatch/lease-token.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
-import type { CatalogService } from '../directory.ts';
-import { leaseKeyOf } from '../groups/routed-groups.ts';
+import type { CatalogService } from '../catalog-service.ts';
+import { leaseKeyOf } from '../groups/group-service.ts';
 import { expectReply } from '../partition-ports.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 import type { ShareGroups } from './share-groups.ts';

@@ -9,10 +9,10 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import { readableParts, requireReadableParts, toMqttFilter } from '../../core/catalog/readers.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { invalidField } from '../input-checks.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
-import { wordSearch } from '../lists/page-of-names.ts';
+import { wordSearch } from '../lists/page-by-name.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import {
   AddressIndex,
@@ -21,7 +21,7 @@ import {
   type PartitionIndexer,
   rateOf,
   sortKeyOf,
-} from './known-addresses.ts';
+} from './address-index.ts';
 
 /**
  * A call waits `waitMs` for unread messages. Reading goes on for `readMs` after it, and the indexes

@@ -7,7 +7,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { existingOrAutoTopic } from '../../core/catalog/creation.ts';
 import { type Actor, may, type Resource } from '../../core/catalog/may.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 
 const options = withDefaults(topicOptions, {
   retentionMs: 3600_000,

@@ -14,7 +14,7 @@ import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';

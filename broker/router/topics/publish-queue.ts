@@ -10,7 +10,7 @@ import type {
   RefusedOutcome,
 } from '../../core/partition/partition-input.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import type { SendResult } from '../messages/message-types.ts';
 import { refusal, resultOf } from '../messages/send-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';

@@ -11,7 +11,7 @@ import {
   parseFilter,
   topicOfFilter,
 } from '../../core/routing/topic-filter.ts';
-import type { CatalogService } from '../directory.ts';
+import type { CatalogService } from '../catalog-service.ts';
 import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { Page } from '../lists/list-types.ts';
 import { messageOfRow } from '../messages/read-messages.ts';

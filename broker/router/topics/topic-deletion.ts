@@ -9,8 +9,8 @@ import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isVisibleTo, ownerMayRead } from '../../core/catalog/resource-access.ts';
-import { type CatalogService, isInternalUser } from '../directory.ts';
-import { groupViews } from '../lists/views.ts';
+import { type CatalogService, isInternalUser } from '../catalog-service.ts';
+import { groupViews } from '../lists/resource-views.ts';
 import { ignoreRefusal } from './retry.ts';
 
 /** The most subscriptions that a preview names. */

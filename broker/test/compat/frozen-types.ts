@@ -21,7 +21,7 @@ import type * as main from '../../main.ts';
 import type * as plugin from '../../plugin.ts';
 import type { FeedView } from '../../router/feed/feed-types.ts';
 import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
-import type { DeliveryStats } from '../../router/mqtt/routed-clients.ts';
+import type { DeliveryStats } from '../../router/mqtt/client-service.ts';
 import type { PartitionCharts } from '../../runtime/charts/partition-charts.ts';
 import type { NodeEvent } from '../../runtime/events/event-log.ts';
 import type { NodeDescription } from '../../runtime/membership/node-description.ts';

@@ -60,13 +60,13 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: a look that knows less replaces a finding',
     find: 'const { merged, hasOld } = mergeFindings(fresh, findingsIn(incident));',
     replace: 'const { merged, hasOld } = mergeFindings(fresh);',
-    killer: { test: 'diagnosis/examiner.gate' },
+    killer: { test: 'diagnosis/incident-examiner.gate' },
   },
   {
     name: 'diagnosis: a new leader ignores the recorded figures of before',
     find: 'if (own.some(({ openIncidents }) => openIncidents)) {',
     replace: 'if (own.length < 0) {',
-    killer: { test: 'diagnosis/examiner.gate' },
+    killer: { test: 'diagnosis/incident-examiner.gate' },
   },
   {
     name: 'diagnosis: erased findings stay in the previous checkpoint',

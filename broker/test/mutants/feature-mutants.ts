@@ -275,7 +275,7 @@ export const featureMutants: readonly Mutant[] = [
     find: 'if (setBy === undefined)',
     file: 'standing-orders',
     replace: 'if (setBy === undefined || now > 0)',
-    killer: { test: 'webhooks/setter.gate' },
+    killer: { test: 'webhooks/url-setter-permissions.gate' },
   },
   {
     name: 'rights: a schedule sends into a new queue of the same name',

@@ -4,7 +4,7 @@ import { registerUser } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withEmptyCluster } from '../../../broker/test/rig/with-cluster.ts';
 import { zookeeperPackages } from '../../../broker/test/rig/with-zookeeper.ts';
-import { allowing, hookTo } from '../../../broker/webhooks/test/with-scene.ts';
+import { allowing, hookTo } from '../../../broker/webhooks/test/with-webhook-node.ts';
 import { withTarget } from '../../../broker/webhooks/test/with-target.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { type Chasqui, connect } from '../client.ts';

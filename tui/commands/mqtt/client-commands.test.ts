@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MqttClientService } from '../../../broker/router/mqtt/routed-clients.ts';
+import { MqttClientService } from '../../../broker/router/mqtt/client-service.ts';
 import { replace } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';

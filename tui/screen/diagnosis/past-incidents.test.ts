@@ -1,7 +1,7 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OverviewService } from '../../../broker/router/lists/overview.ts';
+import { OverviewService } from '../../../broker/router/lists/overview-service.ts';
 import { type Chasqui, ChasquiError, type Incident } from '../../client/client.ts';
 import { inTimeZone } from '../test/in-time-zone.ts';
 import { withScreen } from '../test/with-screen.ts';

@@ -1,8 +1,8 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RefusedProgramTracker } from '../../../broker/router/diagnosis/program-watch.ts';
-import { MqttClientService } from '../../../broker/router/mqtt/routed-clients.ts';
+import { RefusedProgramTracker } from '../../../broker/router/diagnosis/refused-program-tracker.ts';
+import { MqttClientService } from '../../../broker/router/mqtt/client-service.ts';
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';

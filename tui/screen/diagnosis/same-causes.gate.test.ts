@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterView } from '../../../broker/router/cluster/cluster-view.ts';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
-import { MqttClientService } from '../../../broker/router/mqtt/routed-clients.ts';
+import { MqttClientService } from '../../../broker/router/mqtt/client-service.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { AdmissionQueue } from '../../../broker/runtime/call-line.ts';
 import { CredentialExpiryMonitor } from '../../../broker/runtime/time/expiry-watch.ts';

@@ -2,7 +2,7 @@ import { errorCatalogue } from '../../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { ListenerContext } from '../../listener.ts';
 import type { CallFailure } from '../error-responses.ts';
-import type { clientGone, PollEndReason } from '../waiting-calls.ts';
+import type { clientGone, PollEndReason } from '../long-polls.ts';
 
 /**
  * Response headers for server-sent events. They turn off proxy buffering, and connection reuse so

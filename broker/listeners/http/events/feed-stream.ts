@@ -9,8 +9,8 @@ import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import { feedEvent } from '../message-json.ts';
 import type { RouteContext } from '../request-handling.ts';
-import { tickToBuild, UnsentResponses } from '../unsent-answers.ts';
-import { clientGone } from '../waiting-calls.ts';
+import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
+import { clientGone } from '../long-polls.ts';
 import { endEvent, heartbeat, streamFailureOf, streamHeaders } from './event-format.ts';
 import type { FeedViewer } from './feed-viewers.ts';
 

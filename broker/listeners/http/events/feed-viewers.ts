@@ -3,7 +3,7 @@ import { HighChurnMap } from '../../../../proto/busy-map.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
-import type { LongPoll, LongPolls } from '../waiting-calls.ts';
+import type { LongPoll, LongPolls } from '../long-polls.ts';
 
 /** A long poll or a stream that reads a feed. */
 export interface FeedViewer {

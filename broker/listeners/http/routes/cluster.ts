@@ -20,7 +20,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../instant.ts';
 
 const route = routeDefiner('cluster');

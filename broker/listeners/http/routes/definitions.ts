@@ -1,6 +1,6 @@
 import { DefinedGroup, DefinedTopic } from '../../../../proto/http/definitions.ts';
-import { routeDefiner } from '../describe-route.ts';
-import { announceProcess, namedKinds } from './group.ts';
+import { routeDefiner } from '../define-route.ts';
+import { announceProcess, namedKinds } from './groups.ts';
 
 /** The routes that return the definition of a queue, subscription or topic, without counts. */
 export const definitionRoutes = namedKinds.map(({ noun, Noun, tag }) =>

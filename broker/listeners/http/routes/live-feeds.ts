@@ -17,11 +17,11 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import { apiExamples } from '../api-examples.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
-import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
+import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import type { RouteContext } from '../request-handling.ts';
 
 const route = routeDefiner('messages');

@@ -4,9 +4,9 @@ import { EndQuery, EndsRequest, MessageEnd, MessageEnds } from '../../../../prot
 import { exactObject } from '../../../../proto/http/shared.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { MessageId, messageIdPattern, routeDefiner } from '../describe-route.ts';
+import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';
 import { messageStatusJson } from '../message-json.ts';
-import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-with-room.ts';
+import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import { endJson, endsJson } from '../result-json.ts';
 
 const route = routeDefiner('messages');

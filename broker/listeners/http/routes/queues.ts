@@ -1,8 +1,8 @@
 import * as schemas from '../../../../proto/http/queues.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
-import { announceProcess } from './group.ts';
+import { announceProcess } from './groups.ts';
 
 const route = routeDefiner('queues');
 

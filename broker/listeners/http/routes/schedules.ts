@@ -3,7 +3,7 @@ import * as schemas from '../../../../proto/http/schedules.ts';
 import { isJsonContent } from '../../../../proto/text/json-text.ts';
 import { InvalidFields } from '../../../router/input-checks.ts';
 import type { ScheduleMessage, ScheduleView } from '../../../router/schedules/schedule-types.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListQuery } from '../list-query.ts';
 import { type BodyMessage, toMessagesToSend } from '../outgoing-messages.ts';

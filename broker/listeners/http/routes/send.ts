@@ -16,10 +16,10 @@ import { exactObject, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { MessageId, routeDefiner } from '../describe-route.ts';
+import { MessageId, routeDefiner } from '../define-route.ts';
 import { isPacked, send } from '../message-calls.ts';
 import { type BatchTarget, type BodyMessage, toMessagesToSend } from '../outgoing-messages.ts';
-import { restOrigin } from '../refused-calls.ts';
+import { restOrigin } from '../report-refusals.ts';
 import type { RouteContext } from '../request-handling.ts';
 
 const route = routeDefiner('messages');

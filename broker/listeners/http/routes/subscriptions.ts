@@ -1,10 +1,10 @@
 import * as schemas from '../../../../proto/http/subscriptions.ts';
 import { parseTime } from '../../../../proto/text/typed-time.ts';
 import type { SubscriptionView } from '../../../router/lists/view-types.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
-import { announceProcess } from './group.ts';
+import { announceProcess } from './groups.ts';
 
 const route = routeDefiner('subscriptions');
 const owner = 'the owner of the subscription or an admin';

@@ -7,11 +7,11 @@ import { parseTime } from '../../../../proto/text/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { readWithinBudget, responseBytesMax } from '../read-with-room.ts';
+import { readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 
 const route = routeDefiner('topics');
 const owner = 'the owner of the topic or an admin';

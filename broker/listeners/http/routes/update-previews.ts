@@ -3,8 +3,8 @@ import {
   TopicUpdateQuery,
   UpdatePreview,
 } from '../../../../proto/http/update-preview.ts';
-import { routeDefiner } from '../describe-route.ts';
-import { namedKinds } from './group.ts';
+import { routeDefiner } from '../define-route.ts';
+import { namedKinds } from './groups.ts';
 
 /** The routes that report which messages a change of options would delete. */
 export const updatePreviewRoutes = namedKinds.map(({ noun, Noun, tag }) =>

@@ -1,9 +1,9 @@
 import * as schemas from '../../../../proto/http/users.ts';
 import type { IssuedTokens } from '../../../auth/auth.ts';
-import { routeDefiner } from '../describe-route.ts';
+import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
-import { restOrigin } from '../refused-calls.ts';
+import { restOrigin } from '../report-refusals.ts';
 import { bearerToken } from '../request-handling.ts';
 
 const route = routeDefiner('users');

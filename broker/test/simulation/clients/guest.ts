@@ -1,4 +1,4 @@
-import { AuthenticatedUser } from '../../../auth/known-user.ts';
+import { AuthenticatedUser } from '../../../auth/authenticated-user.ts';
 import type { Actor } from '../../../core/catalog/may.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';

@@ -1,0 +1,298 @@
+import { isDeepStrictEqual as isDeepEqual } from 'node:util';
+import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type {
+  SubscriptionStart as LoggedStart,
+  SubscriptionRecord,
+} from '../../core/catalog/catalog-record.ts';
+import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import { isVisibleTo, privateTopicOf, requireReadAll } from '../../core/catalog/resource-access.ts';
+import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
+import type { NodeRuntime } from '../../runtime/node-runtime.ts';
+import type { CatalogService } from '../catalog-service.ts';
+import type { ListPage, ListRequest } from '../lists/list-types.ts';
+import { listPage } from '../lists/resource-lister.ts';
+import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
+import { groupViews, sumFields } from '../lists/resource-views.ts';
+import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-members.ts';
+import { changeOptions } from '../option-changes.ts';
+import { expectReply, type PartitionPort } from '../partition-ports.ts';
+import type { AutomaticTopics } from '../topics/automatic-topics.ts';
+import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
+import type { SeekResult, SubscriptionCalls } from './group-types.ts';
+import { GroupService, optionsUpdate } from './group-service.ts';
+
+const kind = 'subscription';
+
+/** The fields that only the subscription behind a `$share` filter has. */
+export type ShareFields = Pick<SubscriptionRecord, 'maker' | 'routes'>;
+
+export class SubscriptionService extends GroupService implements SubscriptionCalls {
+  readonly #catalog: CatalogService;
+  readonly #automatic: AutomaticTopics;
+
+  constructor(catalog: CatalogService, automatic: AutomaticTopics) {
+    super(catalog, kind);
+    this.#catalog = catalog;
+    this.#automatic = automatic;
+  }
+
+  async put(
+    actor: Actor,
+    name: string,
+    reading: Parameters<SubscriptionCalls['put']>[2],
+    options: GroupPatch,
+  ) {
+    const catalog = this.#catalog;
+    catalog.mustServe();
+    const levels = typeof reading?.filter === 'string' ? parseFilter(reading.filter) : undefined;
+    if (levels === undefined) {
+      throw new BrokerError('invalid_filter');
+    }
+    const filter = formatLevels(levels);
+    const start = parseStart(reading.start ?? 'latest', catalog.runtime);
+    if (catalog.records(kind).get(name)) {
+      await catalog.catchUp();
+    }
+    try {
+      const isNew = !catalog.records(kind).get(name);
+      if (isNew) {
+        return { isNew, view: await this.#create(actor, name, filter, start, options) };
+      }
+    } catch (error) {
+      // Another client may have created it at the same moment.
+      if (
+        (error as BrokerError).code !== 'subscription_exists' ||
+        !catalog.records(kind).get(name)
+      ) {
+        throw error;
+      }
+    }
+    const existing = catalog.records(kind).get(name)!;
+    if (
+      existing.filter === filter &&
+      (reading.start === undefined || isDeepEqual(existing.start, start))
+    ) {
+      return { isNew: false, view: await this.update(actor, name, options) };
+    }
+    const detail = `Its filter is ${existing.filter}; filter and start never change.`;
+    throw new BrokerError(
+      'subscription_exists',
+      isVisibleTo(catalog.state, actor)(existing) ? { detail } : {},
+    );
+  }
+
+  get(actor: Actor, name: string): Promise<SubscriptionView> {
+    const { ports } = this.#catalog;
+    return this.#catalog.view(actor, kind, name, (records) => groupViews(ports, records, true));
+  }
+
+  list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>> {
+    return listPage(this.#catalog, actor, kind, query);
+  }
+
+  async update(actor: Actor, name: string, options: GroupPatch): Promise<SubscriptionView> {
+    const change = { kind, name, patch: options } as const;
+    const record = await changeOptions(this.#catalog, actor, change, (before) =>
+      optionsUpdate(this.#catalog, actor, before, this.#inheritPrivacy(before.filter, options)),
+    );
+    return (await groupViews(this.#catalog.ports, [record]))[0]!;
+  }
+
+  seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult> {
+    return this.#catalog.use(actor, 'seek', kind, name, async (target) => {
+      if (target.record.routes) {
+        throw new BrokerError('invalid_request', {
+          detail: 'The topics of this $share group follow its members, so it cannot seek.',
+        });
+      }
+      const start = parseStart(to, this.#catalog.runtime);
+      const ports = target.ports.filter((port) => seekPosition(start, port) !== undefined);
+      if (ports.length === 0) {
+        await target.mustExist();
+      }
+      const request = { type: 'seek', group: target.record.id, by: actor.user } as const;
+      const replies = await target.askAll(
+        async (port) =>
+          expectReply('sought', await port.request({ ...request, ...seekPosition(start, port)! })),
+        ports,
+      );
+      return {
+        ...sumFields(replies, ['dropped', 'again']),
+        seeking: replies.some(({ seeking }) => seeking),
+      };
+    });
+  }
+
+  delete(actor: Actor, name: string): Promise<void> {
+    const catalog = this.#catalog;
+    return catalog.remove(actor, kind, name, async (record) => {
+      if (!may(actor, 'delete', { ...record, kind: 'queue' })) {
+        await this.#mustBeOnlyMember(actor, record);
+      }
+      return catalog.append({ groupRemoved: { id: record.id, by: actor.user } });
+    });
+  }
+
+  /** Creates the subscription behind an MQTT `$share` filter. */
+  createShared(
+    name: string,
+    filter: string,
+    options: GroupPatch,
+    shared: ShareFields,
+  ): Promise<SubscriptionView> {
+    return this.#create(brokerActor, name, filter, undefined, options, shared);
+  }
+
+  /**
+   * Throws if another user is a member of a `$share` group, because deleting it would destroy their
+   * messages.
+   */
+  async #mustBeOnlyMember({ user }: Actor, record: SubscriptionRecord): Promise<void> {
+    const connected = await this.consumers(brokerActor, record.name);
+    const { state } = this.#catalog;
+    const stored = membersOf(state, record, membersInSessions(state));
+    if ([...connected, ...stored].every((member) => member.user === user)) {
+      return;
+    }
+    throw new BrokerError('forbidden', {
+      detail: 'Another user is a member of this group. An admin can delete it.',
+    });
+  }
+
+  async #create(
+    actor: Actor,
+    name: string,
+    filter: string,
+    from: LoggedStart | undefined,
+    patch: GroupPatch,
+    shared?: ShareFields,
+  ) {
+    const catalog = this.#catalog;
+    await catalog.mustBeCreatable(actor, kind, name);
+    if (topicOfFilter(filter.split('/')) === reservedTopic) {
+      await this.#automatic.ensureReserved(actor);
+    }
+    await catalog.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
+    const topic = catalog.state.topics.get(topicOfFilter(filter.split('/')) ?? '');
+    const ports = topic === undefined ? catalog.ports.all : catalog.ports.ofRecord(topic);
+    const options = toGroupOptions(
+      kind,
+      this.#inheritPrivacy(filter, catalog.withDefaultPrivacy(patch)),
+      ports.length,
+    );
+    const start = from && { start: { ...from, offsets: [...from.offsets] } };
+    const groupDefined = {
+      name,
+      owner: actor.user,
+      createdAt: catalog.runtime.now,
+      filter,
+      options,
+      ...start,
+      ...shared,
+    };
+    const id = await catalog.append({
+      groupDefined: withCheckedTargets(catalog, actor, groupDefined, patch),
+    });
+    const record = catalog.records(kind).get(name);
+    // The deletion of the topic, or another subscription of this name, may have come first in the
+    // log.
+    if (record === undefined) {
+      this.#mustReadTopic(actor, filter);
+    }
+    if (record?.id !== id) {
+      throw new BrokerError('subscription_exists');
+    }
+    // The subscription must get every message that is published after this call returns. So wait
+    // until all its partitions know it. If the wait fails, the caller can safely repeat `put`.
+    await catalog.propagate(record);
+    return (await groupViews(catalog.ports, [record]))[0]!;
+  }
+
+  /**
+   * Throws unless the filter's topic exists and the actor may read it. A leading wildcard means all
+   * public topics.
+   */
+  #mustReadTopic(actor: Actor, filter: string): void {
+    const { state } = this.#catalog;
+    const name = topicOfFilter(filter.split('/'));
+    const topic = state.topics.get(name ?? '');
+    if (name === undefined || topic !== undefined) {
+      requireReadAll(actor, topic, filter);
+    } else {
+      throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
+    }
+  }
+
+  /**
+   * Returns a subscription's options, with `private` forced on if its filter reads a private topic.
+   */
+  #inheritPrivacy(filter: string, options: GroupPatch): GroupPatch {
+    return privateTopicOf(this.#catalog.state, filter) === undefined
+      ? options
+      : { ...options, private: true };
+  }
+}
+
+/**
+ * The offset and time to which a seek moves a subscription in one partition; undefined if it stays
+ * unchanged there. An undefined `start` means the end of the log.
+ */
+function seekPosition(
+  start: LoggedStart | undefined,
+  { partition }: PartitionPort,
+): ReturnType<typeof backfillStartOf> {
+  return start === undefined
+    ? { from: Number.MAX_SAFE_INTEGER, time: 0 }
+    : backfillStartOf(start, partition);
+}
+
+/**
+ * Converts a subscription's start position to its stored form; undefined means "latest". Throws
+ * `invalid_start`.
+ */
+function parseStart(
+  start: SubscriptionStart,
+  { now, cluster }: NodeRuntime,
+): LoggedStart | undefined {
+  if (start === 'latest') {
+    return undefined;
+  }
+  if (start === 'earliest') {
+    return { earliest: true, time: 0, offsets: [] };
+  }
+  if (!isPosition(start)) {
+    throw new BrokerError('invalid_start');
+  }
+  if ('time' in start) {
+    if (start.time > now) {
+      throw new BrokerError('invalid_start', { detail: 'The time lies in the future.' });
+    }
+    return { earliest: start.time <= 0, time: Math.max(0, start.time), offsets: [] };
+  }
+  const offsets = Object.entries(start.offsets).map(
+    ([partition, offset]) => [Number(partition), offset] as const,
+  );
+  const unknown = offsets.find(
+    ([partition]) =>
+      !Number.isInteger(partition) || partition < 1 || partition > cluster.partitions,
+  );
+  if (unknown) {
+    throw new BrokerError('invalid_start', { detail: `There is no partition ${unknown[0]}.` });
+  }
+  return { earliest: false, time: 0, offsets: offsets.sort((a, b) => a[0] - b[0]).flat() };
+}
+
+function isPosition(start: Exclude<SubscriptionStart, string>): boolean {
+  if (typeof start !== 'object' || start === null) {
+    return false;
+  }
+  if ('time' in start) {
+    return Number.isInteger(start.time);
+  }
+  return (
+    Boolean(start.offsets) &&
+    Object.values(start.offsets).every((at) => Number.isInteger(at) && at >= 0)
+  );
+}

@@ -5,13 +5,13 @@ import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { AccessKeys } from './access-keys.ts';
 import type { UserChange } from './accounts.ts';
-import type { TokenOwnerLookup } from './token-owner-lookup.ts';
+import type { Identity } from './authenticated-user.ts';
 import type { FeedTickets } from './feed-tickets.ts';
 import type { Grants } from './grants.ts';
-import type { Identity } from './authenticated-user.ts';
 import type { EndClient } from './remove-user.ts';
 import type { ServiceTokens, ServiceTokenView } from './service-tokens.ts';
 import type { IssuedTokens } from './sessions.ts';
+import type { TokenOwnerLookup } from './token-owner-lookup.ts';
 
 export type { Identity, IssuedTokens, UserChange };
 

@@ -43,14 +43,13 @@ import {
   type CatalogWriter,
   randomText,
 } from './auth-environment.ts';
-import { TokenOwnerLookup } from './token-owner-lookup.ts';
+import { AuthenticatedUser } from './authenticated-user.ts';
 import { definitionsDependingOn, describeAffected } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
 import { HeartbeatRateLimit } from './heartbeat-rate-limit.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
-import { AuthenticatedUser } from './authenticated-user.ts';
 import {
   isUnrecorded,
   LiveSessions,
@@ -58,7 +57,6 @@ import {
   unrecordedSessionId,
 } from './live-sessions.ts';
 import { type ConnectionHost, LoggedInConnection } from './logged-in-connection.ts';
-import { TokensInUse } from './tokens-in-use.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
 import { definitionsOwnedBy, type EndClient, freeUserName, removeUser } from './remove-user.ts';
 import { replaceSigningKey } from './replace-signing-key.ts';
@@ -66,6 +64,8 @@ import { ServiceTokens, type ServiceTokenView } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { type RateAllowance, Throttle } from './throttle.ts';
 import { expiryRefusal } from './token-expiry.ts';
+import { TokenOwnerLookup } from './token-owner-lookup.ts';
+import { TokensInUse } from './tokens-in-use.ts';
 
 /**
  * Ownership changes written per batch when a user's resources go to another user. Other writes fit

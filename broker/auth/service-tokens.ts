@@ -11,8 +11,8 @@ import { type AccessGrant, requireAllowed } from '../core/catalog/may.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
-import { checkGrantPattern } from './grants.ts';
 import type { Identity } from './authenticated-user.ts';
+import { checkGrantPattern } from './grants.ts';
 import type { SessionDependencies } from './sessions.ts';
 
 export interface ServiceTokenView extends AccessGrant {

@@ -8,8 +8,8 @@ import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
 import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
-import type { KeyedMutex } from './keyed-mutex.ts';
 import type { Identity } from './authenticated-user.ts';
+import type { KeyedMutex } from './keyed-mutex.ts';
 import {
   isUnrecorded,
   type LiveSessions,

@@ -13,13 +13,13 @@ import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { outageText } from '../runtime/store/space-watch.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';
+import { CatalogService, type ResourceKind } from './catalog-service.ts';
 import { changeSettings, readSettings } from './cluster/cluster-settings.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import { buildClusterView } from './cluster/cluster-view.ts';
 import { IncidentExaminer } from './diagnosis/incident-examiner.ts';
 import { listCauses } from './diagnosis/list-causes.ts';
 import { RefusedProgramTracker } from './diagnosis/refused-program-tracker.ts';
-import { CatalogService, type ResourceKind } from './catalog-service.ts';
 import type { EventsView } from './events/gather-events.ts';
 import { type EventSources, gatherEvents } from './events/gather-events.ts';
 import { explainRoute } from './explain/explain-route.ts';
@@ -28,11 +28,11 @@ import type { FeedQuery, FeedView, LatestQuery } from './feed/feed-types.ts';
 import { pollFeed } from './feed/poll-feed.ts';
 import { moveDeadLetters } from './groups/dead-letter-mover.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './groups/group-options.ts';
+import { GroupService, optionsUpdate } from './groups/group-service.ts';
 import type { GroupCalls } from './groups/group-types.ts';
 import { QueueDefinitions } from './groups/queue-definitions.ts';
-import { GroupService, optionsUpdate } from './groups/group-service.ts';
-import { SubscriptionService } from './groups/subscription-service.ts';
 import { SqsDeliveries } from './groups/sqs-deliveries.ts';
+import { SubscriptionService } from './groups/subscription-service.ts';
 import { checkSend } from './input-checks.ts';
 import type {
   ListPage,
@@ -41,12 +41,12 @@ import type {
   StatsQuery,
   StatsView,
 } from './lists/list-types.ts';
-import { listPage } from './lists/resource-lister.ts';
 import { OverviewService } from './lists/overview-service.ts';
 import { readDefinition } from './lists/read-definition.ts';
+import { listPage } from './lists/resource-lister.ts';
+import { groupView, groupViews } from './lists/resource-views.ts';
 import { readStatistics } from './lists/statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
-import { groupView, groupViews } from './lists/resource-views.ts';
 import { copyMessages } from './messages/copy-messages.ts';
 import { type Correction, correctMessage } from './messages/correct-message.ts';
 import { cancelJob, findJob } from './messages/jobs-by-id.ts';
@@ -57,9 +57,9 @@ import { readMessageStatus } from './messages/read-messages.ts';
 import { readEnds } from './messages/read-results.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import { sendMessages } from './messages/send-messages.ts';
+import { MqttClientService } from './mqtt/client-service.ts';
 import { ClientSessions } from './mqtt/client-sessions.ts';
 import { MqttTopics } from './mqtt/mqtt-topics.ts';
-import { MqttClientService } from './mqtt/client-service.ts';
 import { ShareGroups } from './mqtt/share-groups.ts';
 import { SharedSubscriptions } from './mqtt/shared-subscriptions.ts';
 import { changeOptions, type OptionChange, previewChange } from './option-changes.ts';

@@ -4,6 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../../tui/client/client.ts';
 import { withNodeProcess } from '../test/rig/with-node-process.ts';
+import { secret, withTarget } from './test/with-target.ts';
 import {
   allowing,
   causeAppears,
@@ -11,7 +12,6 @@ import {
   countsReach,
   fillQueue,
 } from './test/with-webhook-node.ts';
-import { secret, withTarget } from './test/with-target.ts';
 
 const token = 'tok3n-of-ana';
 

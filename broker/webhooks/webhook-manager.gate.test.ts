@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../proto/options.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import type { TestNode } from '../test/rig/with-node.ts';
+import { otherSecret, secret } from './test/with-target.ts';
 import {
   allowing,
   causeAppears,
@@ -16,7 +17,6 @@ import {
   hour,
   withWebhookNode,
 } from './test/with-webhook-node.ts';
-import { otherSecret, secret } from './test/with-target.ts';
 
 async function asAdmin(
   { address, adminToken }: TestNode,

@@ -11,12 +11,12 @@ import { identityHeader, identityText } from '../../../proto/http/broker-identit
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../server-setup.ts';
-import { allowOrigins } from './cors.ts';
 import { describeApi } from './api-document.ts';
+import { allowOrigins } from './cors.ts';
 import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
 import { EventStreamRegistry } from './events/event-stream-registry.ts';
 import { FeedViewers } from './events/feed-viewers.ts';
-import { staggerFirstRequests } from './stagger-first-requests.ts';
+import { LongPolls } from './long-polls.ts';
 import { acceptPackedBatches } from './packed-body.ts';
 import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
 import { addReferencePages } from './reference-pages.ts';
@@ -37,28 +37,28 @@ import {
   type RouteContext,
   requestIdOf,
 } from './request-handling.ts';
-import { grantAndTokenRoutes } from './routes/grants-and-tokens.ts';
-import { diagnosisRoutes } from './routes/diagnosis.ts';
-import { mqttClientRoutes } from './routes/mqtt-clients.ts';
+import { chartRoutes } from './routes/charts.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { definitionRoutes } from './routes/definitions.ts';
+import { diagnosisRoutes } from './routes/diagnosis.ts';
+import { grantAndTokenRoutes } from './routes/grants-and-tokens.ts';
 import { groupRoutes } from './routes/groups.ts';
-import { chartRoutes } from './routes/charts.ts';
 import { jobRoutes } from './routes/jobs.ts';
 import { feedRoutes } from './routes/live-feeds.ts';
-import { searchMatchRoutes } from './routes/search-matches.ts';
 import { messageRoutes } from './routes/messages.ts';
 import { monitoringRoutes } from './routes/monitoring.ts';
+import { mqttClientRoutes } from './routes/mqtt-clients.ts';
 import { queueRoutes } from './routes/queues.ts';
 import { scheduleRoutes } from './routes/schedules.ts';
+import { searchMatchRoutes } from './routes/search-matches.ts';
 import { sendRoutes } from './routes/send.ts';
 import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
 import { SocketRegistry } from './socket-upgrade.ts';
+import { staggerFirstRequests } from './stagger-first-requests.ts';
 import { limitResponses } from './unsent-responses.ts';
-import { LongPolls } from './long-polls.ts';
 
 type AppContext =
   | 'router'

@@ -1,7 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { SlowReaderDetector } from '../slow-reader-detector.ts';
 import { joinSmallParts, largePayloadBytes } from '../zero-copy-payloads.ts';
-import { forEachTimeSliced } from './time-sliced-loop.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { budgetFullText, type OutgoingMemory, smallBytes } from './outgoing-memory.ts';
@@ -16,6 +15,7 @@ import {
   toMqttText,
 } from './packets/packet.ts';
 import { type PacketReader, PacketSplitter } from './packets/packet-reader.ts';
+import { forEachTimeSliced } from './time-sliced-loop.ts';
 
 export type MqttTransport = 'mqtt' | 'mqtts' | 'ws' | 'wss';
 

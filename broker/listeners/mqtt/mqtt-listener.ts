@@ -6,8 +6,8 @@ import * as net from 'node:net';
 import * as tls from 'node:tls';
 import { createWebSocketStream, WebSocketServer } from 'ws';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import { createPingResponder } from '../ping-responder.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
+import { createPingResponder } from '../ping-responder.ts';
 import {
   datedResponses,
   readServerTls,

@@ -9,11 +9,11 @@ import { type ClientHost, ConnectedClient } from './client.ts';
 import { MqttConnection, type RemoteEnd } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import { logIn } from './log-in.ts';
-import { recordLogin, recordRefusal } from './report-logins.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { decodeConnect } from './packets/decode.ts';
 import { type ConnectPacket, MqttError } from './packets/packet.ts';
+import { recordLogin, recordRefusal } from './report-logins.ts';
 
 const timeoutCheckMs = 500;
 const systemMessagesMs = 10_000;

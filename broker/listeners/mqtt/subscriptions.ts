@@ -4,7 +4,6 @@ import { filterBytes } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { Positions } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
-import { forEachTimeSliced } from './time-sliced-loop.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
@@ -28,6 +27,7 @@ import {
   receiverFieldsOf,
   Subscriber,
 } from './subscriber.ts';
+import { forEachTimeSliced } from './time-sliced-loop.ts';
 
 /** A filter in force, and the object that delivers its messages. */
 type Active = FilterSubscription | SharedConsumer;

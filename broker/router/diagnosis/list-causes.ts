@@ -27,14 +27,15 @@ import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
-import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { CatalogService } from '../catalog-service.ts';
+import type { ClusterView } from '../cluster/cluster-view.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
-import { fullQuotasFor } from '../lists/statistics.ts';
 import { reasonsOf } from '../lists/resource-views.ts';
+import { fullQuotasFor } from '../lists/statistics.ts';
 import type { MqttClientService } from '../mqtt/client-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { CauseList, type CauseSubject, withWorstGroups } from './cause-list.ts';
+import { subjectOfError, subjectOfQuota, subjectOfReason } from './cause-subjects.ts';
 import { subjectOfClients } from './client-causes.ts';
 import { explainFailures, mayCompare } from './explain-failures.ts';
 import { isReasonOf, type JudgedGroup } from './explain-group.ts';
@@ -42,7 +43,6 @@ import { GroupAnnotations } from './finding-annotations.ts';
 import { errorsOfGroup, type GroupEffect } from './group-errors.ts';
 import { retainedIncidents } from './list-incidents.ts';
 import { type NodeCause, nodeCauses } from './node-causes.ts';
-import { subjectOfError, subjectOfQuota, subjectOfReason } from './cause-subjects.ts';
 
 /**
  * A working queue or subscription with a few retries. They may all come from one unhealthy worker

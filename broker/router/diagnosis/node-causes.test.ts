@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { causesToBlame } from '../../../proto/diagnosis/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { nodeCauses } from './node-causes.ts';
 import { subjectOfReason } from './cause-subjects.ts';
+import { nodeCauses } from './node-causes.ts';
 
 type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;
 

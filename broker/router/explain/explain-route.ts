@@ -13,7 +13,6 @@ import { isAddress, oneLevel, withPrivatePrefix } from '../../core/routing/topic
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
-import { explainClients, type MqttSources } from './explain-clients.ts';
 import {
   closeness,
   type DeliveryExplanation,
@@ -23,6 +22,7 @@ import {
   matches,
   privateTopic,
 } from './delivery-explanation.ts';
+import { explainClients, type MqttSources } from './explain-clients.ts';
 
 type Refusal = RouteExplanation['refusal'];
 

@@ -39,13 +39,13 @@ import type {
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { sleep } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
+import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';
-import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { checkFields, checkReceive, checkSettle } from '../input-checks.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
-import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
 import { consumerViews } from '../lists/resource-views.ts';
+import type { ConsumerView, WorkerView } from '../lists/view-types.ts';
 import { checkSearch, checkState } from '../messages/check-search.ts';
 import type {
   BrowsedMessage,

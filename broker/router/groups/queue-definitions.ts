@@ -10,8 +10,8 @@ import { isVisibleTo } from '../../core/catalog/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
 import { pageByName } from '../lists/page-by-name.ts';
-import type { QueueView } from '../lists/view-types.ts';
 import { groupView } from '../lists/resource-views.ts';
+import type { QueueView } from '../lists/view-types.ts';
 
 /** A queue or subscription without its counts and its webhook. */
 export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'> {

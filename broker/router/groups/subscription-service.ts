@@ -13,15 +13,15 @@ import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ListPage, ListRequest } from '../lists/list-types.ts';
 import { listPage } from '../lists/resource-lister.ts';
-import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
 import { groupViews, sumFields } from '../lists/resource-views.ts';
+import type { SubscriptionStart, SubscriptionView } from '../lists/view-types.ts';
 import { brokerActor, membersInSessions, membersOf } from '../mqtt/share-members.ts';
 import { changeOptions } from '../option-changes.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { AutomaticTopics } from '../topics/automatic-topics.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
-import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 import { GroupService, optionsUpdate } from './group-service.ts';
+import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 
 const kind = 'subscription';
 

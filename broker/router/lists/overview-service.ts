@@ -12,6 +12,7 @@ import { may } from '../../core/catalog/may.ts';
 import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
+import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { createChartCall, type ReadEvents } from '../charts/gather-charts.ts';
 import { refusalsOfGroup } from '../diagnosis/client-causes.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
@@ -21,15 +22,14 @@ import {
   listBrokerIncidents,
   listIncidents,
 } from '../diagnosis/list-incidents.ts';
-import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { invalidField } from '../input-checks.ts';
 import type { MqttClientService } from '../mqtt/client-service.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
-import { listPage } from './resource-lister.ts';
 import { partitionContents } from './partition-contents.ts';
-import type { ViewsByKind } from './view-types.ts';
+import { listPage } from './resource-lister.ts';
 import { askGroups, groupView, reasonsOf } from './resource-views.ts';
+import type { ViewsByKind } from './view-types.ts';
 
 export class OverviewService implements OverviewCalls {
   readonly #catalog: CatalogService;

@@ -6,8 +6,8 @@ import { rankQueues } from '../../runtime/lists/rank-queues.ts';
 import type { RankPosition } from '../../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 import type { CatalogService } from '../catalog-service.ts';
-import { ResourceLister } from './resource-lister.ts';
 import { mergeSortedPage, type SortedSource } from './merge-sorted-page.ts';
+import { ResourceLister } from './resource-lister.ts';
 
 /** An actor like a logged-in user: a class whose grants come from a getter. */
 class LoggedIn implements Actor {

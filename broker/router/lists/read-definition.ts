@@ -4,8 +4,8 @@ import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/webhook-options.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
-import type { DefinitionView } from './view-types.ts';
 import { fromGroupOptions } from './resource-views.ts';
+import type { DefinitionView } from './view-types.ts';
 
 /** How long to wait for the catalog's leader. After that, this node's replica must do. */
 const catchUpMs = 1_000;

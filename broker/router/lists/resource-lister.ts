@@ -25,10 +25,10 @@ import { formatCursor, parseCursor } from './cursor.ts';
 import { hiddenRecords, withHiddenSubscriptions } from './hidden-records.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest } from './list-types.ts';
-import { nameFilter, pageByName } from './page-by-name.ts';
 import { mergeSortedPage, type SortedSource } from './merge-sorted-page.ts';
-import type { GroupView, ViewsByKind } from './view-types.ts';
+import { nameFilter, pageByName } from './page-by-name.ts';
 import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './resource-views.ts';
+import type { GroupView, ViewsByKind } from './view-types.ts';
 
 /**
  * Lists a page of queues, subscriptions or topics. A plain list has the counts, and fails if a

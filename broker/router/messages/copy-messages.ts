@@ -20,8 +20,8 @@ import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import type { SendResult } from './message-types.ts';
 import { isSameAccount } from './message-ownership.ts';
+import type { SendResult } from './message-types.ts';
 import { storedMessage } from './read-messages.ts';
 import { refusal, resultOf, toEntry } from './send-messages.ts';
 

@@ -10,8 +10,8 @@ import { formatMessageId, parseMessageId } from '../../core/routing/message-id.t
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
-import type { MessageToSend } from './message-types.ts';
 import { isSameAccount } from './message-ownership.ts';
+import type { MessageToSend } from './message-types.ts';
 import { producerOf, toEntry } from './send-messages.ts';
 
 export interface Correction {

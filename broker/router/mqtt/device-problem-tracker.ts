@@ -1,7 +1,7 @@
 import { missedKeepAlivesMin, type RefusalFacts } from '../../../proto/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { SymptomTracker } from '../diagnosis/symptom-tracker.ts';
 import type { CatalogService } from '../catalog-service.ts';
+import { SymptomTracker } from '../diagnosis/symptom-tracker.ts';
 import { type Device, KnownDevices } from './known-devices.ts';
 
 const lifetimes = {

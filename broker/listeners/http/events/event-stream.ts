@@ -6,9 +6,9 @@ import type { Delivery } from '../../../router/messages/message-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { bytesTakenByOs } from '../../slow-reader-detector.ts';
+import { clientGone } from '../long-polls.ts';
 import { deliveryEvent } from '../message-json.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
-import { clientGone } from '../long-polls.ts';
 import { endEvent, heartbeat, streamFailureOf } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
 

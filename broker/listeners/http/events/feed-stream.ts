@@ -7,10 +7,10 @@ import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
+import { clientGone } from '../long-polls.ts';
 import { feedEvent } from '../message-json.ts';
 import type { RouteContext } from '../request-handling.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
-import { clientGone } from '../long-polls.ts';
 import { endEvent, heartbeat, streamFailureOf, streamHeaders } from './event-format.ts';
 import type { FeedViewer } from './feed-viewers.ts';
 

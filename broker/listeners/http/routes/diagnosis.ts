@@ -1,7 +1,7 @@
 import { BrokerCauses, BrokerCausesQuery } from '../../../../proto/http/broker-causes.ts';
 import { BrokerIncidents, BrokerIncidentsQuery } from '../../../../proto/http/incidents.ts';
-import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { routeDefiner } from '../define-route.ts';
+import { disconnectSignalOf } from '../disconnect-signal.ts';
 
 const route = routeDefiner('cluster');
 

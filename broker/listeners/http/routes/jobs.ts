@@ -1,6 +1,6 @@
 import * as schemas from '../../../../proto/http/jobs.ts';
-import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { routeDefiner } from '../define-route.ts';
+import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { withInstants } from '../instant.ts';
 import { endJson } from '../result-json.ts';
 

@@ -1,7 +1,7 @@
 import * as schemas from '../../../../proto/http/matches.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { routeDefiner } from '../define-route.ts';
+import { disconnectSignalOf } from '../disconnect-signal.ts';
 import type { RestRoute } from '../request-handling.ts';
 import { type GroupRouteNames, groupKinds } from './groups.ts';
 

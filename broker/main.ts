@@ -19,29 +19,29 @@ import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
-import { persistCharts } from './runtime/charts/keep-charts.ts';
+import { persistCharts } from './runtime/charts/persist-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
 import { queueStats } from './runtime/figures/queue-figures.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
-import { processCpuMs } from './runtime/queries/work-meter.ts';
-import { RecordsDistrusted } from './runtime/recovery/admission.ts';
-import { awaitedMembersText } from './runtime/recovery/wait-text.ts';
+import { processCpuMs } from './runtime/queries/cpu-meter.ts';
+import { RecordsDistrusted } from './runtime/recovery/cluster-admission.ts';
+import { awaitedMembersText } from './runtime/recovery/wait-reason-text.ts';
 import {
   prepareDataDirectory,
   removeNodeFiles,
   writeNodeFile,
-} from './runtime/store/data-folder.ts';
+} from './runtime/store/data-directory.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
-import { outageText } from './runtime/store/space-watch.ts';
+import { outageText } from './runtime/store/disk-space-monitor.ts';
 import type { StoreGuard } from './runtime/store/store-guard.ts';
 import { isUnavailable } from './runtime/store/store-loss.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
-import { CredentialExpiryMonitor } from './runtime/time/expiry-watch.ts';
-import { followMachineClock } from './runtime/time/keep-time.ts';
+import { CredentialExpiryMonitor } from './runtime/time/credential-expiry-monitor.ts';
+import { followMachineClock } from './runtime/time/follow-machine-clock.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
 import { createLog } from './start/create-log.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
-import { type RunningNode, superviseNode } from './start/keep-node.ts';
+import { type RunningNode, superviseNode } from './start/supervise-node.ts';
 import { stderrOutput } from './start/log-output.ts';
 import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
@@ -49,7 +49,7 @@ import { prepareStore, type StoreSettings } from './start/prepare-store.ts';
 import { releaseStartMemory } from './start/release-start-memory.ts';
 import { readPeerTls, readSettingFiles } from './start/setting-files.ts';
 import { isInUse } from './start/stand-by.ts';
-import { StartupStatusServer } from './start/waiting-pages.ts';
+import { StartupStatusServer } from './start/startup-status-server.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
 import { WebhookManager } from './webhooks/webhook-manager.ts';
 
@@ -357,7 +357,7 @@ async function openCoordination(
   // Loaded late, so that a standalone node starts faster.
   const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
   const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
-  const { exportReplicas } = await import('./offline/keep-copies-aside.ts');
+  const { exportReplicas } = await import('./offline/export-replicas.ts');
   const location = parseZooKeeperUrl(cluster.coordinator);
   const timers = failureTimers(process.env);
   const network = await GrpcPeerNetwork.listen({

@@ -11,7 +11,7 @@ import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-by-name.ts';
 import { type After, systemAfter } from '../runtime/time/clock.ts';
-import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
+import type { ExpiringToken } from '../runtime/time/credential-expiry-monitor.ts';
 import { AccessKeys } from './access-keys.ts';
 import {
   type AccessClaims,

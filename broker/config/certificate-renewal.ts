@@ -3,7 +3,7 @@ import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { ReportEvent } from '../../proto/event-table.ts';
 import { isPemText, readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
-import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
+import type { ExpiringCertificate } from '../runtime/time/credential-expiry-monitor.ts';
 
 export interface RenewableCertificate {
   readonly key: string;

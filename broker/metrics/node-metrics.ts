@@ -7,7 +7,7 @@ import type {
   TroubleStats,
 } from '../runtime/figures/queue-figures.ts';
 import type { NodeStats } from '../runtime/node-runtime.ts';
-import type { CredentialExpiryMonitor } from '../runtime/time/expiry-watch.ts';
+import type { CredentialExpiryMonitor } from '../runtime/time/credential-expiry-monitor.ts';
 import { Histogram } from './histogram.ts';
 import { type MetricDefinition, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';

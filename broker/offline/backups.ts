@@ -4,7 +4,7 @@ import { backUpServer } from '../../storage-adapters/backups/back-up-server.ts';
 import { backUpSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
-import { firstMetadataPartition, markAsBackup } from '../runtime/store/store-notes.ts';
+import { firstMetadataPartition, markAsBackup } from '../runtime/store/store-metadata.ts';
 import { withExistingStore } from './stopped-store.ts';
 import { requireSqliteFile } from './store-files.ts';
 

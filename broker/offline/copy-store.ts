@@ -13,7 +13,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { toBatches } from '../core/log/row-batch.ts';
 import { restorePartitionState, storedBlocks } from '../runtime/store/snapshot.ts';
-import { heldReplicasOf } from '../runtime/store/store-notes.ts';
+import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
 import { readStoppedStore } from './stopped-store.ts';
 

@@ -25,9 +25,9 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../storage-adapters/storage-adapter.ts';
-import { prepareDataDirectory } from '../runtime/store/data-folder.ts';
+import { prepareDataDirectory } from '../runtime/store/data-directory.ts';
 import { forgetStore } from '../runtime/store/store-file.ts';
-import { markAsBackup, markAsRolledBack } from '../runtime/store/store-notes.ts';
+import { markAsBackup, markAsRolledBack } from '../runtime/store/store-metadata.ts';
 import { withExistingStore } from './stopped-store.ts';
 import { giveToOwner, renameDatabase, requireSqliteFile, unusedName } from './store-files.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';

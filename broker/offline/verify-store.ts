@@ -13,7 +13,7 @@ import { PartitionLog } from '../core/log/partition-log.ts';
 import type { StateMachine } from '../core/log/state-machine.ts';
 import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';
-import { heldReplicasOf } from '../runtime/store/store-notes.ts';
+import { heldReplicasOf } from '../runtime/store/store-metadata.ts';
 import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
 import { readStoppedStore } from './stopped-store.ts';
 

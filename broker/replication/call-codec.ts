@@ -22,7 +22,7 @@ import {
   type ISettle,
   type ISettleItem,
 } from './peer-messages.ts';
-import { decodePlain, encodePlain } from './plain-data.ts';
+import { decodePlain, encodePlain } from './plain-data-codec.ts';
 
 type Input = Extract<PeerCall, { type: 'request' }>['input'];
 type InputOf<T extends Input['type']> = Extract<Input, { type: T }>;

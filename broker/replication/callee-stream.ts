@@ -1,7 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { status } from '@grpc/grpc-js';
 import { HighChurnMap } from '../../proto/busy-map.ts';
-import { CallMultiplexer } from './call-wire.ts';
+import { CallMultiplexer } from './call-multiplexer.ts';
 import { Malformed } from './malformed-input.ts';
 import type { PeerSettings } from './peer-settings.ts';
 

@@ -8,7 +8,7 @@ import {
 import { HighChurnMap } from '../../proto/busy-map.ts';
 import { PeerUnreachable } from '../cluster/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { CallMultiplexer } from './call-wire.ts';
+import { CallMultiplexer } from './call-multiplexer.ts';
 import {
   checkHandshakeResponse,
   identityMetadata,

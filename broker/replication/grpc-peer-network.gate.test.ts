@@ -5,7 +5,7 @@ import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { decodeResponse } from './answer-codec.ts';
+import { decodeResponse } from './response-codec.ts';
 import { encodeMessage } from './frame-codec.ts';
 import type { PeerRefusal } from './peer-identity.ts';
 import { withRawPeer } from './test/raw-peer.ts';

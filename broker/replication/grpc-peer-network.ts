@@ -22,7 +22,7 @@ import { PeerLink } from './peer-link.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings, withLongerPeerTimers } from './peer-settings.ts';
 import type { BeginStream } from './peer-stream.ts';
-import { FrameCache } from './shared-frames.ts';
+import { FrameCache } from './frame-cache.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;

@@ -12,7 +12,7 @@ import {
 import type { PeerHandlers } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { encodeError, encodeResponse } from './answer-codec.ts';
+import { encodeError, encodeResponse } from './response-codec.ts';
 import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';
 import { partsOf } from './frame-codec.ts';

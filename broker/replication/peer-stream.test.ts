@@ -5,7 +5,7 @@ import { copyOf } from '../test/rig/copy-of.ts';
 import type { Vitals } from './frame-codec.ts';
 import { peerSettings } from './peer-settings.ts';
 import { PeerStream } from './peer-stream.ts';
-import { FrameCache } from './shared-frames.ts';
+import { FrameCache } from './frame-cache.ts';
 
 const settings = {
   ...peerSettings,

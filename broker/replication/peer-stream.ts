@@ -10,7 +10,7 @@ import {
 import { Malformed } from './malformed-input.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
-import type { FrameCache } from './shared-frames.ts';
+import type { FrameCache } from './frame-cache.ts';
 
 export type StreamEnd =
   /** The replication stream ended because the peer closed it, or the connection failed. */

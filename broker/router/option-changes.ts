@@ -9,7 +9,7 @@ import { deletingOptionsIn } from '../../proto/options.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { tighteningOf } from '../core/groups/retention-options.ts';
-import { exactRange, mergeRanges } from '../runtime/messages/count-loss.ts';
+import { exactRange, mergeRanges } from '../runtime/messages/count-deletions.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query.ts';
 import type { CatalogService, RecordOf, ResourceKind } from './catalog-service.ts';
 import { toGroupOptions } from './groups/group-options.ts';

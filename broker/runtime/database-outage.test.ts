@@ -9,7 +9,7 @@ import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 import { isLossOfStore } from './store/store-loss.ts';
-import { FaultyStorage } from './test/capricious-storage.ts';
+import { FaultyStorage } from './test/faulty-storage.ts';
 import { type RuntimeRig, withRuntime } from './test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };

@@ -36,8 +36,8 @@ import type { DataPartitionState } from '../core/groups/data-partition-state.ts'
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';
 import { type After, systemAfter } from './time/clock.ts';
-import { ExhaustedBudgets } from './used-up-budgets.ts';
-import { BlockingBudget } from './waiting-budget.ts';
+import { ExhaustedBudgets } from './exhausted-budgets.ts';
+import { BlockingBudget } from './blocking-budget.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;

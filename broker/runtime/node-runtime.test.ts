@@ -11,7 +11,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import type { MessageToSend } from '../router/messages/message-types.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import { FaultyStorage } from './test/capricious-storage.ts';
+import { FaultyStorage } from './test/faulty-storage.ts';
 import { withRuntime } from './test/with-runtime.ts';
 
 const owner = { user: 'owner', admin: false };

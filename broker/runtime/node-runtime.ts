@@ -10,51 +10,51 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import type { HistoryLimits } from '../core/log/history-sampler.ts';
 import { replicaSettings } from '../core/replica/replica-settings.ts';
-import { AdmissionQueues } from './call-line.ts';
-import { DefinitionCopier } from './catalog/definitions.ts';
+import { AdmissionQueues } from './admission-queue.ts';
+import { DefinitionCopier } from './catalog/definition-copier.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
-import { LeaseRevoker } from './catalog/lost-rights.ts';
-import { StaleSealRemover } from './catalog/old-seals.ts';
-import { CatalogClient } from './catalog/shared-catalog.ts';
-import { UnusedTopicCleaner } from './catalog/unused-topics.ts';
+import { LeaseRevoker } from './catalog/lease-revoker.ts';
+import { StaleSealRemover } from './catalog/stale-seal-remover.ts';
+import { CatalogClient } from './catalog/catalog-client.ts';
+import { UnusedTopicCleaner } from './catalog/unused-topic-cleaner.ts';
 import { ChangeWatchers } from './change-watchers.ts';
-import { ActivityMonitor } from './events/activity-watch.ts';
+import { ActivityMonitor } from './events/activity-monitor.ts';
 import { EventLog } from './events/event-log.ts';
-import { EventDetector, type LocalNodeState } from './events/event-watch.ts';
+import { EventDetector, type LocalNodeState } from './events/event-detector.ts';
 import { FeedHub } from './feed/feed-hub.ts';
 import { findLargestDiskUsage } from './figures/largest-part.ts';
 import { partitionStats, refusingSends } from './figures/node-figures.ts';
-import { handlePeerCall } from './membership/answer-peer.ts';
-import type { BaseNodeOptions } from './membership/enter-cluster.ts';
+import { handlePeerCall } from './membership/handle-peer-call.ts';
+import type { BaseNodeOptions } from './membership/join-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import {
   describeNode,
   type NodeDescription,
   type NodeInfo,
 } from './membership/node-description.ts';
-import type { Connectivity } from './membership/reach.ts';
+import type { Connectivity } from './membership/connectivity.ts';
 import { NodeHealth } from './node-health/node-health.ts';
 import type { NodeHooks } from './node-hooks.ts';
 import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import type { CatalogRunner, QueueRunner } from './partition/partition-runner.ts';
-import { cancelHandOversOf, saveLeases, stepDownEverywhere } from './partition/stepping-down.ts';
-import { runQuery } from './queries/answer-query.ts';
+import { cancelHandOversOf, saveLeases, stepDownEverywhere } from './partition/leader-handover.ts';
+import { runQuery } from './queries/run-query.ts';
 import type { PartitionQuery, QueryResultOf } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
-import { RecordsDistrusted } from './recovery/admission.ts';
+import { RecordsDistrusted } from './recovery/cluster-admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
 import { Startup } from './startup.ts';
 import { EarlyTrims } from './store/early-trims.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
-import { DiskSpaceMonitor } from './store/space-watch.ts';
+import { DiskSpaceMonitor } from './store/disk-space-monitor.ts';
 import { ignoreUnavailable, isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
 import { SyncTimer } from './store/sync-timer.ts';
 import { type After, afterOn } from './time/clock.ts';
 import { restMs, Ticker } from './time/ticker.ts';
-import { BacklogNotifier } from './waiting/backlog-notices.ts';
+import { BacklogNotifier } from './waiting/backlog-notifier.ts';
 import { BacklogWatch } from './waiting/backlog-watch.ts';
 
 export interface RuntimeOptions extends BaseNodeOptions {

@@ -1,7 +1,7 @@
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
-import type { DefinitionCopier } from './catalog/definitions.ts';
+import type { DefinitionCopier } from './catalog/definition-copier.ts';
 import type { FeatureLevel } from './catalog/feature-level.ts';
 import type { Membership } from './membership/membership.ts';
 import type { HostedPartitions } from './partition/hosted-partitions.ts';

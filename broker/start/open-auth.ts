@@ -5,7 +5,7 @@ import { type AuthOptions, createAuth, type NodeAuth } from '../auth/create-auth
 import { BrokerError } from '../core/broker-error.ts';
 import { CoalescedTask } from '../runtime/coalesced-task.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import { writeNodeFile } from '../runtime/store/data-folder.ts';
+import { writeNodeFile } from '../runtime/store/data-directory.ts';
 import { type Clock, sleep } from '../runtime/time/clock.ts';
 
 const retryMs = 200;

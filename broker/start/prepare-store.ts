@@ -2,10 +2,10 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import { readStorageId } from '../offline/stopped-store.ts';
-import { outageText } from '../runtime/store/space-watch.ts';
+import { outageText } from '../runtime/store/disk-space-monitor.ts';
 import { StoreGuard } from '../runtime/store/store-guard.ts';
 import { type StartDependencies, standBy } from './stand-by.ts';
-import type { StartupStatusServer } from './waiting-pages.ts';
+import type { StartupStatusServer } from './startup-status-server.ts';
 
 /** The settings of a node that decide how it gets its store. */
 export interface StoreSettings {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import type { StartupStatusServer } from './waiting-pages.ts';
+import type { StartupStatusServer } from './startup-status-server.ts';
 
 /** The means with which a starting node waits, and says why. */
 export interface StartDependencies {

@@ -6,7 +6,7 @@ import {
   type StoreIdentity,
 } from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
-import { emptyData, seatRemoval, writeChange } from './cluster-changes.ts';
+import { emptyData, seatRemoval, writeChange } from './cluster-transactions.ts';
 import {
   absentNodes,
   type NodeZnodes,

@@ -20,7 +20,7 @@ import {
   seatChanges,
   seatRemoval,
   writeChange,
-} from './cluster-changes.ts';
+} from './cluster-transactions.ts';
 import {
   absentNodes,
   readAndWatch,
@@ -30,7 +30,7 @@ import {
   registeredNodes,
   versionedRecord,
 } from './cluster-reads.ts';
-import { EnsembleMonitor } from './ensemble-watch.ts';
+import { EnsembleMonitor } from './ensemble-monitor.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
 import { RecordCache } from './record-cache.ts';

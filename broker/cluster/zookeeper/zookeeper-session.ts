@@ -1,5 +1,5 @@
 import type { ServerAddress } from './parse-zookeeper-url.ts';
-import { RoundRobinServers } from './server-turns.ts';
+import { RoundRobinServers } from './round-robin-servers.ts';
 import { deferInOrder, type Znode, type ZnodeChange } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 

@@ -12,7 +12,7 @@ import type {
   SettleRequest,
   SettleResult,
 } from '../../router/messages/message-types.ts';
-import type { Reservation } from '../../runtime/waiting-budget.ts';
+import type { Reservation } from '../../runtime/blocking-budget.ts';
 import { RefusedCall } from './error-responses.ts';
 import { countIfStale, countUnlessHeartbeat } from './heartbeat-rate-limit.ts';
 import { withInstants } from './instant.ts';

@@ -6,7 +6,7 @@ import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { Connectors } from '../../../tui/client/transport/connectors.ts';
 import { upgradeToWebSocket } from '../../../tui/client/transport/upgrade.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { AdmissionQueues } from '../../runtime/call-line.ts';
+import { AdmissionQueues } from '../../runtime/admission-queue.ts';
 import { accessToken, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
 const headers = { authorization: `Bearer ${accessToken}`, 'content-type': packedBatchType };

@@ -14,7 +14,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CallOrigin } from '../../router/diagnosis/refused-program-tracker.ts';
-import type { Reservation } from '../../runtime/waiting-budget.ts';
+import type { Reservation } from '../../runtime/blocking-budget.ts';
 import { GroupParams } from './define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from './error-responses.ts';
 import { countFailed } from './heartbeat-rate-limit.ts';

@@ -2,7 +2,7 @@ import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
-import type { Reservation } from '../../runtime/waiting-budget.ts';
+import type { Reservation } from '../../runtime/blocking-budget.ts';
 import type { ListenerContext } from '../listener.ts';
 import { RequestFields } from './decode-request.ts';
 import type { SqsResult } from './encode-response.ts';

@@ -13,8 +13,8 @@ import {
   chartsOf,
   markersMax,
 } from '../../runtime/charts/read-charts.ts';
-import { causesMax, keptSeconds, sameMarkerMs } from '../../runtime/charts/series.ts';
-import { chartQuery } from '../../runtime/queries/carried-queries.ts';
+import { causesMax, keptSeconds, sameMarkerMs } from '../../runtime/charts/time-series.ts';
+import { chartQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
 import type { EventsView } from '../events/gather-events.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';

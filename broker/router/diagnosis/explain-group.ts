@@ -21,7 +21,7 @@ import { forgottenStats } from '../../core/diagnosis/recalled-figures.ts';
 import { recalledCulprits, recalledFinding } from '../../core/diagnosis/recalled-findings.ts';
 import { withDeadLetterTarget, withWorkerEvidence } from '../../core/diagnosis/with-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
-import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
+import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askForAttempts, explainFailures } from './explain-failures.ts';

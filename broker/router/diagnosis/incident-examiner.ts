@@ -59,10 +59,10 @@ import {
   type StoredIncident,
 } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
-import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
+import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import type { QueueStats } from '../../runtime/figures/queue-figures.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import { CpuMeter } from '../../runtime/queries/work-meter.ts';
+import { CpuMeter } from '../../runtime/queries/cpu-meter.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/resource-views.ts';

@@ -25,7 +25,7 @@ import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
-import { troubledGroupsQuery } from '../../runtime/queries/carried-queries.ts';
+import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';

@@ -6,7 +6,7 @@ import { incidentOf, needsChanges, troubleAfter } from '../../core/diagnosis/gro
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import type { IncidentKey } from '../../core/diagnosis/timetable.ts';
 import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
-import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
+import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../catalog-service.ts';

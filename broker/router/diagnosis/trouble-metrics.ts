@@ -2,7 +2,7 @@
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { incidentOf } from '../../core/diagnosis/group-trouble.ts';
-import { TroubleTracker } from '../../runtime/diagnosis/open-trouble.ts';
+import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import {
   type QueueStats,
   type TroubleStats,

@@ -18,7 +18,7 @@ import { historyStartOf } from '../../core/log/history-start.ts';
 import type { CopiedLetter } from '../../core/partition/partition-input.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
-import { readNonMessages, TimeSlicer } from '../../runtime/queries/paced-reader.ts';
+import { readNonMessages, TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import type { BrowsedRow, PageOf } from '../../runtime/queries/partition-query.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -2,7 +2,7 @@ import type { RedriveResult, RetryRequest } from '../../../proto/http/messages.t
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { TakeBackOutcome } from '../../core/partition/partition-input.ts';
-import type { Reservation } from '../../runtime/waiting-budget.ts';
+import type { Reservation } from '../../runtime/blocking-budget.ts';
 import type { ListPage, ListRequest, SearchedPage } from '../lists/list-types.ts';
 import type {
   ConsumerView,

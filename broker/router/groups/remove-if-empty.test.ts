@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { FaultyStorage } from '../../runtime/test/capricious-storage.ts';
+import { FaultyStorage } from '../../runtime/test/faulty-storage.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { MessageToSend } from '../messages/message-types.ts';

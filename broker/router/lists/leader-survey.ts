@@ -2,7 +2,7 @@ import { type GroupHealth, healthOf, type Symptoms } from '../../../proto/diagno
 import type { Traffic } from '../../../proto/http/shared.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { TimeSlicer } from '../../runtime/queries/paced-reader.ts';
+import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import type {
   GroupPart,
   PartitionQuery,

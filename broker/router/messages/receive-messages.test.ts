@@ -6,7 +6,7 @@ import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';
-import { WaitingReceives } from '../../runtime/waiting/waiting-line.ts';
+import { WaitingReceives } from '../../runtime/waiting/waiting-receives.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { RoutingTarget } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';

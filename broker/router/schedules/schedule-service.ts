@@ -21,7 +21,7 @@ import {
 } from '../../core/schedules/schedule-record.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, nextThreeTimes } from '../../runtime/schedules/cron-times.ts';
-import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
+import type { SchedulePart } from '../../runtime/schedules/schedule-progress.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkName } from '../input-checks.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';

@@ -3,10 +3,10 @@ import * as assert from 'uvu/assert';
 import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
-import { shortenLargest } from './keep-charts.ts';
+import { shortenLargest } from './persist-charts.ts';
 import { ChartedPartitionState, decodeCharts, encodeCharts } from './partition-charts.ts';
 import { chartPart } from './read-charts.ts';
-import { addFailure } from './series.ts';
+import { addFailure } from './time-series.ts';
 
 const start = 1_800_000_000;
 

@@ -14,7 +14,7 @@ import {
   keptSeconds,
   newSeries,
   type TimeSeries,
-} from './series.ts';
+} from './time-series.ts';
 
 /**
  * The id of the series that sums up everything deleted. Nobody has a permission for it, so only

@@ -2,7 +2,7 @@ import type { ChartMeasure } from '../../../proto/diagnosis/chart-spans.ts';
 import type { PackedReadings } from '../../core/diagnosis/reading-series.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';
-import { eachRow, type FailureCause, type StepCounts, type TimeSeries } from './series.ts';
+import { eachRow, type FailureCause, type StepCounts, type TimeSeries } from './time-series.ts';
 
 /**
  * Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones.

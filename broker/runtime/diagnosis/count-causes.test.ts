@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { TimeSlicedReader, TimeSlicer } from '../queries/paced-reader.ts';
+import { TimeSlicedReader, TimeSlicer } from '../queries/time-sliced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { CauseTally, readErrors } from './count-causes.ts';
 

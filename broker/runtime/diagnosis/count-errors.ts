@@ -4,10 +4,10 @@ import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { TimeSlicedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { CauseTally, readErrors } from './count-causes.ts';
-import { deadCountOf } from './dead-symptoms.ts';
+import { deadCountOf } from './dead-letter-symptoms.ts';
 import type { ErrorCount, ErrorCounts } from './error-counts.ts';
 
 /** The most bytes of log entries that one count reads. */

@@ -11,7 +11,7 @@ import type { TrafficMeters } from '../../core/partition/activity.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { endWaitersOf } from '../messages/message-ends.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { deadCountOf, deadLetterSymptoms, loadDeadLetters } from './dead-symptoms.ts';
+import { deadCountOf, deadLetterSymptoms, loadDeadLetters } from './dead-letter-symptoms.ts';
 import { failureSymptoms, hasRecentFailures, loadErrors } from './failure-symptoms.ts';
 import { limitSymptoms, loadKeys } from './limit-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';

@@ -5,7 +5,7 @@ import { traitsOf } from '../../core/diagnosis/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { belongsTo, historyFrom } from '../messages/history-offsets.ts';
-import { TimeSlicedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
 /**

@@ -10,7 +10,7 @@ import { countErrors } from './count-errors.ts';
 import type { ErrorCount, ErrorCounts } from './error-counts.ts';
 import { recentErrors } from './failure-symptoms.ts';
 import { isPlainlyHealthy, loadHealth } from './group-health.ts';
-import { TroubleTracker } from './open-trouble.ts';
+import { TroubleTracker } from './trouble-tracker.ts';
 
 /** Whether a group needs a verdict. A webhook can have trouble without any message. */
 export const isSuspect = (source: QuerySource, group: DeliveryGroup): boolean =>

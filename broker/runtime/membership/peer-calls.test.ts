@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import { LeaderCache } from './leaders.ts';
+import { LeaderCache } from './leader-cache.ts';
 import { PeerCalls } from './peer-calls.ts';
 
 const call: PeerCall = { type: 'catalogEnd' };

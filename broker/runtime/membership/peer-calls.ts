@@ -9,7 +9,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { EventPosition } from '../events/event-log.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import type { LeaderCache } from './leaders.ts';
+import type { LeaderCache } from './leader-cache.ts';
 import type { NodeDescription } from './node-description.ts';
 
 /**

@@ -4,11 +4,11 @@ import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
-import { replaceDoubtfulReplica } from '../recovery/replace-doubtful.ts';
-import { isOnServer } from '../store/space-watch.ts';
+import { replaceDoubtfulReplica } from '../recovery/replace-doubtful-replica.ts';
+import { isOnServer } from '../store/disk-space-monitor.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import type { BaseNodeOptions } from './enter-cluster.ts';
-import type { LeaderCache } from './leaders.ts';
+import type { BaseNodeOptions } from './join-cluster.ts';
+import type { LeaderCache } from './leader-cache.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
 /** How often a node that waits for the records checks whether it was closed. */

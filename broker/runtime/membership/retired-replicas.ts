@@ -24,11 +24,11 @@ import { namesNode, type VersionedRecord } from '../../core/replica/partition-re
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import type { ClusterAdmission, TrustedRecords } from '../recovery/admission.ts';
+import type { ClusterAdmission, TrustedRecords } from '../recovery/cluster-admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import type { After, Clock } from '../time/clock.ts';
-import type { LeaderCache } from './leaders.ts';
+import type { LeaderCache } from './leader-cache.ts';
 import type { PeerCalls } from './peer-calls.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 

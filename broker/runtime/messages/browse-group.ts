@@ -3,7 +3,7 @@ import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import { timeSlicedSearch } from '../queries/paced-search.ts';
+import { timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import type { BrowsedRow, KeyOrder, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -15,7 +15,7 @@ import {
   readDeadLetterCauses,
 } from '../queries/query-source.ts';
 import { waitingInOrder } from './find-offsets.ts';
-import { idHolderOf } from './id-holder.ts';
+import { idHolderOf } from './unique-id-holder.ts';
 
 /**
  * Lists messages of a group without consuming them. Rejects with `queue_not_found` or

@@ -6,8 +6,8 @@ import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
 import type { EndReport, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
-import { endOfOutcome, MessageEndSearch } from './end-search.ts';
-import { type AwaitedMessage, isLive, MessageEndWaiters } from './end-waits.ts';
+import { endOfOutcome, MessageEndSearch } from './message-end-search.ts';
+import { type AwaitedMessage, isLive, MessageEndWaiters } from './message-end-waiters.ts';
 import { polledJobsOf } from './polled-jobs.ts';
 
 /** A leader's in-memory state for `ends` queries. The next leader rebuilds it from the log. */

@@ -6,7 +6,7 @@ import { type DataPartitionState, messageSize } from '../../core/groups/data-par
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import { readNonMessages } from '../queries/paced-reader.ts';
+import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import type {
   MessageEvent,
   MessageState,

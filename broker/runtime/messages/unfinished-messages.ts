@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import { TimeSlicedReader } from '../queries/paced-reader.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
 

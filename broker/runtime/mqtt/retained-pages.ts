@@ -6,7 +6,7 @@ import { anyLevels, formatLevels, oneLevel } from '../../core/routing/topic-filt
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';
-import { largeRowBytes } from '../store/large-rows.ts';
+import { largeRowBytes } from '../store/large-row-cache.ts';
 
 /** The most addresses that are compared with the topic filter for one page of retained messages. */
 const examinedMax = 10_000;

@@ -7,9 +7,9 @@ import {
 import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-detector.ts';
 import { StoreMonitor } from '../../core/node-health/store-monitor.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import type { BaseNodeOptions } from '../membership/enter-cluster.ts';
+import type { BaseNodeOptions } from '../membership/join-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
-import type { DiskSpaceMonitor } from '../store/space-watch.ts';
+import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { restMs } from '../time/ticker.ts';
 import { runnableMs } from './runnable-time.ts';

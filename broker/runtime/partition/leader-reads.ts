@@ -4,11 +4,11 @@ import type { RuleMatchRequest } from '../../core/dispatch/rule-test.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
 import { matchRule } from '../../core/search/test-rule.ts';
 import type { SkippableMessages } from '../../core/topics/time-skip.ts';
-import { TimeSliceQueue, TimeSlicer } from '../queries/paced-reader.ts';
+import { TimeSliceQueue, TimeSlicer } from '../queries/time-sliced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import { storedOffsets } from '../store/stored-offsets.ts';
-import { findStartOffset } from '../topics/skip-older.ts';
+import { findStartOffset } from '../topics/find-start-offset.ts';
 
 export interface ReadDependencies {
   readonly storage: StorageAdapter;

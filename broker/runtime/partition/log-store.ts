@@ -14,7 +14,7 @@ import {
 } from '../../core/log/row-batch.ts';
 import type { Journal, JournalOwner } from '../store/journal.ts';
 import type { RowCache } from '../store/row-cache.ts';
-import type { FollowerReadThrottle } from './follower-reads.ts';
+import type { FollowerReadThrottle } from './follower-read-throttle.ts';
 
 export interface LogStoreDependencies {
   readonly storage: StorageAdapter;

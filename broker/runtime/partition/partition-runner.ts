@@ -26,13 +26,13 @@ import type { LeaderRole } from '../../core/replica/leader-role.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
-import { outageText } from '../store/space-watch.ts';
+import { outageText } from '../store/disk-space-monitor.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
-import { SendBatcher } from './gathered-sends.ts';
-import { DeferredPubacks } from './held-pubacks.ts';
+import { SendBatcher } from './send-batcher.ts';
+import { DeferredPubacks } from './deferred-pubacks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
-import { grantsLease, PendingRequests, withoutLeases } from './open-requests.ts';
+import { grantsLease, PendingRequests, withoutLeases } from './pending-requests.ts';
 import type {
   CommonInput,
   LeaderMachine,

@@ -7,9 +7,9 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf } from '../../core/replica/replica-input.ts';
 import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
-import type { InstalledLog } from '../store/take-snapshot.ts';
+import type { InstalledLog } from '../store/receive-snapshot.ts';
 import type { Clock } from '../time/clock.ts';
-import type { BacklogNotifier } from '../waiting/backlog-notices.ts';
+import type { BacklogNotifier } from '../waiting/backlog-notifier.ts';
 import type { ReadDependencies } from './leader-reads.ts';
 import type { LogStoreDependencies } from './log-store.ts';
 

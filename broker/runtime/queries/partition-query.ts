@@ -23,7 +23,7 @@ import type {
 import type { UnpostponedCounts } from '../../core/partition/postponing.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
-import type { SchedulePart } from '../schedules/schedule-parts.ts';
+import type { SchedulePart } from '../schedules/schedule-progress.ts';
 import type { AddressQuery, AddressQueryResults } from '../topics/address-queries.ts';
 import type { PrefixedJobs, PrefixedJobsQuery } from './prefix-query.ts';
 
@@ -110,7 +110,7 @@ export type PartitionQuery =
       readonly symptoms?: true;
       /** Leaves out groups that have no messages, consumers, traffic or health problems. */
       readonly skipIdle?: true;
-      /** Set only by `troubledGroupsQuery`, in carried-queries.ts. */
+      /** Set only by `troubledGroupsQuery`, in piggybacked-queries.ts. */
       readonly errors?: true;
       /** Whether a query for `errors` also returns healthy groups. Release 0.7.0 ignores it. */
       readonly withCalm?: true;
@@ -139,7 +139,7 @@ export type PartitionQuery =
       readonly type: 'totals';
       readonly hidden?: readonly number[];
       readonly span?: TrafficSpan | undefined;
-      /** Set only by `chartQuery`, in carried-queries.ts. */
+      /** Set only by `chartQuery`, in piggybacked-queries.ts. */
       readonly history?: ChartRead;
       /** Set only by `chartCopyQuery`. */
       readonly copy?: true;

@@ -11,9 +11,9 @@ import type { TopicStream } from '../../core/topics/topic-stream.ts';
 import type { NodeHealth } from '../node-health/node-health.ts';
 import type { NodeHooks } from '../node-hooks.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
-import { outageText } from '../store/space-watch.ts';
+import { outageText } from '../store/disk-space-monitor.ts';
 import { type After, withinTime } from '../time/clock.ts';
-import { type TimeSlicedLog, TimeSlicedReader, TimeSlicer } from './paced-reader.ts';
+import { type TimeSlicedLog, TimeSlicedReader, TimeSlicer } from './time-sliced-reader.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
 
 /**

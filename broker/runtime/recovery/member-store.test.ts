@@ -11,9 +11,9 @@ import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { TestLeader } from '../../core/partition/test/test-leader.ts';
 import { metadataOf } from '../../core/recovery/test/reports.ts';
 import type { RecoveredStore } from '../../core/recovery/timeline.ts';
-import { markAsBackup } from '../store/store-notes.ts';
+import { markAsBackup } from '../store/store-metadata.ts';
 import { MemberStore } from './member-store.ts';
-import { reportReplica } from './report-store.ts';
+import { reportReplica } from './report-replica.ts';
 
 const queue = (name: string): IEntry => ({
   groupDefined: { name, owner: 'o', createdAt: 1, options: defaultGroupOptions },

@@ -15,7 +15,7 @@ import type { StoredLogEnd } from '../../core/recovery/store-admission.ts';
 import type { CatalogExtension, RecoveredStore } from '../../core/recovery/timeline.ts';
 import { readStoredCluster } from '../membership/stored-cluster.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
-import { type CommitMetadata, replicasOf, StoreMetadata } from '../store/store-notes.ts';
+import { type CommitMetadata, replicasOf, StoreMetadata } from '../store/store-metadata.ts';
 import { type After, sleep } from '../time/clock.ts';
 
 const paddingAtOnce = 10_000;

@@ -15,7 +15,7 @@ import {
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
 import { type After, sleep } from '../time/clock.ts';
-import { moveText } from './wait-text.ts';
+import { moveText } from './wait-reason-text.ts';
 
 export interface RecoveryOptions extends OperatorFacts {
   /** A random id for this recovery. */

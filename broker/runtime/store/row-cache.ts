@@ -1,6 +1,6 @@
 import { countBefore } from '../../../proto/binary-search.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { LargeRowCache, largeRowBytes } from './large-rows.ts';
+import { LargeRowCache, largeRowBytes } from './large-row-cache.ts';
 
 // The positions of a batch's fields in the ring. `ends` has a number for each entry, which says
 // where the entry ends. The entries follow these numbers.

@@ -14,13 +14,13 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
-import { FollowerReadThrottle } from '../partition/follower-reads.ts';
+import { FollowerReadThrottle } from '../partition/follower-read-throttle.ts';
 import { PartitionRunner } from '../partition/partition-runner.ts';
 import type { CommonInput, LeaderMachine, RunnerDependencies } from '../partition/runner-types.ts';
 import { Journal } from '../store/journal.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
-import { FaultyStorage } from './capricious-storage.ts';
+import { FaultyStorage } from './faulty-storage.ts';
 import { TestClock } from './with-runtime.ts';
 
 export const partition = 1;

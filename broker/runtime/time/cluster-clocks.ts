@@ -1,7 +1,7 @@
 import { joinWords } from '../../../proto/text/list-words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { type After, sleep } from './clock.ts';
-import { formatClockSpan } from './clock-gap.ts';
+import { formatClockSpan } from './format-clock-gap.ts';
 import {
   clocksAgree,
   isMajority,

@@ -5,7 +5,7 @@ import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { addressMatcher } from '../../core/routing/address-matcher.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
-import { type RowSearch, timeSlicedSearch } from '../queries/paced-search.ts';
+import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -15,7 +15,7 @@ import {
   topicIn,
 } from '../queries/query-source.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
-import { findStartOffset } from './skip-older.ts';
+import { findStartOffset } from './find-start-offset.ts';
 
 /**
  * Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or

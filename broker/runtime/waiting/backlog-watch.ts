@@ -1,21 +1,21 @@
 // How a receive waits for a subscription that has many partitions.
 //
 // A long poll in every partition costs dozens of calls for one delivery. So a receive waits at its
-// own node (`waiting-line.ts`), and opens long polls only where the subscription has a *backlog*:
+// own node (`waiting-receives.ts`), and opens long polls only where the subscription has a *backlog*:
 // due messages without a lease. A backlog may be undeliverable, so pauses, rates and order remain
 // the partition's decisions. To learn of backlogs, a node keeps one call open at each leading node,
 // itself included, for all its subscriptions (`watch-link.ts`). That call also names the waiting
 // workers, for `why` and the lists. The leader responds with a *notice* when a backlog begins,
-// first to the node whose worker is next (`backlog-notices.ts`). The node believes the notice until
+// first to the node whose worker is next (`backlog-notifier.ts`). The node believes the notice until
 // the response to a receive reports an empty partition. No message is stranded: a leader repeats
 // all notices after a failed call, in a new term and every ten seconds, and a partition that no
 // call covers is always asked. A receive that has no time for a notice asks each leading node once.
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { noticesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { LeaderCache } from '../membership/leaders.ts';
+import type { LeaderCache } from '../membership/leader-cache.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { After } from '../time/clock.ts';
-import { WaitingReceives } from './waiting-line.ts';
+import { WaitingReceives } from './waiting-receives.ts';
 import type { BacklogNotice, WatchedGroup, WatchResponse } from './watch-calls.ts';
 import { WatchLink } from './watch-link.ts';
 

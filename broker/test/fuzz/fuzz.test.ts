@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { handlePeerCall } from '../../runtime/membership/answer-peer.ts';
+import { handlePeerCall } from '../../runtime/membership/handle-peer-call.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../rig/refusal-of.ts';
 import { FuzzCounts } from './fuzz-counts.ts';

@@ -1,7 +1,7 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { findJob } from '../../runtime/messages/find-job.ts';
-import { TimeSlicer } from '../../runtime/queries/paced-reader.ts';
+import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 
 /**

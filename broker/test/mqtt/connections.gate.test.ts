@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FaultyStorage } from '../../runtime/test/capricious-storage.ts';
+import { FaultyStorage } from '../../runtime/test/faulty-storage.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, numbers, testsOnOneNode, withMqttNode } from './mqtt-node.ts';
 

@@ -232,7 +232,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'recovery: a doubtful copy is deleted before another node serves the partition',
     find: 'led.some((one) => one.partition === partition && one.leaderEpoch === record.leaderEpoch)',
     replace: 'led.some((one) => one.partition === partition)',
-    killer: { test: '/replace-doubtful.test' },
+    killer: { test: '/replace-doubtful-replica.test' },
   },
   {
     name: "rights: an owner's grant covers the namesakes of others",

@@ -184,7 +184,7 @@ export const replacementMutants: readonly Mutant[] = [
     name: 'replacement: the space that was freed for a snapshot attracts leaders',
     find: 'Math.min(freeBytes, ...this.#freeBeforeSnapshots)',
     replace: 'freeBytes',
-    killer: { test: 'store/space-watch.test' },
+    killer: { test: 'store/disk-space-monitor.test' },
   },
   {
     name: 'replacement: a full leader is not relieved by a node that is low on space',

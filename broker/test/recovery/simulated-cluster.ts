@@ -3,7 +3,7 @@ import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { Router } from '../../router/router.ts';
 import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
-import { markAsBackup } from '../../runtime/store/store-notes.ts';
+import { markAsBackup } from '../../runtime/store/store-metadata.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { type CalmShape, calmCluster } from '../simulation/scenarios/calm-cluster.ts';
 import { homePath, type SimulatedNode } from '../simulation/simulated-node.ts';

@@ -3,7 +3,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
 import type { GroupCalls } from '../../router/groups/group-types.ts';
 import type { Router } from '../../router/router.ts';
-import { AdmissionQueues } from '../../runtime/call-line.ts';
+import { AdmissionQueues } from '../../runtime/admission-queue.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { type Call, callerOf } from './call-app.ts';
 import { type App, withApp } from './with-app.ts';

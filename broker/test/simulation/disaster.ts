@@ -2,7 +2,7 @@ import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import { lostPartitions } from '../../core/recovery/plan-recovery.ts';
 import { RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
 import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
-import { markAsBackup } from '../../runtime/store/store-notes.ts';
+import { markAsBackup } from '../../runtime/store/store-metadata.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { type CommittedHistory, describeRow, isSameRow } from './checks/committed-history.ts';

@@ -6,7 +6,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import type { Router } from '../../router/router.ts';
 import { NodeRuntime, type RuntimeOptions } from '../../runtime/node-runtime.ts';
-import { followMachineClock } from '../../runtime/time/keep-time.ts';
+import { followMachineClock } from '../../runtime/time/follow-machine-clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';

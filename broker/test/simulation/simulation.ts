@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import { timeSlicing } from '../../runtime/queries/paced-reader.ts';
-import { RecordsDistrusted } from '../../runtime/recovery/admission.ts';
+import { timeSlicing } from '../../runtime/queries/time-sliced-reader.ts';
+import { RecordsDistrusted } from '../../runtime/recovery/cluster-admission.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { auditCluster, auditPlacement } from './checks/audit-cluster.ts';

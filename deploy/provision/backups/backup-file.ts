@@ -9,7 +9,7 @@ import {
 } from '../../../broker/core/recovery/member-metadata.ts';
 import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
-import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-notes.ts';
+import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
-import { FaultyStorage } from '../../../broker/runtime/test/capricious-storage.ts';
+import { FaultyStorage } from '../../../broker/runtime/test/faulty-storage.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
 import { registerUser } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';

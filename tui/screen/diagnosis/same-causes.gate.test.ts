@@ -8,8 +8,8 @@ import type { ClusterView } from '../../../broker/router/cluster/cluster-view.ts
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { MqttClientService } from '../../../broker/router/mqtt/client-service.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
-import { AdmissionQueue } from '../../../broker/runtime/call-line.ts';
-import { CredentialExpiryMonitor } from '../../../broker/runtime/time/expiry-watch.ts';
+import { AdmissionQueue } from '../../../broker/runtime/admission-queue.ts';
+import { CredentialExpiryMonitor } from '../../../broker/runtime/time/credential-expiry-monitor.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { type BrokerCause, connect } from '../../client/client.ts';

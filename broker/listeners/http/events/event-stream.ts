@@ -3,7 +3,7 @@ import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import type { GroupConsumer } from '../../../router/groups/group-consumer.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
-import type { Reservation } from '../../../runtime/waiting-budget.ts';
+import type { Reservation } from '../../../runtime/blocking-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { bytesTakenByOs } from '../../slow-reader-detector.ts';
 import { clientGone } from '../long-polls.ts';

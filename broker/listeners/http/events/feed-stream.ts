@@ -6,7 +6,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
-import type { Reservation } from '../../../runtime/waiting-budget.ts';
+import type { Reservation } from '../../../runtime/blocking-budget.ts';
 import { clientGone } from '../long-polls.ts';
 import { feedEvent } from '../message-json.ts';
 import type { RouteContext } from '../request-handling.ts';

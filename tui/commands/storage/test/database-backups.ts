@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { restoreStore } from '../../../../broker/offline/restore-store.ts';
 import { readStoppedStore } from '../../../../broker/offline/stopped-store.ts';
-import { StoreMetadata } from '../../../../broker/runtime/store/store-notes.ts';
+import { StoreMetadata } from '../../../../broker/runtime/store/store-metadata.ts';
 import {
   contents,
   maintenance,

@@ -1,0 +1,91 @@
+import { storedIncidents, suspectGroups } from '../diagnosis/incident-queries.ts';
+import { messageAges } from '../diagnosis/message-ages.ts';
+import { sampleFailures } from '../diagnosis/sample-failures.ts';
+import { sampleWaits } from '../diagnosis/sample-waits.ts';
+import { troubledGroups } from '../diagnosis/troubled-groups.ts';
+import {
+  consumersOf,
+  groupParts,
+  partitionTotals,
+  postponementOf,
+  topicParts,
+  workersOf,
+} from '../lists/partition-counts.ts';
+import { handleRankingQuery, measureQueue } from '../lists/rank-queues.ts';
+import { browseGroup } from '../messages/browse-group.ts';
+import { countGroupDeletions, countTopicDeletions } from '../messages/count-deletions.ts';
+import { findJob } from '../messages/find-job.ts';
+import { finishedMessages, historyStart } from '../messages/finished-messages.ts';
+import { readLatest } from '../messages/latest-messages.ts';
+import { messageEnds } from '../messages/message-ends.ts';
+import { locateMessage, messageStatus } from '../messages/message-status.ts';
+import { endOfOlderJobs } from '../messages/older-unique-jobs.ts';
+import { findJobsByPrefix } from '../messages/find-jobs-by-prefix.ts';
+import { matchesAmong, matchesPage } from '../messages/search-matches.ts';
+import { readUnfinished } from '../messages/unfinished-messages.ts';
+import { inboxCounts, readInboxes } from '../mqtt/read-inboxes.ts';
+import { readRetained } from '../mqtt/retained-pages.ts';
+import { storedBytes } from '../quotas/stored-bytes.ts';
+import { scheduleParts } from '../schedules/schedule-progress.ts';
+import { addressQueryHandlers } from '../topics/address-pages.ts';
+import { readLive } from '../topics/live-pages.ts';
+import { readNewest, readTopicPage } from '../topics/topic-pages.ts';
+import type { PartitionQuery, QueryOf, QueryResultOf } from './partition-query.ts';
+import type { QuerySource } from './query-source.ts';
+
+type QueryHandler<Q extends PartitionQuery> = (
+  source: QuerySource,
+  query: Q,
+) => QueryResultOf<Q> | Promise<QueryResultOf<Q>>;
+
+const handlers: { readonly [T in PartitionQuery['type']]: QueryHandler<QueryOf<T>> } = {
+  groups: (source, query) =>
+    query.errors ? troubledGroups(source, query) : groupParts(source, query),
+  topics: topicParts,
+  inboxes: readInboxes,
+  inboxCounts,
+  schedules: scheduleParts,
+  ranking: handleRankingQuery,
+  measure: measureQueue,
+  totals: partitionTotals,
+  storedBytes,
+  consumers: consumersOf,
+  workers: workersOf,
+  oldest: messageAges,
+  browse: browseGroup,
+  matches: matchesPage,
+  matchesAmong,
+  postponement: postponementOf,
+  finished: finishedMessages,
+  historyStart,
+  groupLoss: countGroupDeletions,
+  topicLoss: countTopicDeletions,
+  failureSample: sampleFailures,
+  waitSample: sampleWaits,
+  suspects: suspectGroups,
+  incidents: storedIncidents,
+  status: messageStatus,
+  ends: messageEnds,
+  locate: locateMessage,
+  unfinished: readUnfinished,
+  endOfOlderJobs,
+  job: findJob,
+  prefixedJobs: findJobsByPrefix,
+  topicPage: readTopicPage,
+  newest: readNewest,
+  latest: readLatest,
+  retained: readRetained,
+  ...addressQueryHandlers,
+  live: readLive,
+};
+
+/**
+ * Runs a read-only query about a partition, such as counts or a page of messages. Rejects with
+ * `BrokerError`.
+ */
+export async function runQuery<Q extends PartitionQuery>(
+  source: QuerySource,
+  query: Q,
+): Promise<QueryResultOf<Q>> {
+  return (handlers[query.type] as unknown as QueryHandler<Q>)(source, query);
+}

@@ -31,8 +31,8 @@ import {
   removeNodeFiles,
   writeNodeFile,
 } from './runtime/store/data-directory.ts';
-import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import { outageText } from './runtime/store/disk-space-monitor.ts';
+import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import type { StoreGuard } from './runtime/store/store-guard.ts';
 import { isUnavailable } from './runtime/store/store-loss.ts';
 import { afterOn, machineClock, withinTime } from './runtime/time/clock.ts';
@@ -41,7 +41,6 @@ import { followMachineClock } from './runtime/time/follow-machine-clock.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
 import { createLog } from './start/create-log.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
-import { type RunningNode, superviseNode } from './start/supervise-node.ts';
 import { stderrOutput } from './start/log-output.ts';
 import { maintainAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
@@ -50,6 +49,7 @@ import { releaseStartMemory } from './start/release-start-memory.ts';
 import { readPeerTls, readSettingFiles } from './start/setting-files.ts';
 import { isInUse } from './start/stand-by.ts';
 import { StartupStatusServer } from './start/startup-status-server.ts';
+import { type RunningNode, superviseNode } from './start/supervise-node.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
 import { WebhookManager } from './webhooks/webhook-manager.ts';
 

@@ -1,8 +1,8 @@
 import { HighChurnMap } from '../../proto/busy-map.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
+import { CongestionWindow } from './congestion-window.ts';
 import { PartJoiner } from './frame-codec.ts';
 import { decodeOrThrow, Malformed } from './malformed-input.ts';
-import { CongestionWindow } from './congestion-window.ts';
 import { CallFrame } from './peer-messages.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';

@@ -4,12 +4,12 @@ import * as assert from 'uvu/assert';
 import { Entry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
-import { decodeResponse, encodeError, encodeResponse } from './response-codec.ts';
 import { decodeCall, encodeCall } from './call-codec.ts';
 import { decodeFrame, encodeMessage } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
 import { Frame } from './peer-messages.ts';
 import { decodePlain, encodePlain } from './plain-data-codec.ts';
+import { decodeResponse, encodeError, encodeResponse } from './response-codec.ts';
 import { ChunkDecoder, encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';
 import { peerCall, peerMessage, plain, reply, snapshotChunk } from './test/peer-arbitraries.ts';
 

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { AppendRequest } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { encodeMessage } from './frame-codec.ts';
 import { FrameCache } from './frame-cache.ts';
+import { encodeMessage } from './frame-codec.ts';
 import { introduceAll, startPeer, stopPeer } from './test/with-peers.ts';
 
 const entries = [new Uint8Array(100_000)];

@@ -5,9 +5,9 @@ import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { decodeResponse } from './response-codec.ts';
 import { encodeMessage } from './frame-codec.ts';
 import type { PeerRefusal } from './peer-identity.ts';
+import { decodeResponse } from './response-codec.ts';
 import { withRawPeer } from './test/raw-peer.ts';
 import {
   after,

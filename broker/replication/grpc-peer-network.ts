@@ -14,6 +14,7 @@ import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
+import { FrameCache } from './frame-cache.ts';
 import { type LinkDependencies, OutgoingCalls } from './outgoing-calls.ts';
 import { formatPeerAddress, PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { PeerCredentials, type PeerTls } from './peer-credentials.ts';
@@ -22,7 +23,6 @@ import { PeerLink } from './peer-link.ts';
 import { PeerServer } from './peer-server.ts';
 import { type PeerSettings, peerSettings, withLongerPeerTimers } from './peer-settings.ts';
 import type { BeginStream } from './peer-stream.ts';
-import { FrameCache } from './frame-cache.ts';
 
 export interface GrpcPeerOptions {
   readonly node: string;

@@ -11,7 +11,6 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
-import { decodeResponse } from './response-codec.ts';
 import { encodeCall } from './call-codec.ts';
 import { CallerStream, type PendingPeerCall } from './caller-stream.ts';
 import { PartJoiner } from './frame-codec.ts';
@@ -35,6 +34,7 @@ import {
 } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
 import type { StreamDependencies } from './peer-stream.ts';
+import { decodeResponse } from './response-codec.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';
 
 export interface PeerTarget {

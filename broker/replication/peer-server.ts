@@ -12,7 +12,6 @@ import {
 import type { PeerHandlers } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { encodeError, encodeResponse } from './response-codec.ts';
 import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';
 import { partsOf } from './frame-codec.ts';
@@ -32,6 +31,7 @@ import {
 import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamDependencies } from './peer-stream.ts';
+import { encodeError, encodeResponse } from './response-codec.ts';
 import { encodeChunk, encodeSnapshotError } from './snapshot-codec.ts';
 
 export interface PeerServerOwner {

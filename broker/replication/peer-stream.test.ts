@@ -2,10 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
+import { FrameCache } from './frame-cache.ts';
 import type { Vitals } from './frame-codec.ts';
 import { peerSettings } from './peer-settings.ts';
 import { PeerStream } from './peer-stream.ts';
-import { FrameCache } from './frame-cache.ts';
 
 const settings = {
   ...peerSettings,

@@ -1,5 +1,6 @@
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
+import type { FrameCache } from './frame-cache.ts';
 import {
   decodeFrame,
   encodeHeartbeat,
@@ -10,7 +11,6 @@ import {
 import { Malformed } from './malformed-input.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
-import type { FrameCache } from './frame-cache.ts';
 
 export type StreamEnd =
   /** The replication stream ended because the peer closed it, or the connection failed. */

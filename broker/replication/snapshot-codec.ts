@@ -5,9 +5,9 @@ import type {
 } from '../../storage-adapters/storage-adapter.ts';
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import { fromCallError, toCallError } from './response-codec.ts';
 import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from './peer-messages.ts';
+import { fromCallError, toCallError } from './response-codec.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 

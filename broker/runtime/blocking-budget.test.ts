@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { refusalOf } from '../test/rig/refusal-of.ts';
+import { BlockingBudget } from './blocking-budget.ts';
 import { TestClock } from './test/with-runtime.ts';
 import { afterOn } from './time/clock.ts';
-import { BlockingBudget } from './blocking-budget.ts';
 
 const megabyte = 1_000_000;
 const never = new AbortController().signal;

@@ -35,9 +35,9 @@ import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { DataPartitionState } from '../core/groups/data-partition-state.ts';
 import { ByteTally, MemoryBudget } from '../core/memory/memory-budget.ts';
 import type { PartitionLeader } from '../core/partition/partition-leader.ts';
-import { type After, systemAfter } from './time/clock.ts';
-import { ExhaustedBudgets } from './exhausted-budgets.ts';
 import { BlockingBudget } from './blocking-budget.ts';
+import { ExhaustedBudgets } from './exhausted-budgets.ts';
+import { type After, systemAfter } from './time/clock.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;

@@ -6,7 +6,6 @@ import {
   type StoreIdentity,
 } from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
-import { emptyData, seatRemoval, writeChange } from './cluster-transactions.ts';
 import {
   absentNodes,
   type NodeZnodes,
@@ -14,6 +13,7 @@ import {
   readNodes,
   registeredNodes,
 } from './cluster-reads.ts';
+import { emptyData, seatRemoval, writeChange } from './cluster-transactions.ts';
 import { ZooKeeperRefusal } from './znode.ts';
 import { decodeSeat, encodeContents, type NodeContents } from './znode-contents.ts';
 import type { ZnodePaths } from './znode-paths.ts';

@@ -9,8 +9,8 @@ import type {
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline } from '../../core/recovery/timeline.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
-import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
+import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';
 import type { ZnodeChange } from './znode.ts';
 import {
   decodeAnnouncement,

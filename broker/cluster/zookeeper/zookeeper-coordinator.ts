@@ -14,14 +14,6 @@ import type {
   RegistrationOutcome,
 } from '../coordinator.ts';
 import {
-  clusterChanges,
-  emptyData,
-  proposalChanges,
-  seatChanges,
-  seatRemoval,
-  writeChange,
-} from './cluster-transactions.ts';
-import {
   absentNodes,
   readAndWatch,
   readNodes,
@@ -30,6 +22,14 @@ import {
   registeredNodes,
   versionedRecord,
 } from './cluster-reads.ts';
+import {
+  clusterChanges,
+  emptyData,
+  proposalChanges,
+  seatChanges,
+  seatRemoval,
+  writeChange,
+} from './cluster-transactions.ts';
 import { EnsembleMonitor } from './ensemble-monitor.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';

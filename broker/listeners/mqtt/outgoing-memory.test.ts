@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { systemAfter } from '../../runtime/time/clock.ts';
 import { BlockingBudget } from '../../runtime/blocking-budget.ts';
+import { systemAfter } from '../../runtime/time/clock.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 
 test('a client is stalled only if memory is short and it takes nothing, and a large packet gets more time', () => {

@@ -4,8 +4,8 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
-import { type After, sleep, systemAfter } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
+import { type After, sleep, systemAfter } from '../../runtime/time/clock.ts';
 import type {
   Delivery,
   ReceiveRequest,

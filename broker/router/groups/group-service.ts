@@ -37,8 +37,8 @@ import type {
   TakeBackOutcome,
 } from '../../core/partition/partition-input.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
-import { sleep } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
+import { sleep } from '../../runtime/time/clock.ts';
 import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { mayCompare } from '../diagnosis/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from '../diagnosis/list-workers.ts';

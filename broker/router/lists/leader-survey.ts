@@ -2,7 +2,6 @@ import { type GroupHealth, healthOf, type Symptoms } from '../../../proto/diagno
 import type { Traffic } from '../../../proto/http/shared.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import type {
   GroupPart,
   PartitionQuery,
@@ -10,6 +9,7 @@ import type {
   TrafficPart,
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
+import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { PartitionPort } from '../partition-ports.ts';

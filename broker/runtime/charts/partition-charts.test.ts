@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
-import { shortenLargest } from './persist-charts.ts';
 import { ChartedPartitionState, decodeCharts, encodeCharts } from './partition-charts.ts';
+import { shortenLargest } from './persist-charts.ts';
 import { chartPart } from './read-charts.ts';
 import { addFailure } from './time-series.ts';
 

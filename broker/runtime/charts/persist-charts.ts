@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { sumOf } from '../../../proto/sum.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
-import { chartCopyQuery } from '../queries/piggybacked-queries.ts';
 import type { QueryResults } from '../queries/partition-query.ts';
+import { chartCopyQuery } from '../queries/piggybacked-queries.ts';
 import { type Clock, sleep, withinTime } from '../time/clock.ts';
 import {
   ChartedPartitionState,

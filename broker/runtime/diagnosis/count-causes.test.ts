@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { TimeSlicedReader, TimeSlicer } from '../queries/time-sliced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
+import { TimeSlicedReader, TimeSlicer } from '../queries/time-sliced-reader.ts';
 import { CauseTally, readErrors } from './count-causes.ts';
 
 test('errors that the limit of bytes leaves unread are estimated, and do not count as gone', async () => {

@@ -5,8 +5,8 @@ import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/fai
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { StateRow } from '../../core/groups/message-state-table.ts';
-import type { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
+import type { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 
 export interface FailedMessage {
   readonly offset: number;

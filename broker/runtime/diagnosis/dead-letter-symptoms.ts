@@ -4,8 +4,8 @@ import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import { CauseTally, movedDeadLettersOf, readErrors } from './count-causes.ts';
 
 /** The commonest error is taken from this many dead letters, spread over all of them. */

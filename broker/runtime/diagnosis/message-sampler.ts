@@ -5,8 +5,8 @@ import { traitsOf } from '../../core/diagnosis/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { belongsTo, historyFrom } from '../messages/history-offsets.ts';
-import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 
 /**
  * The most that one comparison reads. The partitions of a subscription divide it, and so do the

@@ -8,9 +8,9 @@ import {
 import { withoutExactTerms } from '../../core/diagnosis/message-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { candidatesIn, historyFrom } from '../messages/history-offsets.ts';
-import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import { CauseTally, type FailedMessage, readErrors } from './count-causes.ts';
 import { MessageSampler, samplerLimits } from './message-sampler.ts';
 

@@ -5,8 +5,8 @@ import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts'
 import { FilterTrie, filterBytes } from '../../core/routing/filter-trie.ts';
 import { formatLevels, type Levels } from '../../core/routing/topic-filter.ts';
 import type { Clock } from '../time/clock.ts';
-import { FeedMemory } from './feed-memory.ts';
 import { FeedBuffer, type FeedSubject, feedEntry, gapMarker } from './feed-buffer.ts';
+import { FeedMemory } from './feed-memory.ts';
 
 /** How often the hub looks for feeds without readers. */
 const sweepMs = 1_000;

@@ -22,17 +22,17 @@ import {
 } from '../../core/replica/partition-record.ts';
 import { writableBytes } from '../../core/replica/writable-space.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
-import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-detector.ts';
+import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ClusterAdmission, RecordsDistrusted } from '../recovery/cluster-admission.ts';
 import { MemberStore } from '../recovery/member-store.ts';
-import { ignoreFullDisk } from '../store/journal.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
+import { ignoreFullDisk } from '../store/journal.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
-import { ReplicationFactor } from './replication-factor.ts';
+import { Connectivity } from './connectivity.ts';
 import { setDraining } from './drain-node.ts';
 import {
   type BaseNodeOptions,
@@ -40,17 +40,17 @@ import {
   joinCluster,
   registerNode,
 } from './join-cluster.ts';
-import { fenceOlderNodes, offeredLevels } from './offered-feature-levels.ts';
 import { LeaderCache } from './leader-cache.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { withinNodeLimit } from './node-limit.ts';
-import { SpeedMonitor } from './speed-monitor.ts';
+import { fenceOlderNodes, offeredLevels } from './offered-feature-levels.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerInfoCache } from './peer-info-cache.ts';
-import { Connectivity } from './connectivity.ts';
 import { ReplicaOpener } from './replica-opener.ts';
+import { ReplicationFactor } from './replication-factor.ts';
 import { RetiredReplicas } from './retired-replicas.ts';
+import { SpeedMonitor } from './speed-monitor.ts';
 import { prepareStandaloneStore } from './start-standalone.ts';
 
 export interface MembershipOptions extends BaseNodeOptions {

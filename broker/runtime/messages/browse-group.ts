@@ -3,7 +3,6 @@ import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import { timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import type { BrowsedRow, KeyOrder, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -14,6 +13,7 @@ import {
   readAtOnce,
   readDeadLetterCauses,
 } from '../queries/query-source.ts';
+import { timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import { waitingInOrder } from './find-offsets.ts';
 import { idHolderOf } from './unique-id-holder.ts';
 

@@ -14,9 +14,9 @@ import {
   soonMs,
   tighteningOf,
 } from '../../core/groups/retention-options.ts';
-import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import { offsetsInState } from './browse-group.ts';
 
 /** The most messages of one state that are read for a count, and their most bytes. */

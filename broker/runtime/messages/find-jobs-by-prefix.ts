@@ -3,9 +3,9 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { ownershipPredicate } from '../../core/partition/cancelling.ts';
-import { batchSize } from '../queries/time-sliced-reader.ts';
 import type { PrefixedJob, PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
+import { batchSize } from '../queries/time-sliced-reader.ts';
 
 /** The most reads for one page. A page also ends with the first read that has a match. */
 const readsMax = 20;

@@ -3,9 +3,9 @@
 // id that it has read, which makes the next search quick.
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 
 /** The most hashes that a leader remembers. Further dead letters are read at each search. */
 const hashesMax = 50_000;

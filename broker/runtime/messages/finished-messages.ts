@@ -2,12 +2,12 @@ import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import type { FinishedRow, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { buildPage, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
+import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import { readLast } from '../topics/topic-pages.ts';
-import { endOfOutcome } from './message-end-search.ts';
 import { isOwnRow, lastCandidates } from './history-offsets.ts';
+import { endOfOutcome } from './message-end-search.ts';
 import { endSearchOf } from './message-ends.ts';
 
 /**

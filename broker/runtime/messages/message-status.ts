@@ -6,7 +6,6 @@ import { type DataPartitionState, messageSize } from '../../core/groups/data-par
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isStaged, scheduledAt } from '../../core/groups/postponed-messages.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
-import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import type {
   MessageEvent,
   MessageState,
@@ -20,6 +19,7 @@ import {
   readDeadLetterCauses,
   readEntries,
 } from '../queries/query-source.ts';
+import { readNonMessages } from '../queries/time-sliced-reader.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 import { keyPositionOf, postponedFields } from './browse-group.ts';
 import { endSearchOf } from './message-ends.ts';

@@ -1,7 +1,7 @@
 import { historyStartOf } from '../../core/log/history-start.ts';
-import { publishTimeOf } from '../queries/time-sliced-reader.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
+import { publishTimeOf } from '../queries/time-sliced-reader.ts';
 
 /**
  * Finds the offset after the last unique job of a queue that was published before a time. 0 if

@@ -6,7 +6,6 @@ import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isInState } from '../../core/partition/delete-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
-import { batchSize, TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { FoundMessage, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -14,6 +13,7 @@ import {
   type QuerySource,
   readDeadLetterCauses,
 } from '../queries/query-source.ts';
+import { batchSize, TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 import { offsetsInState } from './browse-group.ts';
 

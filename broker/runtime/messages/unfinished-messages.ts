@@ -1,8 +1,8 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
+import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';
 
 /** Reads the messages at some offsets that belong to a queue, and have not ended. */
 export async function readUnfinished(

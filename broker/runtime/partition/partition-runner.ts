@@ -28,7 +28,6 @@ import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/r
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { outageText } from '../store/disk-space-monitor.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
-import { SendBatcher } from './send-batcher.ts';
 import { DeferredPubacks } from './deferred-pubacks.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
@@ -39,6 +38,7 @@ import type {
   PartitionFactory,
   RunnerDependencies,
 } from './runner-types.ts';
+import { SendBatcher } from './send-batcher.ts';
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogState, CatalogLeader>;
 export type QueueRunner = PartitionRunner<PartitionInput, DataPartitionState, PartitionLeader>;

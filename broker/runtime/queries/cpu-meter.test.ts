@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { TimeSlicer } from './time-sliced-reader.ts';
 import { CpuMeter } from './cpu-meter.ts';
+import { TimeSlicer } from './time-sliced-reader.ts';
 
 const nextTick = () => new Promise((resolve) => setImmediate(resolve));
 

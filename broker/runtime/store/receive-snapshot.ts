@@ -3,9 +3,9 @@ import { type StorageAdapter, StorageError } from '../../../storage-adapters/sto
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/writable-space.ts';
 import { type After, sleep } from '../time/clock.ts';
+import { type DiskSpaceMonitor, remeasureFraction } from './disk-space-monitor.ts';
 import { ignoreFullDisk } from './journal.ts';
 import { type SnapshotChunk, storeChunks } from './snapshot.ts';
-import { type DiskSpaceMonitor, remeasureFraction } from './disk-space-monitor.ts';
 
 /** The most bytes between two measurements. Other writers may fill a large disk meanwhile. */
 const unmeasuredBytesMax = 8 * 1024 * 1024;

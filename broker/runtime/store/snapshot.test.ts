@@ -6,8 +6,8 @@ import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { contents, maintenance, makeHistory } from '../test/pruned-history.ts';
 import { withRuntime } from '../test/with-runtime.ts';
 import type { After } from '../time/clock.ts';
-import { installSnapshot, type SnapshotChunk } from './snapshot.ts';
 import { receiveSnapshot } from './receive-snapshot.ts';
+import { installSnapshot, type SnapshotChunk } from './snapshot.ts';
 
 const MiB = 1024 * 1024;
 const full = new StorageError('full', 'The disk is full.');

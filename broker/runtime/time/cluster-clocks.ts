@@ -1,7 +1,6 @@
 import { joinWords } from '../../../proto/text/list-words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { type After, sleep } from './clock.ts';
-import { formatClockSpan } from './format-clock-gap.ts';
 import {
   clocksAgree,
   isMajority,
@@ -9,6 +8,7 @@ import {
   offsetOf,
   type PeerClock,
 } from './compare-clocks.ts';
+import { formatClockSpan } from './format-clock-gap.ts';
 import type { NodeClock } from './node-clock.ts';
 
 /** How long a difference between clocks must last before it is reported. */

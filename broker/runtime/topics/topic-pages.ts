@@ -5,7 +5,6 @@ import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { addressMatcher } from '../../core/routing/address-matcher.ts';
 import { lastOffsets } from '../messages/find-offsets.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
-import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import type { QueryOf, QueryResults, TopicSelection } from '../queries/partition-query.ts';
 import {
   buildPage,
@@ -14,6 +13,7 @@ import {
   readAtOnce,
   topicIn,
 } from '../queries/query-source.ts';
+import { type RowSearch, timeSlicedSearch } from '../queries/time-sliced-search.ts';
 import { offsetsFrom } from '../store/stored-offsets.ts';
 import { findStartOffset } from './find-start-offset.ts';
 

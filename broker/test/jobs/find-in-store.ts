@@ -1,8 +1,8 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { findJob } from '../../runtime/messages/find-job.ts';
-import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
+import { TimeSlicer } from '../../runtime/queries/time-sliced-reader.ts';
 
 /**
  * Runs the query of `find` against a test leader whose store has pruned all that it may. Returns

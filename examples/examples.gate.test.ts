@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
-import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../broker/test/rig/temporary-directory.ts';
 import { adminToken } from '../broker/test/rig/test-users.ts';
 import { longPatienceMs, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { connect } from '../tui/client/connect.ts';

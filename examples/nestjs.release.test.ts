@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../broker/test/rig/temporary-directory.ts';
 import { slowly, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { withNode } from '../tui/client/test/with-node.ts';
 import { withFailureRig } from './test/bad-day.ts';

@@ -7,7 +7,7 @@ import { failures } from './failures.bench.ts';
 import { atTheLimits } from './limits.bench.ts';
 import { matches } from './matches.bench.ts';
 import { receive, send } from './node.bench.ts';
-import type { Scale } from './question.ts';
+import type { Scale } from './benchmark.ts';
 import { reportResult } from './report.ts';
 import { screen } from './screen.bench.ts';
 import { chasqui } from './steady/contenders.ts';

@@ -17,7 +17,7 @@ import { fleet, mqtt } from './mqtt.bench.ts';
 import { receive, send } from './node.bench.ts';
 import { overload } from './overload.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
-import type { Benchmark, BenchResult, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
 import { reportConditions, reportResult } from './report.ts';
 import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';

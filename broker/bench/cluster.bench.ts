@@ -14,8 +14,8 @@ import {
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
 import { measureCuts } from './measure-cuts.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
-import { measureSlowDisks } from './slow-rows.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
+import { measureSlowDisks } from './slow-disk-rows.ts';
 import { compareTraffic } from './traffic.ts';
 
 export const forward: Benchmark = {

@@ -10,9 +10,9 @@ import {
   type Program,
   postgres,
   type Store,
-} from './distance/sides.ts';
+} from './distance/compared-programs.ts';
 import { measureStores } from './distance/store-rows.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import { loadCheckout, loadRelease, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 

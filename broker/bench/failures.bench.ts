@@ -3,7 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 
 interface Workload {
   readonly what: string;

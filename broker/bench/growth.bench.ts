@@ -13,7 +13,7 @@ import {
   topicPartitions,
 } from './growth/checked-traffic.ts';
 import { type Growth, growCluster, oldNodes, type Period } from './growth/grow-cluster.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import { short, whole } from './report.ts';
 
 const backlogPayloadBytes = 16 * 1024;

@@ -7,7 +7,7 @@ import { makeDevCertificates } from '../offline/dev-certificates.ts';
 import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { measure, median, sumTimes, type WorkResult } from './measure.ts';
-import type { Benchmark, BenchResult, Finding, Row, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
 import { textPayload } from './traffic.ts';
 
 const many = 500;

@@ -3,7 +3,7 @@ import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 
 const atOnce = 50;
 const minuteMs = 60_000;

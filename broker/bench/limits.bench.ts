@@ -8,7 +8,7 @@ import {
 } from './bench-broker.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
-import type { Benchmark, BenchResult } from './question.ts';
+import type { Benchmark, BenchResult } from './benchmark.ts';
 import { keepSending } from './traffic.ts';
 
 const heapMegabytes = 256;

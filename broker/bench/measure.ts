@@ -3,7 +3,7 @@ import { Session } from 'node:inspector/promises';
 import { join } from 'node:path';
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { sumOf } from '../../proto/sum.ts';
-import type { Row, ThreadTimes } from './question.ts';
+import type { Row, ThreadTimes } from './benchmark.ts';
 
 /** The result of a measured piece of work. */
 export interface WorkResult {

@@ -6,12 +6,18 @@ import {
   withBenchZooKeeper,
 } from './bench-broker.ts';
 import { type Measured, median } from './measure.ts';
-import type { Benchmark, BenchResult, Finding, Row, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
 import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
 import { chasquiCalls, otherCheckout } from './rivals/chasqui.ts';
 import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';
 import { mosquitto, rabbitMq, redis } from './rivals/rivals.ts';
-import { firstSends, producerCount, type Side, type Workload, workloads } from './rivals/works.ts';
+import {
+  firstSends,
+  producerCount,
+  type Side,
+  type Workload,
+  workloads,
+} from './rivals/workloads.ts';
 
 export const peers: Benchmark = {
   name: 'peers',

@@ -1,5 +1,5 @@
 import { cpus } from 'node:os';
-import type { BenchResult, Finding, Row } from './question.ts';
+import type { BenchResult, Finding, Row } from './benchmark.ts';
 
 type Column = readonly [title: string, cell: (row: Row) => string];
 

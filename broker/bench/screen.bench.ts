@@ -5,7 +5,7 @@ import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
 import { escapeKey, homeText, openScreen } from './open-screen.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 

@@ -1,5 +1,5 @@
 import { startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import type { Benchmark, BenchResult, Scale } from './question.ts';
+import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
 import { whole } from './report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
@@ -11,7 +11,7 @@ import {
   rabbitMq,
   type StartContender,
 } from './steady/contenders.ts';
-import { ResultTable } from './steady/figures.ts';
+import { ResultTable } from './steady/result-table.ts';
 import { measureRates } from './steady/rate-rows.ts';
 
 /** A broker to start. A rival needs the `program` of its server. */

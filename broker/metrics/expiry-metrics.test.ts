@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../tui/client/client.ts';
 import { startNode } from '../main.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../test/rig/with-node.ts';
 
 const dayMs = 24 * 3_600_000;

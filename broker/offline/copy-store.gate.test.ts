@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { contents, maintenance, makeHistory } from '../runtime/test/pruned-history.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { type CopyOptions, copyStore } from './copy-store.ts';
 import { describeStore } from './stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from './verify-store.ts';

@@ -6,7 +6,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { spawnChasqui } from '../../tui/commands/test/spawn-chasqui.ts';
 import { startNode } from '../main.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 import { loadPlugins } from './load-plugins.ts';

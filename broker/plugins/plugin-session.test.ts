@@ -6,7 +6,7 @@ import { connect } from '../../tui/client/client.ts';
 import { refusalOf } from '../auth/test/with-auth.ts';
 import type { PluginContext, Session } from '../plugin.ts';
 import { NodeMemory } from '../runtime/node-memory.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { type TestNode, withNode } from '../test/rig/with-node.ts';
 import { openSession } from './session.ts';
 

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { isCertificateOf, type PeerTls } from './peer-credentials.ts';

@@ -5,7 +5,7 @@ import { type SeenLoss, StorageError } from '../../storage-adapters/storage-adap
 import { replicaSettings } from '../core/replica/replica-settings.ts';
 import { startNode } from '../main.ts';
 import type { NodeRouter } from '../router/node-router.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 import { isLossOfStore } from './store/store-loss.ts';

@@ -6,7 +6,7 @@ import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adap
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { withAuth } from '../auth/test/with-auth.ts';
 import { startNode } from '../main.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../test/rig/with-node.ts';
 
 /** A listener that cannot open unless `file` exists. */

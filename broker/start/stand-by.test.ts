@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { withTemporaryDirectory } from '../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { standBy } from './stand-by.ts';
 
 /** Waits for the store, and calls `free` at the first sleep. Resolves with the reasons shown. */

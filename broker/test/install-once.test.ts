@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from './rig/process-is-alive.ts';
-import { withTemporaryDirectory } from './rig/temporary-folder.ts';
+import { withTemporaryDirectory } from './rig/temporary-directory.ts';
 import { waitUntil } from './rig/wait-until.ts';
 
 /** A fake npm that ignores Ctrl-C, as the real one does during a download. */

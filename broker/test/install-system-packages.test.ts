@@ -9,7 +9,7 @@ import {
   missingPackages,
   systemPackages,
 } from './install-system-packages.ts';
-import { withTemporaryDirectory } from './rig/temporary-folder.ts';
+import { withTemporaryDirectory } from './rig/temporary-directory.ts';
 import type { Tier } from './runner/list-test-files.ts';
 
 /** Runs `body` with an empty PATH and an apt-get that only records its arguments. */

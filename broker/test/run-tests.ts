@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { installMissingPackages } from './install-system-packages.ts';
 import { isFullMatrix } from './rig/full-matrix.ts';
-import { withTemporaryDirectory } from './rig/temporary-folder.ts';
+import { withTemporaryDirectory } from './rig/temporary-directory.ts';
 import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
 import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';

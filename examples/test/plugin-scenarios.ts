@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../../broker/test/rig/with-node.ts';
 import { registerStoreTests } from '../../storage-adapters/conformance/conformance.ts';
 import type { StorageAdapter } from '../../storage-adapters/storage-adapter.ts';

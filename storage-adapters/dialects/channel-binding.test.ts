@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { openErrorOf } from '../test/with-store.ts';
 
 /** A message of PostgreSQL's protocol that asks for a kind of login. */

@@ -3,7 +3,7 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { lacksLinux, testUnless } from '../../broker/test/rig/test-unless.ts';
 import {
   type DatabaseEndpoint,

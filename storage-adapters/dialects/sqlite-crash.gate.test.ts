@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { ChildProgram } from '../test/child-program.ts';
 import { verifyKilledStore, withStore } from '../test/verify-killed-store.ts';

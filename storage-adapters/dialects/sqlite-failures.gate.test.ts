@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode } from '../conformance/suite.ts';
 import { bootsMax } from '../known-boots.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';

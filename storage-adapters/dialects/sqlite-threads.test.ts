@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import Database from 'better-sqlite3';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.ts';

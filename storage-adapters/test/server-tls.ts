@@ -6,7 +6,7 @@ import {
   makeDevCertificates,
 } from '../../broker/offline/dev-certificates.ts';
 import { serverUser } from '../../broker/test/rig/database-process.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
 import type { TestServer } from './server-stores.ts';

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { readServerTls } from '../../broker/listeners/server-setup.ts';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
 import { readPeerTls, readSettingFiles } from '../../broker/start/setting-files.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { readCaCertificates } from '../client/contexts/context-store.ts';
 import { readFlags } from './option-flags.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';

@@ -8,7 +8,7 @@ import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { readShellBlocks, type ShellCommand } from '../../broker/test/readme/read-shell-blocks.ts';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { longPatienceMs, slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withRepositoryCopy } from '../../broker/test/rig/with-repository-copy.ts';

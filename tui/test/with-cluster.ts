@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryDirectory } from '../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { adminToken } from '../../broker/test/rig/test-users.ts';
 import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withZooKeeper } from '../../broker/test/rig/with-zookeeper.ts';

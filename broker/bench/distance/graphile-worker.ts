@@ -1,7 +1,7 @@
 // Graphile Worker, a job queue that is a library on PostgreSQL.
 import { Logger, makeWorkerUtils, run } from 'graphile-worker';
 import type { WorkerPlan } from '../rivals/rival.ts';
-import { type Program, postgres } from './sides.ts';
+import { type Program, postgres } from './compared-programs.ts';
 
 /** The options with which its manual measures the highest throughput. */
 const batching = { localQueue: { size: 500 }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };

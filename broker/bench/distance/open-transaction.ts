@@ -2,13 +2,13 @@
 // Such a transaction keeps all old versions of a row that each commit updates.
 import { queue } from '../bench-broker.ts';
 import { measure, sumTimes } from '../measure.ts';
-import type { Scale } from '../question.ts';
+import type { Scale } from '../benchmark.ts';
 import { whole } from '../report.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
 import { payload } from '../steady/load.ts';
 import { keepSending } from '../traffic.ts';
 import type { Cell, Results } from './results.ts';
-import { postgres, startNode, startServer } from './sides.ts';
+import { postgres, startNode, startServer } from './compared-programs.ts';
 
 /**
  * Each checkout has its own server. They commit at the same time, until they reach the count or the

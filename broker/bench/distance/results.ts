@@ -1,8 +1,8 @@
-import type { Scale } from '../question.ts';
+import type { Scale } from '../benchmark.ts';
 import { short, whole } from '../report.ts';
 import { thisCheckout } from '../rivals/chasqui.ts';
-import { ResultTable } from '../steady/figures.ts';
-import type { Store } from './sides.ts';
+import { ResultTable } from '../steady/result-table.ts';
+import type { Store } from './compared-programs.ts';
 
 /** A cell of the table. */
 export interface Cell {

@@ -1,14 +1,20 @@
 // The rows of `distance` in which a relay is between a program and its database.
-import type { Scale } from '../question.ts';
+import type { Scale } from '../benchmark.ts';
 import { startRelay } from './relay.ts';
 import { type Cell, inOrderOf, type Measurement, type Results } from './results.ts';
-import { type Database, type Program, type Server, type Store, startServer } from './sides.ts';
+import {
+  type Database,
+  type Program,
+  type Server,
+  type Store,
+  startServer,
+} from './compared-programs.ts';
 import {
   type MeasuredRun,
   type RelayedSide,
   type StoreWorkload,
   storeWorkloads,
-} from './store-works.ts';
+} from './store-workloads.ts';
 
 /** A program on a store. */
 export interface Entrant {

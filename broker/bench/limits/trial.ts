@@ -6,7 +6,7 @@ import type { IConnectPacket } from 'mqtt-packet';
 import { PacketClient } from '../../test/mqtt/packet-client.ts';
 import { type BenchBroker, type BenchProcess, mqttUrlOf } from '../bench-broker.ts';
 import { readThreadTimes, sumTimes } from '../measure.ts';
-import type { Scale } from '../question.ts';
+import type { Scale } from '../benchmark.ts';
 
 /** The cost of one step on one node. All times are CPU time. */
 export interface Cost {

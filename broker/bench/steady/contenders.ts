@@ -7,7 +7,7 @@ import { connect } from '../../../tui/client/client.ts';
 import { SlowDisk } from '../../test/rig/slow-disk.ts';
 import type { BenchBroker } from '../bench-broker.ts';
 import type { Measured } from '../measure.ts';
-import type { Scale } from '../question.ts';
+import type { Scale } from '../benchmark.ts';
 import { bullMqCalls } from '../rivals/bull-mq.ts';
 import { loadSdk, queueCalls } from '../rivals/chasqui.ts';
 import { type Calls, RivalServers } from '../rivals/rival.ts';

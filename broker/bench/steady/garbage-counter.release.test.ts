@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { testUnless } from '../../test/rig/test-unless.ts';
 import { queue, startBroker } from '../bench-broker.ts';
 import { queueCalls } from '../rivals/chasqui.ts';

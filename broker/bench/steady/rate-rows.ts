@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { queue } from '../bench-broker.ts';
 import { Latency, measure, median, readKilobytes, type WorkResult } from '../measure.ts';
-import type { Row, Scale } from '../question.ts';
+import type { Row, Scale } from '../benchmark.ts';
 import { short, whole } from '../report.ts';
 import type { Calls } from '../rivals/rival.ts';
 import { inFlight, keepSending } from '../traffic.ts';
 import { type Contender, connectTo } from './contenders.ts';
-import { fallsBehind, latencyText, type ResultTable } from './figures.ts';
+import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
 import { payload, payloadOf, sendAtRate, withWorker } from './load.ts';
 
 /** Messages a second. */

@@ -8,7 +8,7 @@ import type { NodeSettings } from '../../main.ts';
 import { freePorts } from '../../test/rig/free-ports.ts';
 import { account, type BenchBroker, mqttUrlOf } from '../bench-broker.ts';
 import type { Measured } from '../measure.ts';
-import type { Scale } from '../question.ts';
+import type { Scale } from '../benchmark.ts';
 import type { Checkout } from '../rivals/chasqui.ts';
 import { RivalServers, type Send } from '../rivals/rival.ts';
 import { host, startRabbitMq } from '../rivals/rivals.ts';

@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { Latency, measure } from '../measure.ts';
-import type { Row } from '../question.ts';
+import type { Row } from '../benchmark.ts';
 import type { Send } from '../rivals/rival.ts';
-import { fallsBehind } from '../steady/figures.ts';
+import { fallsBehind } from '../steady/result-table.ts';
 import { sendAtRate } from '../steady/load.ts';
 import { keepSending, textPayload } from '../traffic.ts';
 import type { Route, TopicBroker } from './brokers.ts';

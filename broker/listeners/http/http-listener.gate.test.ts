@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../../tui/client/test/with-clock.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
-import { noopMetrics } from '../../test/rig/unheard-metrics.ts';
+import { noopMetrics } from '../../test/rig/noop-metrics.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import {
   accessToken,

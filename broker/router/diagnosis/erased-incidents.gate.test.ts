@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { backUpStore } from '../../offline/backups.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { ann, buildsOf, drain, flood } from '../test/troubled-queue.ts';
 

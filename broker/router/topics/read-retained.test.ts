@@ -7,7 +7,7 @@ import { copyStore } from '../../offline/copy-store.ts';
 import { maintenance } from '../../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { MessageToSend } from '../messages/message-types.ts';
 import {

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventHelp, eventTable } from '../../../proto/event-table.ts';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { openEventLog } from './event-file.ts';
 import { EventLog, type NodeEvent } from './event-log.ts';
 

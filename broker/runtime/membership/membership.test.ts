@@ -19,7 +19,7 @@ import {
   reasonForNewStorageId,
   type StoreIdentity,
 } from '../../core/replica/store-identity.ts';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { settled } from '../test/runner-rig.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
 import { Membership, type MembershipOptions } from './membership.ts';

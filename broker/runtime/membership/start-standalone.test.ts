@@ -7,7 +7,7 @@ import { backUpStore } from '../../offline/backups.ts';
 import { restoreStore } from '../../offline/restore-store.ts';
 import { renewStore } from '../../offline/stopped-store.ts';
 import type { Router } from '../../router/router.ts';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../test/rig/with-node.ts';
 
 const ann = { user: 'ann', admin: false };

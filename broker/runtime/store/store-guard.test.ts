@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
-import { withTemporaryDirectory } from '../../test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../test/rig/with-node.ts';
 import { StoreGuard, StoreRefusal } from './store-guard.ts';
 

@@ -9,7 +9,7 @@ import type { PeerTls } from '../../replication/peer-credentials.ts';
 import { peerSettings } from '../../replication/peer-settings.ts';
 import { type RawPeer, withRawPeer } from '../../replication/test/raw-peer.ts';
 import { introduceAll, startPeer, stopPeer, withPeers } from '../../replication/test/with-peers.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { noneAccepted } from './none-accepted.ts';
 import { rawExchange } from './raw-exchange.ts';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { withNode } from '../rig/with-node.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import * as today from '../../../tui/client/client.ts';
 import { startTestBroker } from '../../../tui/testing/testing.ts';
 import type { PluginContext } from '../../plugin.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withNode } from '../rig/with-node.ts';
 import { releases, unpackRelease } from './releases.ts';

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
-import { missingResults } from './frozen-answers.ts';
+import { missingResults } from './frozen-results.ts';
 import { missingEntries } from './missing-entries.ts';
 import { readMqttResponses } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
-import { missingResults, resultsWithAdditions } from './frozen-answers.ts';
+import { missingResults, resultsWithAdditions } from './frozen-results.ts';
 import { missingEntries } from './missing-entries.ts';
 import { readMqttResponses } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { unpackRelease } from './releases.ts';
 import { addressOf, withOldNode } from './with-old-node.ts';

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { importedFiles } from '../runner/list-imports.ts';
 import { listTestFiles, type TestFile } from '../runner/list-test-files.ts';
 import { runTestFile } from '../runner/run-test-file.ts';

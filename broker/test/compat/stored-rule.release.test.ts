@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../tui/client/client.ts';
 import { startNode } from '../../main.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { unpackRelease } from './releases.ts';
 import { asAdmin, withOldNode } from './with-old-node.ts';

@@ -18,7 +18,7 @@ import { startNode } from '../../main.ts';
 import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { ana as mqttLogin } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { adminToken, userToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';

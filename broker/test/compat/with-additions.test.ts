@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { missingResults, resultsWithAdditions } from './frozen-answers.ts';
+import { missingResults, resultsWithAdditions } from './frozen-results.ts';
 import { missingEntries } from './missing-entries.ts';
 import { withAdditions } from './with-additions.ts';
 

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { commandsOf } from '../readme/document-commands.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import {

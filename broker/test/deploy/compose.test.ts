@@ -7,7 +7,7 @@ import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import type { NodeSettings } from '../../main.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { environmentOf, execForm, readDockerfile } from './read-dockerfile.ts';
 import { serveSettings } from './serve-settings.ts';
 

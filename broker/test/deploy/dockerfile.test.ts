@@ -7,7 +7,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { environmentOf, execForm, type Instruction, readDockerfile } from './read-dockerfile.ts';
 import { serveSettings } from './serve-settings.ts';

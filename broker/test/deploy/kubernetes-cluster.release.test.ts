@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { withCoordinator, zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';

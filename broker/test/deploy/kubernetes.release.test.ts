@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import {
   type Loose,
   objectIn,

@@ -5,7 +5,7 @@ import { cpSync, existsSync, readFileSync, statSync, symlinkSync, writeFileSync 
 import { dirname, join, resolve } from 'node:path';
 import * as assert from 'uvu/assert';
 import { installScript } from '../readme/install-program.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { lacksLinux, testUnless } from '../rig/test-unless.ts';
 import { readEnvironmentFile } from './read-unit.ts';
 

@@ -7,7 +7,7 @@ import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/node-variables.ts';
 import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import type { NodeSettings } from '../../main.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { readEnvironmentFile, readUnit, valuesOf } from './read-unit.ts';
 import { serveSettings } from './serve-settings.ts';
 import { runOfService, type ServiceRun } from './service-run.ts';

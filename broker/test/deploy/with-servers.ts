@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { serverImages } from '../install-system-packages.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
 import { missingNetworkNamespaces } from '../rig/network-namespaces.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';

@@ -1,5 +1,5 @@
 import { withCluster } from '../rig/with-cluster.ts';
-import type { StormReport } from './interrupted-storm.ts';
+import type { StormReport } from './crash-storm.ts';
 import { stormWithCuts } from './power-cuts.ts';
 
 /**

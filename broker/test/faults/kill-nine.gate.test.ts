@@ -1,5 +1,5 @@
 import { test } from 'uvu';
-import { expectGuaranteesKept } from './expect-kept.ts';
+import { expectGuaranteesKept } from './expect-guarantees.ts';
 import { killSettings, slowCommitMs } from './kill-nine.ts';
 
 const { kills, seed } = killSettings(2);

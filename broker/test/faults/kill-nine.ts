@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { withNodeProcess } from '../rig/with-node-process.ts';
-import { prepareStorm, runCrashStorm, type StormReport } from './interrupted-storm.ts';
+import { prepareStorm, runCrashStorm, type StormReport } from './crash-storm.ts';
 
 /**
  * An artificial commit delay that simulates a slow disk. A fast disk takes a millisecond or less.

@@ -1,7 +1,7 @@
 import { withPower } from '../power/powered-nodes.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { Random } from '../simulation/random.ts';
-import { prepareStorm, runCrashStorm, type StormReport } from './interrupted-storm.ts';
+import { prepareStorm, runCrashStorm, type StormReport } from './crash-storm.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { runClusterStorms, type StormOptions } from './cluster/run-cluster-storms.ts';
-import { complaintsOf, describeNeighbour } from './interrupted-storm.ts';
+import { complaintsOf, describeNeighbour } from './crash-storm.ts';
 import { killAgainAndAgain, killSettings, slowCommitMs } from './kill-nine.ts';
 import { runPowerCuts } from './run-power-cuts.ts';
 

@@ -3,7 +3,7 @@ import { missingPowerCuts } from '../power/synced-disk.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { cutPowerOfAll } from './cluster-power-cuts.ts';
-import { complaintsOf, describeNeighbour, type StormReport } from './interrupted-storm.ts';
+import { complaintsOf, describeNeighbour, type StormReport } from './crash-storm.ts';
 import { cutPowerAgainAndAgain } from './power-cuts.ts';
 
 const cutsPerSeed = 20;

@@ -1,8 +1,15 @@
 // The incidents that the printed advice cures alone, while their senders keep sending.
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { expectWhy, type Incident, type Staged } from './incident.ts';
-import { expectRecorded } from './past.ts';
-import { type Check, type Job, MeasuredQueue, queueName, usualJob, usualRunMs } from './site.ts';
+import { expectRecorded } from './incident-record.ts';
+import {
+  type Check,
+  type Job,
+  MeasuredQueue,
+  queueName,
+  usualJob,
+  usualRunMs,
+} from './measured-queue.ts';
 
 const slowRunMs = 6_000;
 /** The time over which a gradual incident grows. */

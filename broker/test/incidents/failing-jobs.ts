@@ -1,7 +1,7 @@
 // The incidents in which jobs fail.
 import * as assert from 'uvu/assert';
 import { Random } from '../simulation/random.ts';
-import { jobs, SeededWorkers, type WorkerBug } from './crew.ts';
+import { jobs, SeededWorkers, type WorkerBug } from './seeded-workers.ts';
 import { expectParagraphs, expectWhy, type Incident, whyAfterRepair } from './incident.ts';
 import type { Printed } from './on-call.ts';
 import type { Scene } from './scene.ts';

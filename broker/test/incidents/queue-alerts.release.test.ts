@@ -15,7 +15,7 @@ import {
   withPrometheus,
 } from '../rig/with-prometheus.ts';
 import { controls, startControls } from './healthy-controls.ts';
-import { repeat } from './sick-nodes.ts';
+import { repeat } from './unhealthy-nodes.ts';
 import { onOneNode } from './table.ts';
 
 const test = testUnless(missingPackage(...prometheusPackages));

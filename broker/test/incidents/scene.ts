@@ -6,7 +6,7 @@ import {
   type WorkerHandle,
   type WorkOptions,
 } from '../../../tui/client/client.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { longPatienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 
 /**

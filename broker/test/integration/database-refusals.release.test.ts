@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { spawnChasqui } from '../../../tui/commands/test/spawn-chasqui.ts';
 import { serveAt } from '../rig/serve-at.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { hastyMysql, mariadbPackages, withMariadb } from '../rig/with-mysql.ts';

@@ -4,7 +4,7 @@ import { connect } from '../../../tui/client/client.ts';
 import { startNode } from '../../main.ts';
 import { databasePackages, databases } from '../rig/database-nodes.ts';
 import { withRoundTrips } from '../rig/round-trips.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { testNodeSettings, withNode } from '../rig/with-node.ts';
 

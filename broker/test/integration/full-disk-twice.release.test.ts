@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { queuePaths, statsPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { QueueRestClient } from '../rig/queue-asker.ts';
+import { QueueRestClient } from '../rig/queue-rest-client.ts';
 import { missingSmallDisk, withSmallDisk } from '../rig/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { clusterPaths, queuePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
-import { type Delivery, QueueRestClient } from '../rig/queue-asker.ts';
+import { type Delivery, QueueRestClient } from '../rig/queue-rest-client.ts';
 import { missingSmallDisk, withSmallDisk } from '../rig/small-disk.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';

@@ -4,7 +4,7 @@ import { startBroker } from '../../bench/bench-broker.ts';
 import { crowd } from '../../bench/overload/crowd.ts';
 import { flood } from '../../bench/overload/flood.ts';
 import { surge } from '../../bench/overload/surge.ts';
-import type { Scale } from '../../bench/question.ts';
+import type { Scale } from '../../bench/benchmark.ts';
 import { chasqui } from '../../bench/steady/contenders.ts';
 
 async function startNode(stack: AsyncDisposableStack) {

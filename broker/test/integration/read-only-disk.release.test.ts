@@ -4,7 +4,7 @@ import { clusterPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { maintenanceDefaults } from '../../runtime/store/maintenance.ts';
 import { missingGuardedDisk, withGuardedDisk } from '../rig/guarded-disk.ts';
-import { QueueRestClient } from '../rig/queue-asker.ts';
+import { QueueRestClient } from '../rig/queue-rest-client.ts';
 import { testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';

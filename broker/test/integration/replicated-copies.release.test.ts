@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { sumOf } from '../../../proto/sum.ts';
 import { connect } from '../../../tui/client/client.ts';
 import { compileLibrary, missingPreload } from '../rig/preloaded-library.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { type ClusterRig, withEmptyCluster } from '../rig/with-cluster.ts';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../rig/process-is-alive.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';

@@ -10,7 +10,7 @@ import type { NodeSettings } from '../../main.ts';
 import { type CertificateFiles, makeDevCertificates } from '../../offline/dev-certificates.ts';
 import { signCertificate } from '../../offline/sign-certificate.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { ana, type MqttNode, withMqttNode } from './mqtt-node.ts';
 

@@ -4,7 +4,7 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { type NodeSettings, type RunningNode, startNode } from '../../main.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SharedServer } from '../rig/shared-server.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { adminToken, registerUser } from '../rig/test-users.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { PacketClient } from './packet-client.ts';

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
 import { nodeRedProgram } from '../install-system-packages.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { pageShowing } from '../rig/with-browser.ts';

@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { WebSocket } from 'ws';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
 import { SharedServer } from '../rig/shared-server.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { ana, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
 

@@ -3,7 +3,7 @@ import { clockMutants } from './clock-mutants.ts';
 import { deletionMutants } from './deletion-mutants.ts';
 import { diagnosisMutants } from './diagnosis-mutants.ts';
 import { featureMutants } from './feature-mutants.ts';
-import { logRollbackMutants } from './going-back-mutants.ts';
+import { logRollbackMutants } from './log-rollback-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { noticeMutants } from './notice-mutants.ts';
 import { placementMutants } from './placement-mutants.ts';

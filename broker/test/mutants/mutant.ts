@@ -49,7 +49,7 @@ export function filesOf(killer: Killer, files: readonly TestFile[]): TestFile[] 
   if ('simulator' in killer) {
     return [];
   }
-  const fragment = 'test' in killer ? killer.test : 'seams/seams.gate';
+  const fragment = 'test' in killer ? killer.test : 'seams/failure-matrix.gate';
   return files.filter(({ source }) => source.includes(fragment));
 }
 

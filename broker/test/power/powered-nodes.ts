@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import type { NodeProcess } from '../rig/with-node-process.ts';
 import type { Random } from '../simulation/random.ts';
 import { SyncedDisk } from './synced-disk.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage } from '../rig/test-unless.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../../tui/client/test/with-clock.ts';
 import { processIsAlive } from '../rig/process-is-alive.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type Shell, withShell } from './with-shell.ts';
 

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 import { openTerminal, type Terminal, visibleText } from './open-terminal.ts';

@@ -10,7 +10,7 @@ import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { withTemporaryDirectory } from '../rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/with-zookeeper.ts';

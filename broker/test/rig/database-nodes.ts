@@ -7,7 +7,7 @@ import {
   spawnProgram,
 } from '../../../tui/commands/test/spawn-chasqui.ts';
 import { freePorts } from './free-ports.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import { patienceMs, waitUntil } from './wait-until.ts';
 import { type MysqlRig, mariadbPackages, withMariadb } from './with-mysql.ts';
 import { type PostgresRig, postgresPackages, withPostgres } from './with-postgres.ts';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, rmSync } from 'node:fs';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 const mount = (...args: string[]) => spawnSync('mount', args).status === 0;
 

@@ -1,6 +1,6 @@
 import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
-import { noopMetrics } from './unheard-metrics.ts';
+import { noopMetrics } from './noop-metrics.ts';
 
 export type App = ReturnType<typeof buildApp>;
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import { mysqlDirectory } from '../install-system-packages.ts';
 import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
-import { startOnFreePort } from './start-anywhere.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { startOnFreePort } from './start-on-free-port.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 
 export const mariadbPackages = ['mariadb-server-core'] as const;
 export const mysqlPackages = ['mysql-server=8.4'] as const;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { withNodeSettings } from '../../../tui/commands/serve/process-settings.ts';
 import type { NodeSettings } from '../../main.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import { adminToken, registerUser } from './test-users.ts';
 import { patienceMs, slowly, waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';

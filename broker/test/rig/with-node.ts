@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeSettings, RunningNode } from '../../main.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import { adminToken, registerUser } from './test-users.ts';
 
 export interface TestNode {

@@ -2,8 +2,8 @@ import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pg from 'pg';
 import { DatabaseProcess, serverUser } from './database-process.ts';
-import { startOnFreePort } from './start-anywhere.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { startOnFreePort } from './start-on-free-port.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import type { PostgresRig } from './with-postgres.ts';
 
 export const pgbouncerPackages = ['pgbouncer'] as const;

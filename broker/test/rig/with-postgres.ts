@@ -3,8 +3,8 @@ import { chownSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
 import { asServerUser, DatabaseProcess, serverUser } from './database-process.ts';
-import { startOnFreePort } from './start-anywhere.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { startOnFreePort } from './start-on-free-port.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import { waitUntil } from './wait-until.ts';
 
 export const postgresPackages = ['postgresql'] as const;

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { prometheusDirectory } from '../install-system-packages.ts';
 import { freePorts } from './free-ports.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import { slowly, waitUntil } from './wait-until.ts';
 
 export const prometheusPackages = ['prometheus=2.34'] as const;

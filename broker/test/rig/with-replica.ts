@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseRig } from './database-nodes.ts';
-import { startOnFreePort } from './start-anywhere.ts';
+import { startOnFreePort } from './start-on-free-port.ts';
 import { waitUntil } from './wait-until.ts';
 import { type MysqlRig, withMariadb } from './with-mysql.ts';
 import { PostgresRig, withPostgres } from './with-postgres.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
 import type { NetworkNamespaces } from './network-namespaces.ts';
-import { withTemporaryDirectory } from './temporary-folder.ts';
+import { withTemporaryDirectory } from './temporary-directory.ts';
 import { waitUntil } from './wait-until.ts';
 import { guideSettings } from './zoo-cfg.ts';
 import { ZooKeeperServer } from './zookeeper-server.ts';

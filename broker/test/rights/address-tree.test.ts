@@ -5,7 +5,7 @@ import { type MqttNode, withMqttNode } from '../mqtt/mqtt-node.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import { grantPath, Person, signUp } from './people.ts';
-import { type Caller, PermissionsModel, type Thing } from './rights-model.ts';
+import { type Caller, PermissionsModel, type Thing } from './permissions-model.ts';
 
 const stepsPerHistory = 100;
 const [from = 0, until = from + 1] = process.env.SEEDS?.split('-').map(Number) ?? [0, 3];

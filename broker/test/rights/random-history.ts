@@ -11,7 +11,7 @@ import {
   type Message,
   PermissionsModel,
   type Thing,
-} from './rights-model.ts';
+} from './permissions-model.ts';
 
 /** A user, or one of their tokens. */
 interface Player extends Caller {

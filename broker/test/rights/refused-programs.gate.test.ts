@@ -8,7 +8,7 @@ import { trackedMax } from '../../router/diagnosis/symptom-tracker.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { machineClock } from '../../runtime/time/clock.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
-import { requestWithRetries } from '../rig/ask-patiently.ts';
+import { requestWithRetries } from '../rig/request-with-retries.ts';
 import { openSocket } from '../rig/open-socket.ts';
 import { registerUser, userToken } from '../rig/test-users.ts';
 import { errorOf, type SqsNode, sqsClient, withSqsNode } from '../sqs/sqs-node.ts';

@@ -1,4 +1,4 @@
-import type { TopicPlan } from './clients/aims.ts';
+import type { TopicPlan } from './clients/send-targets.ts';
 import type { ConsumerHabits } from './clients/consumer.ts';
 import type { ProducerStyle } from './clients/producer.ts';
 import type { TopicAdministratorHabits } from './clients/topic-administrator.ts';

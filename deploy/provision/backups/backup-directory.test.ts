@@ -13,7 +13,7 @@ import {
 import { basename, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { findSet, listSets } from './backup-directory.ts';
 import { backupPathIn } from './backup-set.ts';
 import { printedBy, publish } from './test/published-sets.ts';

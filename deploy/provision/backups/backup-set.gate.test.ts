@@ -11,7 +11,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
 import type { SimulatedCluster } from '../../../broker/test/recovery/simulated-cluster.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { connect } from '../../../tui/client/client.ts';

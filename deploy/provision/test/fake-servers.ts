@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import type { ServerCluster } from '../cluster.ts';
 import type { Server, UnreachableServer } from '../inspect.ts';
 import { sha256 } from '../laptop-files.ts';

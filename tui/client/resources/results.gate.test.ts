@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
 import { FaultyStorage } from '../../../broker/runtime/test/faulty-storage.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { registerUser } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
 import { proxyFor } from './env-proxy.ts';

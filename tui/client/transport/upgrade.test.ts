@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { lacksLinux, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { spawnChasqui, spawnProgram } from '../test/spawn-chasqui.ts';

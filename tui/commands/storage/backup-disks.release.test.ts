@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { backUpStore } from '../../../broker/offline/backups.ts';
 import { databasePackages } from '../../../broker/test/rig/database-nodes.ts';
 import { missingSmallDisk, withSmallDisk } from '../../../broker/test/rig/small-disk.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withMariadb } from '../../../broker/test/rig/with-mysql.ts';

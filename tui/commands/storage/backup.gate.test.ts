@@ -9,7 +9,7 @@ import type { StateMachine } from '../../../broker/core/log/state-machine.ts';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { connect } from '../../client/client.ts';

@@ -15,7 +15,7 @@ import { restoreStore } from '../../../broker/offline/restore-store.ts';
 import { readStorageId } from '../../../broker/offline/stopped-store.ts';
 import { newestRelease, unpackRelease } from '../../../broker/test/compat/releases.ts';
 import { withServe } from '../../../broker/test/rig/database-nodes.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { tablesOfStore } from '../../../migrations/migrations.ts';
 import { backUpServer } from '../../../storage-adapters/backups/back-up-server.ts';

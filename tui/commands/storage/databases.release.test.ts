@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { contents, maintenance, makeHistory } from '../../../broker/runtime/test/pruned-history.ts';
 import { withRuntime } from '../../../broker/runtime/test/with-runtime.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { hastyMysql, mariadbPackages, withMariadb } from '../../../broker/test/rig/with-mysql.ts';
 import {

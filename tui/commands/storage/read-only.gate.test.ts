@@ -14,7 +14,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { runCommandLine } from '../test/with-commands.ts';

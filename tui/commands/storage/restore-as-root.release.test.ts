@@ -1,7 +1,7 @@
 import { chownSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { lacksLinux, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { spawnChasqui } from '../test/spawn-chasqui.ts';
 import { withoutPassword } from './without-password.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { type NodeSettings, startNode } from '../../../broker/main.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { runCli } from '../../run-cli.ts';
 import { type MemoryShell, type MemoryShellOptions, memoryShell } from './memory-shell.ts';

@@ -1,5 +1,5 @@
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
-import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { withEnvironment } from '../../client/test/with-environment.ts';
 import { type CommandRig, withCommands } from './with-commands.ts';
 

@@ -1,5 +1,5 @@
 import { slowStoreSettings } from '../../../core/replica/slow-store-detector.ts';
-import { FlapDetector } from '../../rig/return-watch.ts';
+import { FlapDetector } from '../../rig/flap-detector.ts';
 import type { SlowDisk } from '../../rig/slow-disk.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';

@@ -5,7 +5,7 @@ import type { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { codeOf, ResponseLost } from '../world.ts';
 import { auditContents, auditListing, isSettled } from './audit-contents.ts';
-import { auditState } from './audit-fold.ts';
+import { auditState } from './audit-state.ts';
 import type { Audited, AuditedCluster } from './audited.ts';
 import { drain } from './drain.ts';
 

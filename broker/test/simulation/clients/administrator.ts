@@ -8,8 +8,8 @@ import {
   sleepRandomly,
   type World,
 } from '../world.ts';
-import { deadTargets } from './aims.ts';
-import { GroupOperations } from './group-chores.ts';
+import { deadTargets } from './send-targets.ts';
+import { GroupOperations } from './group-operations.ts';
 import { queueKind } from './group-kind.ts';
 
 type Chore =

@@ -4,7 +4,7 @@ import { auditMoves } from '../checks/audit-moves.ts';
 import type { AuditedCluster } from '../checks/audited.ts';
 import type { Random } from '../random.ts';
 import { attempt, lostCallMs, type Participant, sleepRandomly } from '../world.ts';
-import { deadTargets } from './aims.ts';
+import { deadTargets } from './send-targets.ts';
 
 /** How long a healed cluster may take to move the last letters. */
 const patienceMs = 60_000;

@@ -12,7 +12,7 @@ import {
 import { withRuntime } from '../../../../broker/runtime/test/with-runtime.ts';
 import { type DatabaseRig, databasePackages } from '../../../../broker/test/rig/database-nodes.ts';
 import { SharedServer } from '../../../../broker/test/rig/shared-server.ts';
-import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { mysqlPackages, withMariadb, withMysql } from '../../../../broker/test/rig/with-mysql.ts';
 import { withPostgres } from '../../../../broker/test/rig/with-postgres.ts';

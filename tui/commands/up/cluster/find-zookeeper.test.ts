@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import type { CommandContext } from '../../command.ts';
 import { provideZooKeeper, type ZooKeeperProgram } from './find-zookeeper.ts';
 import { mayInstall } from './install-debian-packages.ts';

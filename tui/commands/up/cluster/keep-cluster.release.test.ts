@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { longPatienceMs } from '../../../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';

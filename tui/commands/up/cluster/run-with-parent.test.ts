@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { NodeLog } from '../node-log.ts';
 import { spawnDependentProcess } from './run-with-parent.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { type TestScreen, withScreen } from '../../test/with-screen.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { processIsAlive } from '../../../../../broker/test/rig/process-is-alive.ts';
-import { withTemporaryDirectory } from '../../../../../broker/test/rig/temporary-folder.ts';
+import { withTemporaryDirectory } from '../../../../../broker/test/rig/temporary-directory.ts';
 import { slowly, waitUntil } from '../../../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../../../client/client.ts';
 import { type Spawned, spawnChasqui } from '../../../test/spawn-chasqui.ts';

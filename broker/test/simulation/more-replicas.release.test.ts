@@ -46,7 +46,7 @@ test('under faults, a cluster that gets zones and more replicas loses nothing, a
       change: (drawn) => ({ ...drawn, ...shape }),
     });
     void operate(simulation, random);
-    const repeat = `repeat with: SEEDS=${seed} npm test -- more-copies.release`;
+    const repeat = `repeat with: SEEDS=${seed} npm test -- more-replicas.release`;
     assert.equal((await simulation.run()).anomalies, [], repeat);
     const { coordinator, nodes, ledger } = simulation;
     // A node that no fault has restarted still lacks its zone.

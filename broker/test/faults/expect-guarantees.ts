@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { describeNeighbour } from './interrupted-storm.ts';
+import { describeNeighbour } from './crash-storm.ts';
 import { killAgainAndAgain } from './kill-nine.ts';
 
 /** Kills a busy node several times, and fails if a guarantee is broken. */

@@ -26,7 +26,7 @@ import {
   type Machines,
   type NodeHealthIncident,
   periodMs,
-} from './sick-nodes.ts';
+} from './unhealthy-nodes.ts';
 import { row } from './table.ts';
 
 keepRealFailureTimers();

@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
-import { requestWithRetries } from '../rig/ask-patiently.ts';
+import { requestWithRetries } from '../rig/request-with-retries.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
 import { watchLoad } from '../rig/load-watch.ts';
 import { openSocket } from '../rig/open-socket.ts';

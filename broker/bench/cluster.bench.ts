@@ -11,10 +11,10 @@ import {
   startCluster,
   withBenchZooKeeper,
 } from './bench-broker.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
 import { measureCuts } from './measure-cuts.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import { measureSlowDisks } from './slow-disk-rows.ts';
 import { compareTraffic } from './traffic.ts';
 

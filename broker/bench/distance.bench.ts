@@ -1,8 +1,4 @@
-import { measureFarWorker } from './distance/far-worker.ts';
-import { graphileWorkers } from './distance/graphile-worker.ts';
-import { measureOpenTransaction } from './distance/open-transaction.ts';
-import { timeEcho } from './distance/relay.ts';
-import { Results } from './distance/results.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import {
   allStores,
   bareInsert,
@@ -11,8 +7,12 @@ import {
   postgres,
   type Store,
 } from './distance/compared-programs.ts';
+import { measureFarWorker } from './distance/far-worker.ts';
+import { graphileWorkers } from './distance/graphile-worker.ts';
+import { measureOpenTransaction } from './distance/open-transaction.ts';
+import { timeEcho } from './distance/relay.ts';
+import { Results } from './distance/results.ts';
 import { measureStores } from './distance/store-rows.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import { loadCheckout, loadRelease, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 

@@ -5,9 +5,9 @@ import { clusterPaths, queuePaths } from '../../proto/http/paths.ts';
 import type { NodeSettings } from '../main.ts';
 import { makeDevCertificates } from '../offline/dev-certificates.ts';
 import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
+import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
 import { createQueues } from './create-queues.ts';
 import { measure, median, sumTimes, type WorkResult } from './measure.ts';
-import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
 import { textPayload } from './traffic.ts';
 
 const many = 500;

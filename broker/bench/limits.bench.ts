@@ -6,9 +6,9 @@ import {
   startCluster,
   withBenchZooKeeper,
 } from './bench-broker.ts';
+import type { Benchmark, BenchResult } from './benchmark.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
-import type { Benchmark, BenchResult } from './benchmark.ts';
 import { keepSending } from './traffic.ts';
 
 const heapMegabytes = 256;

@@ -16,10 +16,10 @@ import {
 import { RevokedToken, revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
 import { missingNetworkNamespaces } from '../test/rig/network-namespaces.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../test/rig/wait-until.ts';
-import { type CutStats, cutHeadings, cutLegend, judgeCut, stallMs } from './cut-stats.ts';
-import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';
-import { LeaderWatch } from './leader-watch.ts';
 import type { BenchResult, Scale } from './benchmark.ts';
+import { type BenchTarget, type CutRow, cutRows, type Role } from './cut-rows.ts';
+import { type CutStats, cutHeadings, cutLegend, judgeCut, stallMs } from './cut-stats.ts';
+import { LeaderWatch } from './leader-watch.ts';
 
 const partitions = limits.partitionsDefault;
 const sendEveryMs = 500;

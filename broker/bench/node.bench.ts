@@ -1,7 +1,7 @@
 import { queue, startBroker } from './bench-broker.ts';
+import type { Benchmark, Finding } from './benchmark.ts';
 import { createQueues } from './create-queues.ts';
 import { measure } from './measure.ts';
-import type { Benchmark, Finding } from './benchmark.ts';
 import { drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from './traffic.ts';
 
 export const send: Benchmark = {

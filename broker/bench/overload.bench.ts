@@ -1,7 +1,7 @@
+import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
 import { crowd, reachSecondsMax } from './overload/crowd.ts';
 import { flood, recoverySecondsMax } from './overload/flood.ts';
 import { surge } from './overload/surge.ts';
-import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
 import { short, whole } from './report.ts';
 import { findProgram } from './rivals/rival.ts';
 import type { Contender } from './steady/contenders.ts';

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
+import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 import { createQueues } from './create-queues.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
 import { escapeKey, homeText, openScreen } from './open-screen.ts';
-import type { Benchmark, BenchResult, Finding, Scale } from './benchmark.ts';
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 

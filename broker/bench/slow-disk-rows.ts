@@ -4,8 +4,8 @@ import { missingSlowDisks, SlowDisk } from '../test/rig/slow-disk.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
 import { type BenchBroker, inSync, queue, startCluster } from './bench-broker.ts';
-import { median } from './measure.ts';
 import type { Finding, Scale } from './benchmark.ts';
+import { median } from './measure.ts';
 
 const syncDelayMs = 250;
 /** The aim: within this time, sends take at most this many times their usual time again. */

@@ -15,10 +15,10 @@ import {
   queue,
   withBenchZooKeeper,
 } from './bench-broker.ts';
+import type { Benchmark, Scale } from './benchmark.ts';
 import { createQueues } from './create-queues.ts';
 import { Latency, readThreadTimes, sumTimes } from './measure.ts';
 import { throttle } from './overload/throttle.ts';
-import type { Benchmark, Scale } from './benchmark.ts';
 import { short, whole } from './report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { textPayload } from './traffic.ts';

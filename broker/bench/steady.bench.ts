@@ -11,8 +11,8 @@ import {
   rabbitMq,
   type StartContender,
 } from './steady/contenders.ts';
-import { ResultTable } from './steady/result-table.ts';
 import { measureRates } from './steady/rate-rows.ts';
+import { ResultTable } from './steady/result-table.ts';
 
 /** A broker to start. A rival needs the `program` of its server. */
 export interface Entrant {

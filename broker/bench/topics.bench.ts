@@ -1,7 +1,7 @@
 import type { NodeSettings } from '../main.ts';
 import { clusterSettings, withBenchZooKeeper } from './bench-broker.ts';
-import { sumTimes } from './measure.ts';
 import type { Benchmark, BenchResult, Scale } from './benchmark.ts';
+import { sumTimes } from './measure.ts';
 import { short } from './report.ts';
 import { loadCheckout, thisCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';

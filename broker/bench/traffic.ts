@@ -1,6 +1,6 @@
 import type { Chasqui } from '../../tui/client/client.ts';
-import { Latency, type Measured, measure, type WorkResult } from './measure.ts';
 import type { Row, Scale } from './benchmark.ts';
+import { Latency, type Measured, measure, type WorkResult } from './measure.ts';
 
 const words =
   'the messenger runs from post to post and hands the knots on before the light is gone ';

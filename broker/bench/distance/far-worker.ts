@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { queue } from '../bench-broker.ts';
-import { median } from '../measure.ts';
 import type { Scale } from '../benchmark.ts';
+import { median } from '../measure.ts';
 import { type Checkout, queueCalls } from '../rivals/chasqui.ts';
+import { fill, sqlite, startNode } from './compared-programs.ts';
 import { startRelay } from './relay.ts';
 import { type Cell, fewRounds, inOrderOf, type Results } from './results.ts';
-import { fill, sqlite, startNode } from './compared-programs.ts';
 
 const delayMs = 60;
 const concurrency = 10;

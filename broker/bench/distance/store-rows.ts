@@ -1,7 +1,5 @@
 // The rows of `distance` in which a relay is between a program and its database.
 import type { Scale } from '../benchmark.ts';
-import { startRelay } from './relay.ts';
-import { type Cell, inOrderOf, type Measurement, type Results } from './results.ts';
 import {
   type Database,
   type Program,
@@ -9,6 +7,8 @@ import {
   type Store,
   startServer,
 } from './compared-programs.ts';
+import { startRelay } from './relay.ts';
+import { type Cell, inOrderOf, type Measurement, type Results } from './results.ts';
 import {
   type MeasuredRun,
   type RelayedSide,

@@ -1,15 +1,15 @@
 // The work that each program does with its store at several distances.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { queue } from '../bench-broker.ts';
-import { Latency, median } from '../measure.ts';
 import type { Scale } from '../benchmark.ts';
+import { Latency, median } from '../measure.ts';
 import type { Calls } from '../rivals/rival.ts';
-import { fallsBehind, latencyText } from '../steady/result-table.ts';
 import { payload, sendAtRate, usualWorker, withWorker } from '../steady/load.ts';
+import { fallsBehind, latencyText } from '../steady/result-table.ts';
 import { inFlight, keepSending } from '../traffic.ts';
+import { fill, type Program, type Side, sendAndWork } from './compared-programs.ts';
 import type { Relay } from './relay.ts';
 import { fewRounds, type Measurement } from './results.ts';
-import { fill, type Program, type Side, sendAndWork } from './compared-programs.ts';
 
 /** A side and the relay in front of its database. SQLite has none. */
 export type RelayedSide = Side & { readonly relay: Relay | undefined };

@@ -1,7 +1,7 @@
 // The workloads that every broker is measured with. Each leaves the queue empty.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Latency, type Measured, measure, type WorkResult } from '../measure.ts';
 import type { Row } from '../benchmark.ts';
+import { Latency, type Measured, measure, type WorkResult } from '../measure.ts';
 import { inFlight, keepSending, messagesPerSecond, textPayload } from '../traffic.ts';
 import type { Calls, Send, WorkerPlan } from './rival.ts';
 

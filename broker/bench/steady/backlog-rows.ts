@@ -10,15 +10,15 @@ import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { sumOf } from '../../../proto/sum.ts';
 import { queue } from '../bench-broker.ts';
+import type { Scale } from '../benchmark.ts';
 import { Latency, measure } from '../measure.ts';
 import { homeText, openScreen, program } from '../open-screen.ts';
-import type { Scale } from '../benchmark.ts';
 import { short, whole } from '../report.ts';
 import { type Contender, connectTo } from './contenders.ts';
-import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
 import { sendAtRate, withWorker } from './load.ts';
 import type { OtherWork } from './other-program.ts';
 import { megabytesOf } from './rate-rows.ts';
+import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
 
 const neighbourPerSecond = 500;
 const backlogQueue = 'backlog';

@@ -2,14 +2,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { queue } from '../bench-broker.ts';
-import { Latency, measure, median, readKilobytes, type WorkResult } from '../measure.ts';
 import type { Row, Scale } from '../benchmark.ts';
+import { Latency, measure, median, readKilobytes, type WorkResult } from '../measure.ts';
 import { short, whole } from '../report.ts';
 import type { Calls } from '../rivals/rival.ts';
 import { inFlight, keepSending } from '../traffic.ts';
 import { type Contender, connectTo } from './contenders.ts';
-import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
 import { payload, payloadOf, sendAtRate, withWorker } from './load.ts';
+import { fallsBehind, latencyText, type ResultTable } from './result-table.ts';
 
 /** Messages a second. */
 const usualRate = 2_000;

@@ -1,11 +1,11 @@
 // One row of `topics` on one broker. Each stage has a time limit.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import { Latency, measure } from '../measure.ts';
 import type { Row } from '../benchmark.ts';
+import { Latency, measure } from '../measure.ts';
 import type { Send } from '../rivals/rival.ts';
-import { fallsBehind } from '../steady/result-table.ts';
 import { sendAtRate } from '../steady/load.ts';
+import { fallsBehind } from '../steady/result-table.ts';
 import { keepSending, textPayload } from '../traffic.ts';
 import type { Route, TopicBroker } from './brokers.ts';
 

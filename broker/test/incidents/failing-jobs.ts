@@ -1,10 +1,10 @@
 // The incidents in which jobs fail.
 import * as assert from 'uvu/assert';
 import { Random } from '../simulation/random.ts';
-import { jobs, SeededWorkers, type WorkerBug } from './seeded-workers.ts';
 import { expectParagraphs, expectWhy, type Incident, whyAfterRepair } from './incident.ts';
 import type { Printed } from './on-call.ts';
 import type { Scene } from './scene.ts';
+import { jobs, SeededWorkers, type WorkerBug } from './seeded-workers.ts';
 
 const readOnlyDisk: WorkerBug = ({ payload }, worker) =>
   worker === 'web-3' && `EROFS, cannot write receipt ${payload.order}`;

@@ -3,9 +3,9 @@
 
 import * as assert from 'uvu/assert';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { type ExpectedRecord, expectEnded, expectRecorded } from './incident-record.ts';
 import { expectNoHarm, type WithTwin } from './no-harm.ts';
 import { Printed, type } from './on-call.ts';
-import { type ExpectedRecord, expectEnded, expectRecorded } from './incident-record.ts';
 import { askAt, bystander, type Scene } from './scene.ts';
 
 /** An incident that has begun. */

@@ -5,11 +5,11 @@ import { missingPackage } from '../rig/test-unless.ts';
 import { type ClusterRig, withCluster } from '../rig/with-cluster.ts';
 import type { NodeProcess } from '../rig/with-node-process.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { SeededWorkers } from './seeded-workers.ts';
 import { burst, lastingFlood, slowKind, twoFloods } from './cures.ts';
 import { checkIncident, expectWhy, type Incident } from './incident.ts';
 import { expectEnded, expectRecorded } from './incident-record.ts';
 import { type Scene, withScene } from './scene.ts';
+import { SeededWorkers } from './seeded-workers.ts';
 import { onOneNode, row } from './table.ts';
 
 async function checkAcross(

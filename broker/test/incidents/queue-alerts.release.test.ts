@@ -15,8 +15,8 @@ import {
   withPrometheus,
 } from '../rig/with-prometheus.ts';
 import { controls, startControls } from './healthy-controls.ts';
-import { repeat } from './unhealthy-nodes.ts';
 import { onOneNode } from './table.ts';
+import { repeat } from './unhealthy-nodes.ts';
 
 const test = testUnless(missingPackage(...prometheusPackages));
 

@@ -19,6 +19,7 @@ import { Load } from './healthy-broker.ts';
 import { expectWhy, noProblem } from './incident.ts';
 import { type } from './on-call.ts';
 import { askAt, bystander, type Scene, withScene } from './scene.ts';
+import { row } from './table.ts';
 import {
   amongThree,
   cutAmongFive,
@@ -27,7 +28,6 @@ import {
   type NodeHealthIncident,
   periodMs,
 } from './unhealthy-nodes.ts';
-import { row } from './table.ts';
 
 keepRealFailureTimers();
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { requestWithRetries } from '../rig/request-with-retries.ts';
 import { watchLoad } from '../rig/load-watch.ts';
+import { requestWithRetries } from '../rig/request-with-retries.ts';
 import { lacksLinux, missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withCluster } from '../rig/with-cluster.ts';

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startBroker } from '../../bench/bench-broker.ts';
+import type { Scale } from '../../bench/benchmark.ts';
 import { crowd } from '../../bench/overload/crowd.ts';
 import { flood } from '../../bench/overload/flood.ts';
 import { surge } from '../../bench/overload/surge.ts';
-import type { Scale } from '../../bench/benchmark.ts';
 import { chasqui } from '../../bench/steady/contenders.ts';
 
 async function startNode(stack: AsyncDisposableStack) {

@@ -1,6 +1,6 @@
-import type { TopicPlan } from './clients/send-targets.ts';
 import type { ConsumerHabits } from './clients/consumer.ts';
 import type { ProducerStyle } from './clients/producer.ts';
+import type { TopicPlan } from './clients/send-targets.ts';
 import type { TopicAdministratorHabits } from './clients/topic-administrator.ts';
 import type { Random } from './random.ts';
 import type { Habits } from './world.ts';

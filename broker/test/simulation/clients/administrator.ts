@@ -8,9 +8,9 @@ import {
   sleepRandomly,
   type World,
 } from '../world.ts';
-import { deadTargets } from './send-targets.ts';
-import { GroupOperations } from './group-operations.ts';
 import { queueKind } from './group-kind.ts';
+import { GroupOperations } from './group-operations.ts';
+import { deadTargets } from './send-targets.ts';
 
 type Chore =
   | 'create'

@@ -3,10 +3,10 @@ import type { Random } from '../random.ts';
 import type { TopicProfile } from '../topic-profile.ts';
 import type { Participant, World } from '../world.ts';
 import { Administrator } from './administrator.ts';
-import { queueTargetPicker, topicTargetPicker } from './send-targets.ts';
 import { Consumer } from './consumer.ts';
 import { queueKind, subscriptionKind } from './group-kind.ts';
 import { Producer } from './producer.ts';
+import { queueTargetPicker, topicTargetPicker } from './send-targets.ts';
 import { TopicAdministrator } from './topic-administrator.ts';
 
 interface Generators {

@@ -4,9 +4,9 @@ import type { SubscriptionStart } from '../../../router/lists/view-types.ts';
 import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { Random } from '../random.ts';
 import { attempt, type Habits, type Participant, sleepRandomly, type World } from '../world.ts';
-import { levels, type TopicPlan } from './send-targets.ts';
-import { GroupOperations } from './group-operations.ts';
 import { subscriptionKind } from './group-kind.ts';
+import { GroupOperations } from './group-operations.ts';
+import { levels, type TopicPlan } from './send-targets.ts';
 
 // A simulation is too short to reach the smallest retention that the router accepts, so it lowers
 // those limits.

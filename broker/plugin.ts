@@ -5,7 +5,7 @@ import type { Credentials } from './auth/create-auth.ts';
 import type { ListenerContext, OpenListener } from './listeners/listener.ts';
 import type { Session } from './plugins/session.ts';
 
-export { withBoot } from '../storage-adapters/known-boots.ts';
+export { withBoot } from '../storage-adapters/boot-history.ts';
 export { MemoryStorageAdapter } from '../storage-adapters/memory-storage-adapter.ts';
 export * as partitionRules from '../storage-adapters/partition-rules.ts';
 export { retainedChecksum } from '../storage-adapters/retained-checksum.ts';

@@ -169,7 +169,7 @@ const addChecksums: Migration = {
 };
 
 /**
- * Adds the list of processes that opened the store (storage-adapters/known-boots.ts). It starts
+ * Adds the list of processes that opened the store (storage-adapters/boot-history.ts). It starts
  * empty.
  */
 const rememberBoots: Migration = {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { countBefore } from '../proto/binary-search.ts';
-import { withBoot } from './known-boots.ts';
+import { withBoot } from './boot-history.ts';
 import {
   afterAppend,
   afterBeginInstall,

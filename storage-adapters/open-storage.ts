@@ -5,7 +5,7 @@ import { PostgresServer } from './dialects/postgres-server.ts';
 import { ReadOnlySqlite } from './dialects/read-only-sqlite.ts';
 import { parseDatabaseAddress } from './dialects/server-address.ts';
 import { ServerDialect } from './dialects/server-dialect.ts';
-import { SqliteDialect } from './dialects/sqlite.ts';
+import { SqliteDialect } from './dialects/sqlite-dialect.ts';
 import { requireDatabase } from './dialects/sqlite-connection.ts';
 import { KnexStorageAdapter } from './knex-storage-adapter.ts';
 import { MemoryStorageAdapter } from './memory-storage-adapter.ts';

@@ -7,7 +7,7 @@ import type { AddressInfo, Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
 import { isLoopbackHost } from '../../proto/text/loopback.ts';
 import { readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
-import { withoutSecrets } from '../../proto/text/without-secrets.ts';
+import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = {

@@ -1,6 +1,6 @@
 import protobuf from 'protobufjs/minimal.js';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
-import { encodeFields, protobufField } from '../../proto/log/nested-bytes.ts';
+import { encodeFields, protobufField } from '../../proto/log/encode-nested.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerHealth } from '../core/node-health/outage-detector.ts';
 import type { PeerConnectivity } from '../core/reach/connectivity-view.ts';

@@ -1,6 +1,6 @@
 import type { BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
-import type { ExplainQuery } from '../../proto/http/explain.ts';
+import type { ExplainQuery } from '../../proto/http/explain-route.ts';
 import type { CopyRequest } from '../../proto/http/messages.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
 import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/log/feature-level.ts';

@@ -1,6 +1,6 @@
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
-import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
+import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain-route.ts';
 import type { CancelResult } from '../../proto/http/jobs.ts';
 import type { CopyRequest } from '../../proto/http/messages.ts';
 import type { UpdatePreview } from '../../proto/http/update-preview.ts';

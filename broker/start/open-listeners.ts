@@ -1,4 +1,4 @@
-import { withoutSecrets } from '../../proto/text/without-secrets.ts';
+import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
 import type { CertificateRenewal } from '../config/certificate-renewal.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
 import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ServerCluster } from './cluster.ts';
 import { PreflightError } from './errors.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import { deployPath, operatorPath, readBytes, readText, sha256 } from './laptop-files.ts';
 
 /** The first site is faster, but has only the newest releases. */

@@ -1,10 +1,10 @@
 // Refuses a list that would damage what runs on the servers.
 import { isSingle, type ServerCluster, zooKeeperIdOf } from './cluster.ts';
 import { PreflightError } from './errors.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import { firewallPath, installedStoreUrlOf, settingsPath, storeUrlOf } from './server-files.ts';
 import { refuseDuplicates, withoutLogin } from './server-list.ts';
-import { settingIn } from './settings.ts';
+import { settingIn } from './settings-file.ts';
 
 const privateNetworks = /^(?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./;
 

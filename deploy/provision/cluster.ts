@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { PreflightError } from './errors.ts';
-import { inspect, type Server, sshCheckCommand, type UnreachableServer } from './inspect.ts';
+import { inspect, type Server, sshCheckCommand, type UnreachableServer } from './inspect-server.ts';
 import { recordStopped } from './interruption.ts';
 import { readServerList } from './server-list.ts';
 import { namesOf } from './terminal.ts';

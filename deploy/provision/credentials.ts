@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { canSignCertificates, makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
 import { PreflightError } from './errors.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import { readBytes, sha256 } from './laptop-files.ts';
 import { secretPath } from './server-files.ts';
 import {
@@ -12,7 +12,7 @@ import {
   checkCertificates,
   type NodeCertificate,
   replaceCaAdvice,
-} from './trust.ts';
+} from './certificate-trust.ts';
 
 const secretFile = 'cluster.secret';
 const caFile = 'certs/ca.pem';

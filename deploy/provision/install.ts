@@ -1,11 +1,11 @@
 // Installs programs and files on a server. Nothing here starts or restarts a node.
 import { chasquiArchive, zooKeeperArchive } from './archives.ts';
 import { isSingle, type ServerCluster, zooKeeperIdOf } from './cluster.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import { installedDirectory, unpackRelease } from './releases.ts';
-import { base64, shellQuote } from './remote.ts';
+import { base64, shellQuote } from './remote-shell.ts';
 import { mariadbDatabaseOf, type ServerFile, settingsPath } from './server-files.ts';
-import { differencesBetween, nodeSettingsOnly } from './settings.ts';
+import { differencesBetween, nodeSettingsOnly } from './settings-file.ts';
 import { printForServer } from './terminal.ts';
 
 /** The changes that one server needs. */

@@ -2,7 +2,7 @@
 // The shell functions in server/ only report facts, install files and start services.
 import { parseArgs } from 'node:util';
 import { safeLines } from '../../tui/text/safe-text.ts';
-import { applyChanges } from './apply.ts';
+import { applyChanges } from './apply-changes.ts';
 import { backUp } from './backups/back-up.ts';
 import { restoreSet } from './backups/restore.ts';
 import { openCluster } from './cluster.ts';

@@ -9,7 +9,7 @@ import {
   readTemplate,
   settingsForNode,
   withHeldLevel,
-} from './settings.ts';
+} from './settings-file.ts';
 import { sshOptionsFor } from './ssh-options.ts';
 import { printForServer } from './terminal.ts';
 

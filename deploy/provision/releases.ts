@@ -3,7 +3,7 @@
 import { bytesText } from '../../tui/text/numbers.ts';
 import { type Archive, ownArchive, ownVersion } from './archives.ts';
 import { ProvisionError } from './errors.ts';
-import type { Release, Server } from './inspect.ts';
+import type { Release, Server } from './inspect-server.ts';
 import { printForServer } from './terminal.ts';
 
 export const installedDirectory = '/opt/chasqui';

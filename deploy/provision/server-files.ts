@@ -1,7 +1,7 @@
 // The files that each server should have, as they follow from the laptop's files.
 import { isSingle, type ServerCluster, zooKeeperIdOf, zooKeepersOf } from './cluster.ts';
 import { PreflightError } from './errors.ts';
-import { passwordPlaceholder, type Server } from './inspect.ts';
+import { passwordPlaceholder, type Server } from './inspect-server.ts';
 import { deployPath, readText, sha256 } from './laptop-files.ts';
 import { sqliteUrl } from './server-list.ts';
 import {
@@ -12,8 +12,8 @@ import {
   templatePath,
   withHeldLevel,
   withSetting,
-} from './settings.ts';
-import type { ClusterCredentials } from './trust.ts';
+} from './settings-file.ts';
+import type { ClusterCredentials } from './certificate-trust.ts';
 
 export interface ServerFile {
   readonly path: string;

@@ -3,9 +3,9 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { chasquiArchive } from './archives.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import { isOlder } from './releases.ts';
-import { differencesBetween, heldLevelIn, withSetting } from './settings.ts';
+import { differencesBetween, heldLevelIn, withSetting } from './settings-file.ts';
 import { errorOf, names, withLaptop, withServerDown } from './test/fake-servers.ts';
 import { finalize, rollBack, upgrade } from './upgrade.ts';
 

@@ -9,7 +9,7 @@ import { ownArchive, ownVersion } from './archives.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { requireInstalled, type ServerCluster } from './cluster.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import { checkSettings, haveSettingsChanged, putSettings, replaceSettings } from './install.ts';
 import { recordStarted } from './interruption.ts';
 import {
@@ -19,7 +19,7 @@ import {
   restart,
   restartChangedNodes,
   stop,
-} from './nodes.ts';
+} from './node-services.ts';
 import {
   installedDirectory,
   isOlder,
@@ -30,7 +30,7 @@ import {
   stageRelease,
   unpackCommand,
 } from './releases.ts';
-import { base64 } from './remote.ts';
+import { base64 } from './remote-shell.ts';
 import { heldLevelOf } from './server-files.ts';
 import {
   differencesBetween,
@@ -42,9 +42,9 @@ import {
   templatePath,
   withHeldLevel,
   withSetting,
-} from './settings.ts';
+} from './settings-file.ts';
 import { confirm, namesOf, printForServer } from './terminal.ts';
-import { hasExpiredCertificate, servesClients } from './trust.ts';
+import { hasExpiredCertificate, servesClients } from './certificate-trust.ts';
 
 /** The settings that say where a node and its data are. They may have changed since the upgrade. */
 const locationKeys = [

@@ -1,6 +1,13 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { manifest, packDirectory, readCompiled, runProgram, toJson, writeFile } from './files.ts';
+import {
+  manifest,
+  packDirectory,
+  readCompiled,
+  runProgram,
+  toJson,
+  writeFile,
+} from './release-files.ts';
 
 /** The package's entry points, each with its name in the repository's own `exports`. */
 const entryNames = { '.': './client', './browser': './browser' };

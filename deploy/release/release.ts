@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
-import { BrokerDirectories, platforms } from './broker-folders.ts';
+import { BrokerDirectories, platforms } from './broker-directories.ts';
 import { packClient } from './client-package.ts';
 import { packDebian } from './debian-package.ts';
-import { packDirectory, writeFile } from './files.ts';
+import { packDirectory, writeFile } from './release-files.ts';
 
 interface Package {
   /** The file name. It has no version, so that the commands in the manual stay true. */

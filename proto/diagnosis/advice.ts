@@ -1,7 +1,12 @@
 // Turns a finding into the lines and the advice that commands and screen show.
 
 import { allowedWait } from './allowances.ts';
-import { type Advice, type AdvisedCommand, fullAdviceText, type Reason } from './cause-row.ts';
+import {
+  type Advice,
+  type AdvisedCommand,
+  fullAdviceText,
+  type Reason,
+} from './cause-definition.ts';
 import { inLocalTime } from './change-lines.ts';
 import type { FailureCause } from './failure-causes.ts';
 import { queueRowOf } from './verdict.ts';

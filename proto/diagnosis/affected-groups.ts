@@ -2,7 +2,7 @@
 
 import type { AffectedGroup, BrokerCause } from '../http/broker-causes.ts';
 import { sumOf } from '../sum.ts';
-import type { Severity } from './cause-row.ts';
+import type { Severity } from './cause-definition.ts';
 
 /** A cause without its totals. `severity` is the least one that it has without any queue. */
 export type CauseDescription = Pick<

@@ -3,7 +3,7 @@
 // that covers its findings.
 
 import { groupOptions } from '../options.ts';
-import type { CauseAllowance } from './cause-row.ts';
+import type { CauseAllowance } from './cause-definition.ts';
 import { areFailuresAllowed, failedOrLostPercent } from './failed-attempts.ts';
 import type { GroupHealth } from './health.ts';
 import {

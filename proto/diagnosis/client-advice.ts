@@ -1,6 +1,6 @@
 // The advice for devices and programs that are refused. Each text is one sentence.
 
-import type { Advice, Reason } from './cause-row.ts';
+import type { Advice, Reason } from './cause-definition.ts';
 
 type Facts = Reason['facts'];
 

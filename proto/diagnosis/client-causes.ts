@@ -6,10 +6,10 @@
 
 import type { Permission } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
-import type { Advice, AdvisedCommand, Reason } from './cause-row.ts';
+import type { Advice, AdvisedCommand, Reason } from './cause-definition.ts';
 import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
-import type { HarmClass } from './effects.ts';
-import { formatCount, instantOf } from './words.ts';
+import type { HarmClass } from './cause-effects.ts';
+import { formatCount, instantOf } from './format-text.ts';
 
 export type ClientCause =
   | 'device_logins_fail'

@@ -4,7 +4,7 @@
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../http/broker-causes.ts';
 import { limits } from '../limits.ts';
 import { runAllSteps, type Steps } from '../steps.ts';
-import { joinWords } from '../text/list-words.ts';
+import { joinWords } from '../text/join-words.ts';
 import {
   byMessages,
   countByKind,
@@ -15,11 +15,11 @@ import {
   worstGroupFirst,
 } from './affected-groups.ts';
 import { clientIncidentFields, clientRowOf } from './client-causes.ts';
-import { byHarm, type CauseEffect, effectNames, effects, type HarmClass } from './effects.ts';
+import { byHarm, type CauseEffect, effectNames, effects, type HarmClass } from './cause-effects.ts';
 import { type FindingMetadata, type GroupFinding, groupFindings } from './incident-grouping.ts';
 import { causeIdOfName, nodeRowOf } from './node-causes.ts';
 import { effectOf, findingSummaryOf } from './verdict.ts';
-import { capitalized, instantOf } from './words.ts';
+import { capitalized, instantOf } from './format-text.ts';
 
 export type FindingAnnotationsOf = (group: AffectedGroup, cause: BrokerCause) => FindingMetadata;
 

@@ -1,14 +1,14 @@
-// The causes for a disk that fills up. cause-row.ts explains a row.
+// The causes for a disk that fills up. cause-definition.ts explains a row.
 
 import { partitionsStoppedOn, replacedAfterMs } from '../catch-up.ts';
 import { isLowOnSpace, lacksDiskSpace, limits } from '../limits.ts';
 import { pausedReplicasFeatureLevel } from '../log/feature-level.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
-import { listText } from '../text/list-words.ts';
-import { type Advice, type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { listText } from '../text/join-words.ts';
+import { type Advice, type ClusterHealth, defineNodeCause } from './cause-definition.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
-import { formatCount } from './words.ts';
+import { formatCount } from './format-text.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];

@@ -1,10 +1,10 @@
 // The cause for replicas that have confirmed messages which their leaders lack
-// (docs/internals/replication.md, rule 70). cause-row.ts explains a row.
+// (docs/internals/replication.md, rule 70). cause-definition.ts explains a row.
 
 import { partitionsStoppedOn } from '../catch-up.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
-import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { listText } from '../text/join-words.ts';
+import { type ClusterHealth, defineNodeCause } from './cause-definition.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
 

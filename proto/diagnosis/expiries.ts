@@ -1,7 +1,7 @@
 // The causes for certificates and tokens that expire soon. Each node's `CredentialExpiryMonitor`
-// decides what is soon, for events and metrics too. cause-row.ts explains a row.
+// decides what is soon, for events and metrics too. cause-definition.ts explains a row.
 
-import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from './cause-row.ts';
+import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from './cause-definition.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
 
 const expiriesOf = (wanted: string, { expiries = [] }: ClusterHealth['nodes'][number]) =>

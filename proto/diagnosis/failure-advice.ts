@@ -4,11 +4,11 @@
 
 import { deadHeaderPrefix } from '../options.ts';
 import { searchTerm, termsOf } from '../text/search-term.ts';
-import type { Advice, AdviceInput, AdvisedCommand } from './cause-row.ts';
+import type { Advice, AdviceInput, AdvisedCommand } from './cause-definition.ts';
 import { isRemoteError, isThrottling } from './error-pattern.ts';
 import { isLeaseExpiryError } from './failed-attempts.ts';
 import type { FailureCause } from './failure-causes.ts';
-import { formatCount } from './words.ts';
+import { formatCount } from './format-text.ts';
 
 const states = {
   retrying: { verb: 'retry', key: 'retry', does: 'retries', noun: 'failed message' },

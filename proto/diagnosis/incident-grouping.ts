@@ -10,10 +10,10 @@
 import type { AffectedGroup, BrokerCause } from '../http/broker-causes.ts';
 import type { Steps } from '../steps.ts';
 import { groupCount, groupKey } from './affected-groups.ts';
-import { type CauseEffect, effects } from './effects.ts';
+import { type CauseEffect, effects } from './cause-effects.ts';
 import { isLeaseExpiryError } from './failed-attempts.ts';
 import { causes, queueRowOf } from './verdict.ts';
-import { errorPhrase } from './words.ts';
+import { errorPhrase } from './format-text.ts';
 
 /** The facts about a finding that its entry in the list of causes lacks. */
 export interface FindingMetadata {

@@ -1,8 +1,8 @@
-// The findings about messages that expire or are dropped. cause-row.ts explains a row.
+// The findings about messages that expire or are dropped. cause-definition.ts explains a row.
 
 import { sumOf } from '../sum.ts';
 import { allowedFailures } from './allowances.ts';
-import { defineQueueCause } from './cause-row.ts';
+import { defineQueueCause } from './cause-definition.ts';
 import { isLosingMessages } from './failed-attempts.ts';
 import {
   isMoving,
@@ -12,7 +12,7 @@ import {
   waitingFacts,
   waitingText,
 } from './waiting-messages.ts';
-import { formatAge, formatCount } from './words.ts';
+import { formatAge, formatCount } from './format-text.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */
 export const lossRememberedMs = 3_600_000;

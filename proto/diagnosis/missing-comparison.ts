@@ -1,9 +1,9 @@
 // A comparison that was asked for, but has no result. The verdict then says so, because its advice
 // would otherwise read as if no kind of message were at fault.
 
-import type { MissingComparison, Reason } from './cause-row.ts';
+import type { MissingComparison, Reason } from './cause-definition.ts';
 import type { WaitFinding } from './wait-findings.ts';
-import { webhookTimeoutText } from './words.ts';
+import { webhookTimeoutText } from './format-text.ts';
 
 const sentences: Readonly<Record<MissingComparison, string>> = {
   open: 'The messages are still being compared.',

@@ -1,16 +1,16 @@
 // The causes that lie in the nodes and the cluster. The worst comes first. Only this table judges
-// a cluster: nodes, commands and the screen show what it finds. cause-row.ts explains a row.
+// a cluster: nodes, commands and the screen show what it finds. cause-definition.ts explains a row.
 
 import { isStalled, plannedReplicas } from '../catch-up.ts';
 import { hashText } from '../log/partition-hash.ts';
-import { listText } from '../text/list-words.ts';
+import { listText } from '../text/join-words.ts';
 import {
   type CauseFacts,
   type ClusterHealth,
   defineNodeCause,
   type NodeCauseRow,
   shownFacts,
-} from './cause-row.ts';
+} from './cause-definition.ts';
 import { diskFullRow, diskLowRow } from './disk-causes.ts';
 import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiries.ts';
@@ -25,7 +25,7 @@ import {
 import { checkNodesAdvice, healthProblemRows } from './sick-nodes.ts';
 import { partitionListText, stalledReplicaRow } from './stalled-replicas.ts';
 import { budgetAdviceOf } from './ways-out.ts';
-import { formatCount } from './words.ts';
+import { formatCount } from './format-text.ts';
 import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];

@@ -4,7 +4,7 @@
 // them, also while an unhealthy node is silent. `healthProblemsOf` turns these reports into the
 // list that causes, status and metrics share.
 
-import { joinWords } from '../text/list-words.ts';
+import { joinWords } from '../text/join-words.ts';
 
 export type ProblemKind =
   | 'store_hung'

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../limits.ts';
 import { adviceOf } from './advice.ts';
-import { fullAdviceText } from './cause-row.ts';
+import { fullAdviceText } from './cause-definition.ts';
 import type { GroupHealth, Symptoms } from './health.ts';
 import { verdictOf } from './verdict.ts';
 import type { WaitFinding } from './wait-findings.ts';

@@ -10,8 +10,8 @@
 import { limits } from '../limits.ts';
 import { sampledPriorityFeatureLevel } from '../log/feature-level.ts';
 import { sumOf } from '../sum.ts';
-import { parseRatePerSecond } from '../text/typed-rate.ts';
-import { type Advice, type AdviceInput, fullAdviceText } from './cause-row.ts';
+import { parseRatePerSecond } from '../text/parse-rate.ts';
+import { type Advice, type AdviceInput, fullAdviceText } from './cause-definition.ts';
 import {
   knowsConditions,
   type PostponeConditions,

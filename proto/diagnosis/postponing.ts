@@ -1,8 +1,8 @@
 // The row of a queue that postpones messages, and its rule as other advice reads it.
 
 import { conditionsFeatureLevel } from '../log/feature-level.ts';
-import { defineQueueCause, type Reason } from './cause-row.ts';
-import { formatAge, formatCount, instantOf } from './words.ts';
+import { defineQueueCause, type Reason } from './cause-definition.ts';
+import { formatAge, formatCount, instantOf } from './format-text.ts';
 
 /** The conditions under which a postponed message is delivered. */
 export interface PostponeConditions {

@@ -1,10 +1,15 @@
 // The failures of a queue or subscription: messages are refused, or their delivery fails. The worst
-// comes first. cause-row.ts explains a row.
+// comes first. cause-definition.ts explains a row.
 
 import { limits } from '../limits.ts';
 import { fillerText } from '../quotas.ts';
 import { allowedFailures } from './allowances.ts';
-import { type Advice, type AdviceInput, type CauseFacts, defineQueueCause } from './cause-row.ts';
+import {
+  type Advice,
+  type AdviceInput,
+  type CauseFacts,
+  defineQueueCause,
+} from './cause-definition.ts';
 import { changeFacts } from './changes.ts';
 import { commonestError, isThrottling } from './error-pattern.ts';
 import {
@@ -32,7 +37,7 @@ import {
   fullQuotaText,
   splitFirstSentence,
   webhookStopText,
-} from './words.ts';
+} from './format-text.ts';
 
 /**
  * A time with a tenth of a second, because two times that differ by less than a second may stand

@@ -1,8 +1,8 @@
 // The findings about the throughput of a queue or subscription: it is late, it falls behind, it
-// waits for a node, or it has no cause. cause-row.ts explains a row.
+// waits for a node, or it has no cause. cause-definition.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
-import { defineQueueCause } from './cause-row.ts';
+import { defineQueueCause } from './cause-definition.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn } from './changes.ts';
 import { isLosingMessages } from './failed-attempts.ts';
@@ -20,7 +20,7 @@ import {
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { capitalized, formatAge, formatCount, formatRate } from './words.ts';
+import { capitalized, formatAge, formatCount, formatRate } from './format-text.ts';
 
 const sendingMs = 5_000;
 

@@ -1,9 +1,9 @@
 // The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
-// first, and the limit of the whole backlog stands before the waits of single keys. cause-row.ts
+// first, and the limit of the whole backlog stands before the waits of single keys. cause-definition.ts
 // explains a row.
 
 import { allowedWait, chosenWait } from './allowances.ts';
-import { type Advice, type CauseFacts, defineQueueCause } from './cause-row.ts';
+import { type Advice, type CauseFacts, defineQueueCause } from './cause-definition.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
 import { isConsumed } from './health.ts';
@@ -21,7 +21,7 @@ import {
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { formatAge, formatCount, formatRunTime } from './words.ts';
+import { formatAge, formatCount, formatRunTime } from './format-text.ts';
 import { onHoldRow } from './worker-holds.ts';
 
 const deadlockMs = 5_000;

@@ -1,9 +1,9 @@
 // The causes for partitions that lack a leader or replicas, and the operator's choices about the
-// safety of data. cause-row.ts explains a row.
+// safety of data. cause-definition.ts explains a row.
 
 import { plannedReplicas } from '../catch-up.ts';
-import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { listText } from '../text/join-words.ts';
+import { type ClusterHealth, defineNodeCause } from './cause-definition.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
 

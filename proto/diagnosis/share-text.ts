@@ -1,6 +1,6 @@
 // The words for a share of compared messages. They say "all" only after a full count.
 
-import { capitalized, formatCount } from './words.ts';
+import { capitalized, formatCount } from './format-text.ts';
 
 /** The number of compared messages, and whether no others exist. */
 export interface SampleSize {

@@ -1,19 +1,19 @@
 // The causes that lie in a node that still runs. node-problems.ts says where their facts come from,
-// and cause-row.ts explains a row.
+// and cause-definition.ts explains a row.
 
 import {
   type Advice,
   type ClusterHealth,
   defineNodeCause,
   type NodeCauseRow,
-} from './cause-row.ts';
+} from './cause-definition.ts';
 import {
   type HealthProblem,
   healthProblemsOf,
   type ProblemKind,
   unhealthyNodesOf,
 } from './node-problems.ts';
-import { formatRunTime } from './words.ts';
+import { formatRunTime } from './format-text.ts';
 
 /** Advice that begins with a check of the nodes. */
 export const checkNodesAdvice = (text: string): Advice => ({

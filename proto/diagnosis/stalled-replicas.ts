@@ -1,11 +1,11 @@
-// The cause for moves and lagging replicas that do not gain on their leaders. cause-row.ts explains
+// The cause for moves and lagging replicas that do not gain on their leaders. cause-definition.ts explains
 // a row.
 
 import { isStalled, remainingBytesOf, stalledAfterMs } from '../catch-up.ts';
-import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, defineNodeCause } from './cause-row.ts';
+import { listText } from '../text/join-words.ts';
+import { type ClusterHealth, defineNodeCause } from './cause-definition.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
-import { formatAge } from './words.ts';
+import { formatAge } from './format-text.ts';
 
 /** Names a `listText` of partitions: `partition 3`, or `partitions 3 and 5`. */
 export const partitionListText = (list: string): string =>

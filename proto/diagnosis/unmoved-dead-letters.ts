@@ -1,6 +1,6 @@
 // The words and the advice for dead letters that cannot move to the queue of `deadTo`.
 
-import type { Advice, AdviceInput } from './cause-row.ts';
+import type { Advice, AdviceInput } from './cause-definition.ts';
 
 /** The reasons for which a move is refused, each with its way out. */
 const reasons = new Map<string, readonly [problem: string, advice: string]>([

@@ -10,8 +10,8 @@ import {
   type Reason,
   type Severity,
   shownFacts,
-} from './cause-row.ts';
-import type { CauseEffect } from './effects.ts';
+} from './cause-definition.ts';
+import type { CauseEffect } from './cause-effects.ts';
 import { listedCausesMax } from './failure-causes.ts';
 import type { GroupHealth } from './health.ts';
 import { lostMessagesRow } from './lost-messages.ts';
@@ -19,7 +19,7 @@ import { postponedRow } from './postponing.ts';
 import { failureRows } from './queue-failures.ts';
 import { keepingUpRow } from './queue-pace.ts';
 import { warningRows } from './queue-warnings.ts';
-import { instantOf } from './words.ts';
+import { instantOf } from './format-text.ts';
 
 export type { Reason, Severity };
 

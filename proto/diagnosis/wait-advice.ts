@@ -4,7 +4,7 @@
 // postponement lets other jobs through only while some slot still works.
 
 import { limits } from '../limits.ts';
-import type { Advice, AdviceInput } from './cause-row.ts';
+import type { Advice, AdviceInput } from './cause-definition.ts';
 import { changesIn, isRunTimeUsual } from './changes.ts';
 import type { GroupHealth } from './health.ts';
 import { withPostponeOffer } from './postpone-offer.ts';

@@ -10,7 +10,7 @@ import {
   mergeBacklogWaits,
 } from './lateness.ts';
 import { deliveryLimitOf, isDeliveryStopped } from './limits-reached.ts';
-import { formatCount } from './words.ts';
+import { formatCount } from './format-text.ts';
 
 type WaitingFacts = { readonly ready: number; readonly runnable?: number | undefined };
 

@@ -1,9 +1,9 @@
-// The finding about a hold that a worker has asked for. cause-row.ts explains a row.
+// The finding about a hold that a worker has asked for. cause-definition.ts explains a row.
 
 import { allowedWait } from './allowances.ts';
-import { defineQueueCause } from './cause-row.ts';
+import { defineQueueCause } from './cause-definition.ts';
 import { waitsForJobs } from './waiting-messages.ts';
-import { formatAge, formatCount, instantOf, msOf } from './words.ts';
+import { formatAge, formatCount, instantOf, msOf } from './format-text.ts';
 
 export const onHoldRow = defineQueueCause({
   cause: 'on_hold',

@@ -1,9 +1,9 @@
-// The causes for zones whose loss would stop the cluster. cause-row.ts explains a row.
+// The causes for zones whose loss would stop the cluster. cause-definition.ts explains a row.
 
 import { zonesFeatureLevel } from '../log/feature-level.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
-import { listText } from '../text/list-words.ts';
-import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from './cause-row.ts';
+import { listText } from '../text/join-words.ts';
+import { type ClusterHealth, defineNodeCause, type NodeCauseRow } from './cause-definition.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
 
 type Partition = ClusterHealth['partitions'][number];

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { explainedActions, permissions } from '../access-table.ts';
 import { limits } from '../limits.ts';
-import { granteePattern } from '../text/pattern-rules.ts';
+import { granteePattern } from '../text/pattern-descriptions.ts';
 import {
   component,
   exactObject,
@@ -11,7 +11,7 @@ import {
   optionalString,
   PageQuery,
   QueueName,
-} from './shared.ts';
+} from './common-schemas.ts';
 import { Username } from './users.ts';
 
 /** Selects queues, topics and subscriptions by name, or a part of a topic by address. */

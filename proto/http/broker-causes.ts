@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { clientRows } from '../diagnosis/client-causes.ts';
-import { type HarmClass, harms } from '../diagnosis/effects.ts';
+import { type HarmClass, harms } from '../diagnosis/cause-effects.ts';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
 import {
@@ -11,7 +11,7 @@ import {
   optionalBoolean,
   optionalInteger,
   optionalString,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });

@@ -11,7 +11,7 @@ import {
   optionalString,
   PageQuery,
   PartialPagePosition,
-} from './shared.ts';
+} from './common-schemas.ts';
 import { Username } from './users.ts';
 
 const nameLengthMax = 1024;

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { replicationFactorMax } from '../copies.ts';
 import { limits } from '../limits.ts';
-import { nodeNamePattern } from '../text/pattern-rules.ts';
+import { nodeNamePattern } from '../text/pattern-descriptions.ts';
 import {
   Counter,
   component,
@@ -11,7 +11,7 @@ import {
   optionalBoolean,
   optionalInteger,
   optionalString,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
 

@@ -1,6 +1,12 @@
 import { type Static, Type } from 'typebox';
 import { groupOptions, topicOptions } from '../options.ts';
-import { Counter, component, exactObject, optionalString, optionOutputs } from './shared.ts';
+import {
+  Counter,
+  component,
+  exactObject,
+  optionalString,
+  optionOutputs,
+} from './common-schemas.ts';
 
 const defined = {
   name: Type.String(),

@@ -11,7 +11,7 @@ import {
   PayloadText,
   QueueName,
   TopicName,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 /** Long enough for one position per node, in the largest cluster with the longest node names. */
 export const feedCursorMax = 12_000;

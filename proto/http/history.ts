@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { spanNames } from '../diagnosis/chart-spans.ts';
-import { Counter, countList, exactObject, Instant, oneOf } from './shared.ts';
+import { Counter, countList, exactObject, Instant, oneOf } from './common-schemas.ts';
 
 export const HistoryQuery = exactObject({
   span: Type.Optional(

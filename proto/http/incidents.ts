@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, component, exactObject, oneOf, optionalInteger } from './shared.ts';
+import { Counter, component, exactObject, oneOf, optionalInteger } from './common-schemas.ts';
 import { incidentFields } from './why.ts';
 
 /** `GET /v1/queues/{name}/incidents` */

@@ -1,8 +1,15 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { IsPostponed, MovedTo } from './messages.ts';
-import { MessageEnd } from './results.ts';
-import { Counter, component, exactObject, Instant, oneOf, optionalBoolean } from './shared.ts';
+import { MessageEnd } from './message-results.ts';
+import {
+  Counter,
+  component,
+  exactObject,
+  Instant,
+  oneOf,
+  optionalBoolean,
+} from './common-schemas.ts';
 
 const dedupId = Type.String({
   minLength: 1,

@@ -19,7 +19,7 @@ import {
   QueueName,
   SearchQuery,
   TopicName,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 const outgoing = {
   payload: Type.Optional(

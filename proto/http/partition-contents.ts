@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, component, exactObject, optionalInteger } from './shared.ts';
+import { Counter, component, exactObject, optionalInteger } from './common-schemas.ts';
 
 /** The most names of one kind for a partition, in a response about all partitions and about one. */
 export const namesMax = { ofAll: 20, ofOne: limits.pageLimitMax } as const;

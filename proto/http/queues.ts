@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupSorts } from '../text/list-search.ts';
 import { Severity } from './broker-causes.ts';
-import { publicRuleFields } from './matches.ts';
+import { publicRuleFields } from './search-matches.ts';
 import {
   Counter,
   component,
@@ -22,7 +22,7 @@ import {
   PartialPagePosition,
   QueueName,
   Traffic,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 export const QueueOptionsPatch = component('QueueOptionsPatch', optionInputs(groupOptions));
 export type QueueOptionsPatch = Static<typeof QueueOptionsPatch>;

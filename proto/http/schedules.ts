@@ -12,7 +12,7 @@ import {
   optionOutputs,
   PartialPagePosition,
   QueueName,
-} from './shared.ts';
+} from './common-schemas.ts';
 import { listNamesQuery } from './topics.ts';
 
 const ScheduleMessage = exactObject(

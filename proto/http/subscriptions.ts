@@ -10,7 +10,7 @@ import {
   optionInputs,
   optionOutputs,
   PartialPagePosition,
-} from './shared.ts';
+} from './common-schemas.ts';
 import { listNamesQuery } from './topics.ts';
 
 export const SubscriptionStart = Type.Union(

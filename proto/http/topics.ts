@@ -25,7 +25,7 @@ import {
   SearchQuery,
   TopicName,
   Traffic,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 export const TopicOptionsPatch = component(
   'TopicOptionsPatch',

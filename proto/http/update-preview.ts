@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { deletingGroupOptions, deletingTopicOptions } from '../options.ts';
-import { Counter, component, exactObject, optionalString, optionInputs } from './shared.ts';
+import { Counter, component, exactObject, optionalString, optionInputs } from './common-schemas.ts';
 
 export const GroupUpdateQuery = exactObject(optionInputs(deletingGroupOptions));
 export const TopicUpdateQuery = exactObject(optionInputs(deletingTopicOptions));

@@ -14,7 +14,7 @@ import {
   optionInputs,
   PagePosition,
   TopicName,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 export const Username = Type.String({ pattern: limits.usernamePattern, examples: ['ann'] });
 

@@ -7,7 +7,7 @@ import {
   Instant,
   optionalBoolean,
   optionalString,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 /** `GET /v1/queues/{name}/why` */
 export const WhyQuery = exactObject({

@@ -3,7 +3,7 @@ import type { OptionTable } from '../option-spec.ts';
 import { groupOptions, topicOptions } from '../options.ts';
 import { everyUser, isAddressPattern } from '../text/address-pattern.ts';
 import { wrappedHashPrefix } from '../text/mosquitto-hash.ts';
-import { hasFreePeriod } from '../text/typed-rate.ts';
+import { hasFreePeriod } from '../text/parse-rate.ts';
 import type { IEntry } from './log-messages.ts';
 
 /**

@@ -9,7 +9,7 @@ import { checkSchema, hasAllTables } from '../dialects/server-schema.ts';
 import { sql } from '../generated/sql.ts';
 import { invalid } from '../partition-rules.ts';
 import { readNodeIdentity } from '../queries/node-row.ts';
-import { mebibyte, type StoreDisk } from './backup-room.ts';
+import { mebibyte, type StoreDisk } from './backup-space-guard.ts';
 import { DraftTables } from './draft-tables.ts';
 import {
   type BackupOptions,

@@ -4,7 +4,7 @@ import { tablesOfStore } from '../../migrations/migrations.ts';
 import { rowBytesOf } from '../dialects/run-transaction.ts';
 import { fromSqliteError, openWithoutChanges, shareLock } from '../dialects/sqlite-connection.ts';
 import type { Insertion, SqlValue } from '../queries/query.ts';
-import { mebibyte } from './backup-room.ts';
+import { mebibyte } from './backup-space-guard.ts';
 import { insertionOf } from './draft-tables.ts';
 
 /** The limits of one transaction. It takes at least one row. */

@@ -3,7 +3,7 @@ import type { DatabaseServer, ServerConnection } from '../dialects/database-serv
 import type { Dialect } from '../dialects/dialect.ts';
 import { runTransaction } from '../dialects/run-transaction.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
-import { LogWriter } from '../queries/log-store.ts';
+import { LogWriter } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import Database from 'better-sqlite3';
 import { fromSqliteError, syncDirectory } from '../dialects/sqlite-connection.ts';
 import { StorageError } from '../storage-adapter.ts';
-import { BackupSpaceGuard, type StoreDisk } from './backup-room.ts';
-import { createDraft, deleteKilledDrafts } from './draft.ts';
+import { BackupSpaceGuard, type StoreDisk } from './backup-space-guard.ts';
+import { createDraft, deleteKilledDrafts } from './draft-file.ts';
 
 const checkEveryMs = 25;
 const syncEveryMs = 5;

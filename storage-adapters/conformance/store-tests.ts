@@ -2,14 +2,14 @@
 import * as nodeTest from 'node:test';
 import { registerAppend } from './append.ts';
 import { registerCheckpoint } from './checkpoint.ts';
-import { registerCorruption } from './damage.ts';
+import { registerCorruption } from './corruption.ts';
 import { registerIndexBlocks } from './index-blocks.ts';
-import { registerInstallSnapshot } from './install.ts';
+import { registerInstallSnapshot } from './install-snapshot.ts';
 import { registerLifecycle } from './lifecycle.ts';
 import { registerPrune } from './prune.ts';
 import { registerRead } from './read.ts';
 import { registerRemove } from './remove.ts';
-import { registerState, registerStats } from './state.ts';
+import { registerState, registerStats } from './partition-state.ts';
 import { type StoreKind, Suite, type TestRunner } from './suite.ts';
 import { registerTruncate } from './truncate.ts';
 

@@ -7,7 +7,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
-import { SqliteDialect } from './sqlite.ts';
+import { SqliteDialect } from './sqlite-dialect.ts';
 
 for (const size of [100, 50_000]) {
   test(`a deleted row of ${size} bytes leaves the store's file and its write-ahead log`, () =>

@@ -5,7 +5,7 @@
 // space.
 //
 // So the store owns some space in advance: a file of up to 8 MiB beside the database
-// (`disk-reserve.ts`). It gives this reserve back to the disk in small steps, because the other
+// (`sqlite-disk-reserve.ts`). It gives this reserve back to the disk in small steps, because the other
 // program may take each freed byte. New entries get only half of it. The other half is for starts,
 // and for the deletions that free the disk.
 //
@@ -27,7 +27,7 @@
 //
 // That way out needs a deletion of nearly all that is in the log. Deleting one replica of several
 // is not enough, because the pages of the others would have to move. So when the store itself fills
-// the disk, it copies the log early, while that still fits (`early-wal-copy.ts`).
+// the disk, it copies the log early, while that still fits (`early-wal-copier.ts`).
 import { type StatsFs, statfsSync, statSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import type { Database as Connection } from 'better-sqlite3';

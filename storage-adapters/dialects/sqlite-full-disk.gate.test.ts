@@ -14,7 +14,7 @@ import {
 } from '../conformance/sample-rows.ts';
 import { assertCode, OpenStore } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
-import type { WriteOperation } from '../queries/log-store.ts';
+import type { WriteOperation } from '../queries/log-writer.ts';
 import { walBytesOf } from './sqlite-connection.ts';
 import { SqliteThread, type WriterThread } from './sqlite-thread.ts';
 

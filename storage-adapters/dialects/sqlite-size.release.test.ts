@@ -8,8 +8,8 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { PruneStepSizer } from './prune-steps.ts';
-import { SparePages } from './sqlite.ts';
+import { PruneStepSizer } from './prune-step-sizer.ts';
+import { SparePages } from './sqlite-dialect.ts';
 import { configureWriter, pageSize, walBytesOf, walFileBytesMax } from './sqlite-connection.ts';
 import { SqliteSession } from './sqlite-session.ts';
 

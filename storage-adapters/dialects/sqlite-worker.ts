@@ -1,18 +1,18 @@
-// The program of SQLite's worker threads. `sqlite.ts` starts one writer and some readers.
+// The program of SQLite's worker threads. `sqlite-dialect.ts` starts one writer and some readers.
 
 import { randomUUID } from 'node:crypto';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite, { type Database } from 'better-sqlite3';
 import { isUpToDate } from '../migrate-store.ts';
-import { LogWriter, pruneBytesMax, type WriteOperation } from '../queries/log-store.ts';
+import { LogWriter, pruneBytesMax, type WriteOperation } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
-import { DiskReserve } from './disk-reserve.ts';
-import { EarlyWalCopier } from './early-wal-copy.ts';
-import { packResult, transferablesOf } from './packed-answer.ts';
-import { PruneStepSizer } from './prune-steps.ts';
+import { DiskReserve } from './sqlite-disk-reserve.ts';
+import { EarlyWalCopier } from './early-wal-copier.ts';
+import { packResult, transferablesOf } from './sqlite-packed-result.ts';
+import { PruneStepSizer } from './prune-step-sizer.ts';
 import {
   appliedMigrations,
   closeWriter,
@@ -27,7 +27,7 @@ import {
   truncateWal,
 } from './sqlite-connection.ts';
 import { SqliteSession, type WalLength } from './sqlite-session.ts';
-import { WalPreallocator } from './wal-room.ts';
+import { WalPreallocator } from './wal-preallocator.ts';
 
 /**
  * Measuring the write-ahead log takes a tenth of a small commit. So it is done only after this many

@@ -18,7 +18,7 @@ import {
 } from '../storage-adapter.ts';
 import { readPartitionOffsets } from './partition-rows.ts';
 import { inLists, type Query, select, selectFirst } from './query.ts';
-import { runQueriesTogether } from './selects.ts';
+import { runQueriesTogether } from './batched-selects.ts';
 
 /**
  * Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one

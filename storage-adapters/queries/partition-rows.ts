@@ -3,7 +3,7 @@ import { emptyPartition, type PartitionRecord, partitionStates } from '../partit
 import { rowChecksum, type StoredChecksum } from '../row-checksum.ts';
 import { type PartitionState, StorageError } from '../storage-adapter.ts';
 import { type Query, select, selectFirst } from './query.ts';
-import { runQueriesTogether } from './selects.ts';
+import { runQueriesTogether } from './batched-selects.ts';
 
 interface PartitionRow {
   readonly partition: number;

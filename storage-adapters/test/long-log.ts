@@ -7,7 +7,7 @@ import { discardPlansSql } from '../dialects/postgres-connection.ts';
 import { runTransaction } from '../dialects/run-transaction.ts';
 import { type DatabaseAddress, parseDatabaseAddress } from '../dialects/server-address.ts';
 import { packBatches } from '../log-segment.ts';
-import { LogWriter, type WriteOperation } from '../queries/log-store.ts';
+import { LogWriter, type WriteOperation } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import {
@@ -18,7 +18,7 @@ import {
   selectFirst,
 } from '../queries/query.ts';
 import { performReadAhead, type ReadOperation } from '../queries/read-operation.ts';
-import { registerBacklog } from './backlog-trips.ts';
+import { registerBacklog } from './backlog-round-trips.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 

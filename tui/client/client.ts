@@ -4,7 +4,7 @@ import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 
-export type { Refusals } from '../../proto/diagnosis/cause-row.ts';
+export type { Refusals } from '../../proto/diagnosis/cause-definition.ts';
 export type {
   FailureCause,
   SharedValue,
@@ -38,18 +38,22 @@ export type {
   Health,
   KeyReplacement,
 } from '../../proto/http/cluster.ts';
-export type { Receiver, RouteExplanation } from '../../proto/http/explain.ts';
+export type { Receiver, RouteExplanation } from '../../proto/http/explain-route.ts';
 export type {
   FeedMessage as FeedMessageJson,
   FeedTicket,
   LatestMessages,
   LatestQuery,
 } from '../../proto/http/feeds.ts';
-export type { FinishedMessage, FinishedPage, FinishedQuery } from '../../proto/http/finished.ts';
+export type {
+  FinishedMessage,
+  FinishedPage,
+  FinishedQuery,
+} from '../../proto/http/finished-messages.ts';
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 export type { CancelPrefixResult, CancelResult, PrefixCount } from '../../proto/http/jobs.ts';
-export type { MatchesPage, Postponement } from '../../proto/http/matches.ts';
+export type { MatchesPage, Postponement } from '../../proto/http/search-matches.ts';
 export type {
   BrowsedMessage,
   BrowsePage,
@@ -84,9 +88,9 @@ export type {
   StatsQuery,
   WorkerInfo,
 } from '../../proto/http/queues.ts';
-export type { MessageEnd } from '../../proto/http/results.ts';
+export type { MessageEnd } from '../../proto/http/message-results.ts';
 export type { ListSchedulesQuery, Schedule, SchedulePage } from '../../proto/http/schedules.ts';
-export type { Traffic } from '../../proto/http/shared.ts';
+export type { Traffic } from '../../proto/http/common-schemas.ts';
 export type {
   ListSubscriptionsQuery,
   PutSubscription,

@@ -1,7 +1,7 @@
 // The causes in a cluster's status, as `cluster status` and the screen show them. The rules and the
 // words are those of `chasqui why`.
 
-import type { ClusterHealth } from '../../proto/diagnosis/cause-row.ts';
+import type { ClusterHealth } from '../../proto/diagnosis/cause-definition.ts';
 import { diskFullRow } from '../../proto/diagnosis/disk-causes.ts';
 import { divergedReplicaRow } from '../../proto/diagnosis/diverged-replicas.ts';
 import {

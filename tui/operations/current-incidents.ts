@@ -3,7 +3,7 @@
 import { groupCount, groupKey } from '../../proto/diagnosis/affected-groups.ts';
 import { devicesText } from '../../proto/diagnosis/client-causes.ts';
 import { incidentGroupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
-import { byHarm } from '../../proto/diagnosis/effects.ts';
+import { byHarm } from '../../proto/diagnosis/cause-effects.ts';
 import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import type {
   AffectedGroup,

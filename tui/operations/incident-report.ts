@@ -6,7 +6,7 @@
 
 import { adviceOf, findingLinesOf } from '../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../proto/diagnosis/affected-groups.ts';
-import type { Advice } from '../../proto/diagnosis/cause-row.ts';
+import type { Advice } from '../../proto/diagnosis/cause-definition.ts';
 import { isThrottling } from '../../proto/diagnosis/error-pattern.ts';
 import { repairKeyOf, throttlingAdvice } from '../../proto/diagnosis/failure-advice.ts';
 import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
@@ -17,7 +17,7 @@ import {
   capitalized,
   deadLetterCountText,
   splitFirstSentence,
-} from '../../proto/diagnosis/words.ts';
+} from '../../proto/diagnosis/format-text.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
 import { commaCountText, thousandsText } from '../text/numbers.ts';
 import { groupsText } from './broker-causes.ts';

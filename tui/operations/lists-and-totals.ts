@@ -3,7 +3,7 @@
 
 import { type GroupHealth, healthOf, reachedSizeLimitOf } from '../../proto/diagnosis/health.ts';
 import { type Reason, verdictOf } from '../../proto/diagnosis/verdict.ts';
-import type { PartialPagePosition } from '../../proto/http/shared.ts';
+import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { type ListSort, parseListSearch } from '../../proto/text/list-search.ts';

@@ -2,7 +2,7 @@
 // screen share.
 import { isStalled, remainingBytesOf } from '../../proto/catch-up.ts';
 import { sumOf } from '../../proto/sum.ts';
-import { listText } from '../../proto/text/list-words.ts';
+import { listText } from '../../proto/text/join-words.ts';
 import type { Cluster } from '../client/client.ts';
 import { bytesText, commaCountText, shortDurationText, thousandsText } from '../text/numbers.ts';
 

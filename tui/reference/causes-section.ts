@@ -1,5 +1,5 @@
 import { generalAdvice } from '../../proto/diagnosis/advice.ts';
-import type { NodeCauseRow, QueueCauseRow } from '../../proto/diagnosis/cause-row.ts';
+import type { NodeCauseRow, QueueCauseRow } from '../../proto/diagnosis/cause-definition.ts';
 import { clientFactsText, clientRows } from '../../proto/diagnosis/client-causes.ts';
 import { nodeRows } from '../../proto/diagnosis/node-causes.ts';
 import { failureRows } from '../../proto/diagnosis/queue-failures.ts';

@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { capitalized } from '../../proto/diagnosis/words.ts';
+import { capitalized } from '../../proto/diagnosis/format-text.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import {
   type CommandField,

@@ -1,6 +1,6 @@
 // The words for the sends that a queue or topic has ignored because of their dedup ids.
 
-import type { Duplicates } from '../../proto/http/shared.ts';
+import type { Duplicates } from '../../proto/http/common-schemas.ts';
 import { clockText, commaCountText, thousandsText } from './numbers.ts';
 
 /** The value of the line `duplicates` in `info`. */

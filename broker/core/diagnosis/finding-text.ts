@@ -16,9 +16,9 @@ import {
   formatAge,
   formatCount,
   formatRunTime,
-} from '../../../proto/diagnosis/words.ts';
+} from '../../../proto/diagnosis/format-text.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
-import { joinWords } from '../../../proto/text/list-words.ts';
+import { joinWords } from '../../../proto/text/join-words.ts';
 import type { Flood } from './compare-arrivals.ts';
 import type { Starvation } from './compare-priorities.ts';
 import { isWorker, type RunTimes, type SlowJobs } from './compare-runs.ts';

@@ -1,5 +1,5 @@
 // Times and ids that merely grow set any two periods apart, and explain nothing.
-import { instantOf } from '../../../proto/diagnosis/words.ts';
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import { isValueTerm, type MessageTerms, valueIn } from './compared-message.ts';
 
 type Value = string | number;

@@ -6,7 +6,7 @@
 // compared for the latest jobs, because they decide which advice is right now.
 
 import { changeDates, type LoadChanges } from '../../../proto/diagnosis/changes.ts';
-import { instantOf } from '../../../proto/diagnosis/words.ts';
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import {
   backlogGrowthPeriod,

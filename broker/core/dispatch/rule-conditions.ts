@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IRuleWindow } from '../../../proto/log/log-messages.ts';
-import { parseRate } from '../../../proto/text/typed-rate.ts';
+import { parseRate } from '../../../proto/text/parse-rate.ts';
 import type { PostponeRule } from '../groups/postpone-rule.ts';
 import type { LeaseTable } from './lease-table.ts';
 import { type Rate, RateWindow } from './rate-limits.ts';

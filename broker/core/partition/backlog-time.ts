@@ -1,4 +1,4 @@
-import { parseRate } from '../../../proto/text/typed-rate.ts';
+import { parseRate } from '../../../proto/text/parse-rate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { meanAgeOf, safetyFactor } from './overdue-matches.ts';

@@ -6,7 +6,7 @@
 // that it has left. A timed rule never does, because its messages must not run.
 import { undatedAt } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { parseRate } from '../../../proto/text/typed-rate.ts';
+import { parseRate } from '../../../proto/text/parse-rate.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';

@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { accessDeniedText } from '../../../proto/text/refusal-text.ts';
+import { accessDeniedText } from '../../../proto/text/access-denied-text.ts';
 import type { CatalogState } from '../catalog/catalog-state.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';

@@ -12,8 +12,8 @@ import {
   pathStepsOf,
   termsOf,
 } from '../../../proto/text/search-term.ts';
-import { parseByteSize } from '../../../proto/text/typed-size.ts';
-import { parseTimeOrAge } from '../../../proto/text/typed-time.ts';
+import { parseByteSize } from '../../../proto/text/parse-size.ts';
+import { parseTimeOrAge } from '../../../proto/text/parse-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressMatcher } from '../routing/address-matcher.ts';
 import { withoutPrivatePrefix } from '../routing/topic-filter.ts';

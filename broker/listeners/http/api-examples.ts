@@ -4,7 +4,7 @@ import type * as nodes from '../../../proto/http/cluster.ts';
 import type * as feeds from '../../../proto/http/feeds.ts';
 import type * as messages from '../../../proto/http/messages.ts';
 import type * as queues from '../../../proto/http/queues.ts';
-import type * as results from '../../../proto/http/results.ts';
+import type * as results from '../../../proto/http/message-results.ts';
 import type * as schedules from '../../../proto/http/schedules.ts';
 import type * as subscriptions from '../../../proto/http/subscriptions.ts';
 import type * as topics from '../../../proto/http/topics.ts';

@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CallResponseReader } from '../../../proto/calls/answer-reader.ts';
+import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';

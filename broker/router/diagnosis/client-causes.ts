@@ -1,5 +1,5 @@
 import { commandLines } from '../../../proto/diagnosis/advice.ts';
-import type { Advice, Reason, Refusals } from '../../../proto/diagnosis/cause-row.ts';
+import type { Advice, Reason, Refusals } from '../../../proto/diagnosis/cause-definition.ts';
 import {
   type ClientFinding,
   type ClientSymptom,

@@ -9,7 +9,7 @@ import {
 } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, withComparedCount } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
-import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/words.ts';
+import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/format-text.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {

@@ -1,7 +1,7 @@
 // The start and the culprit of a listed finding. They come from the leaders' reports and the
 // incident records, so a list of incidents reads no more than a list of causes.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { type CauseEffect, effects } from '../../../proto/diagnosis/effects.ts';
+import { type CauseEffect, effects } from '../../../proto/diagnosis/cause-effects.ts';
 import type { FindingMetadata } from '../../../proto/diagnosis/incident-grouping.ts';
 import {
   effectOf,

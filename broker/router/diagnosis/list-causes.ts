@@ -12,7 +12,7 @@ import {
   type Reason,
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
-import { instantOf } from '../../../proto/diagnosis/words.ts';
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import type {
   AffectedGroup,
   BrokerCauses,

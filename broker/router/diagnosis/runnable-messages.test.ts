@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PostponeRequest } from '../../../proto/http/matches.ts';
+import type { PostponeRequest } from '../../../proto/http/search-matches.ts';
 import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';

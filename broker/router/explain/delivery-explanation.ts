@@ -1,5 +1,5 @@
 // The explanations that apply to both subscriptions and MQTT clients.
-import type { Receiver } from '../../../proto/http/explain.ts';
+import type { Receiver } from '../../../proto/http/explain-route.ts';
 import { limits } from '../../../proto/limits.ts';
 import { anyLevels } from '../../core/routing/topic-filter.ts';
 

@@ -1,6 +1,6 @@
 // Explains which MQTT clients would get a message. Like a delivery, it checks the filter and then
 // the permission to read.
-import type { Receiver } from '../../../proto/http/explain.ts';
+import type { Receiver } from '../../../proto/http/explain-route.ts';
 import { limits } from '../../../proto/limits.ts';
 import {
   firstLevel,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RouteExplanation } from '../../../proto/http/explain.ts';
+import type { RouteExplanation } from '../../../proto/http/explain-route.ts';
 import { addressOfName } from '../../../proto/text/mqtt-names.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';

@@ -1,5 +1,9 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
-import type { ExplainQuery, Receiver, RouteExplanation } from '../../../proto/http/explain.ts';
+import type {
+  ExplainQuery,
+  Receiver,
+  RouteExplanation,
+} from '../../../proto/http/explain-route.ts';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { firstLevel, nameOfAddress, reservedTopic } from '../../../proto/text/mqtt-names.ts';

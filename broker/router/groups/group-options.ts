@@ -14,7 +14,7 @@ import {
   withImpliedOptions,
 } from '../../../proto/options.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
-import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
+import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {
   type GroupKind,

@@ -1,6 +1,6 @@
 // Each partition checks the conditions of a rule of postponement by itself. So the rate and the
 // limit of a subscription are divided among its partitions, once, when the rule is set.
-import type { PostponeRequest } from '../../../proto/http/matches.ts';
+import type { PostponeRequest } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { conditionsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { CatalogService, RoutingTarget } from '../catalog-service.ts';

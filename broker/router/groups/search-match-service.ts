@@ -5,13 +5,13 @@ import {
   type Postponement,
   PostponeRequest,
   type RetryPostponedResult,
-} from '../../../proto/http/matches.ts';
+} from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { matchesFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { mergePartitionRules } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { ruleSearchProblem } from '../../../proto/text/rule-search.ts';
-import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
+import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { AccessAction, Actor } from '../../core/catalog/may.ts';

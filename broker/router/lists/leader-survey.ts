@@ -1,5 +1,5 @@
 import { type GroupHealth, healthOf, type Symptoms } from '../../../proto/diagnosis/health.ts';
-import type { Traffic } from '../../../proto/http/shared.ts';
+import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type {

@@ -6,7 +6,7 @@ import type {
   PartitionContents,
   PartitionContentsQuery,
 } from '../../../proto/http/partition-contents.ts';
-import type { Traffic } from '../../../proto/http/shared.ts';
+import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { ListSort } from '../../../proto/text/list-search.ts';

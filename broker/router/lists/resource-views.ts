@@ -3,7 +3,7 @@
 
 import type { GroupHealth, Symptoms } from '../../../proto/diagnosis/health.ts';
 import { type Reason, verdictOf } from '../../../proto/diagnosis/verdict.ts';
-import { instantOf } from '../../../proto/diagnosis/words.ts';
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';

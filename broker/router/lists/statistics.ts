@@ -1,4 +1,4 @@
-import { fullQuotaText } from '../../../proto/diagnosis/words.ts';
+import { fullQuotaText } from '../../../proto/diagnosis/format-text.ts';
 import { fillerText } from '../../../proto/quotas.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';

@@ -1,4 +1,4 @@
-import { EndsRequest } from '../../../proto/http/results.ts';
+import { EndsRequest } from '../../../proto/http/message-results.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';

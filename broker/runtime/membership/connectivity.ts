@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { joinWords } from '../../../proto/text/list-words.ts';
+import { joinWords } from '../../../proto/text/join-words.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { zoneMatesOf, zonesOf } from '../../core/controller/zones.ts';

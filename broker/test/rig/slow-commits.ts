@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SqliteDialect } from '../../../storage-adapters/dialects/sqlite.ts';
+import { SqliteDialect } from '../../../storage-adapters/dialects/sqlite-dialect.ts';
 import { KnexStorageAdapter } from '../../../storage-adapters/knex-storage-adapter.ts';
 import type { AppendBatch } from '../../../storage-adapters/storage-adapter.ts';
 

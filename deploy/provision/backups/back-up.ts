@@ -8,18 +8,18 @@ import { sumOf } from '../../../proto/sum.ts';
 import { bytesText } from '../../../tui/text/numbers.ts';
 import { openCluster, requireInstalled, requireNoRestore, type ServerCluster } from '../cluster.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
-import { inspect, type Server } from '../inspect.ts';
+import { inspect, type Server } from '../inspect-server.ts';
 import { interruptingSignals } from '../interruption.ts';
 import { prepareStorageTool } from '../releases.ts';
-import { RemoteCommandError } from '../remote.ts';
+import { RemoteCommandError } from '../remote-shell.ts';
 import { heldLevelOf } from '../server-files.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';
 import { describeSet, recordBackup } from './last-backup.ts';
-import { ServerProgress } from './progress.ts';
-import { requireLaptopSpace } from './room.ts';
+import { ServerProgress } from './server-progress.ts';
+import { requireLaptopSpace } from './free-space.ts';
 import { judgeFiles, missingFileText, type NodeWithoutFile } from './sufficient-files.ts';
-import { runWithWatchdog, type WatchedTask } from './tasks.ts';
+import { runWithWatchdog, type WatchedTask } from './parallel-tasks.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** How long the preparation may take. It uploads the archive to servers of an older release. */

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type BackupFile, verifyFile } from './backup-file.ts';
-import type { ServerProgress } from './progress.ts';
+import type { ServerProgress } from './server-progress.ts';
 import type { FileSelection, NodeWithoutFile } from './sufficient-files.ts';
 
 export const defaultDirectory = 'backups';

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { bytesText, relativeText } from '../../../tui/text/numbers.ts';
 import { safeLines } from '../../../tui/text/safe-text.ts';
-import type { Server } from '../inspect.ts';
+import type { Server } from '../inspect-server.ts';
 import { storeUrlOf } from '../server-files.ts';
 import { withoutLogin } from '../server-list.ts';
 import { confirm } from '../terminal.ts';

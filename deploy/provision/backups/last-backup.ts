@@ -4,8 +4,8 @@ import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import { relativeText } from '../../../tui/text/numbers.ts';
 import type { ServerCluster } from '../cluster.ts';
-import type { Server } from '../inspect.ts';
-import { base64 } from '../remote.ts';
+import type { Server } from '../inspect-server.ts';
+import { base64 } from '../remote-shell.ts';
 import { listSets } from './backup-directory.ts';
 import { type BackupSet, defaultDirectory } from './backup-set.ts';
 

@@ -1,9 +1,9 @@
 // Examines the store that a restore replaces. A running node is asked, because it locks its store.
-import type { Server } from '../inspect.ts';
+import type { Server } from '../inspect-server.ts';
 import type { ServerPlan } from '../install.ts';
-import { base64, RemoteCommandError } from '../remote.ts';
+import { base64, RemoteCommandError } from '../remote-shell.ts';
 import { installedStoreUrlOf, storeUrlOf } from '../server-files.ts';
-import { nodeSettingsOnly, settingIn } from '../settings.ts';
+import { nodeSettingsOnly, settingIn } from '../settings-file.ts';
 
 export interface OldStore {
   /** Undefined if the store cannot be measured. */

@@ -6,17 +6,24 @@
 //
 // The nodes with a file start first, and bring the cluster back. The emptied nodes follow, because
 // on their own they would create a new cluster.
-import { installServers, type ProvisionPlan, planChanges } from '../apply.ts';
+import { installServers, type ProvisionPlan, planChanges } from '../apply-changes.ts';
 import { ownArchive } from '../archives.ts';
 import { checkServers } from '../check-servers.ts';
 import { isSingle, openCluster, requireAllServers } from '../cluster.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
-import type { Server } from '../inspect.ts';
+import type { Server } from '../inspect-server.ts';
 import { checkSettings, haveSettingsChanged, replaceSettings } from '../install.ts';
 import { recordStarted, recordStopped, stoppedText } from '../interruption.ts';
-import { awaitListening, awaitReady, awaitReplicas, restart, start, stop } from '../nodes.ts';
+import {
+  awaitListening,
+  awaitReady,
+  awaitReplicas,
+  restart,
+  start,
+  stop,
+} from '../node-services.ts';
 import { installedDirectory, prepareStorageTool } from '../releases.ts';
-import { base64 } from '../remote.ts';
+import { base64 } from '../remote-shell.ts';
 import { readServerList } from '../server-list.ts';
 import {
   heldLevelIn,
@@ -25,18 +32,18 @@ import {
   settingIn,
   withHeldLevel,
   withHoldAtLeast,
-} from '../settings.ts';
+} from '../settings-file.ts';
 import { namesOf, printForServer } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import { defaultDirectory } from './backup-set.ts';
 import { confirmRestore } from './confirm-restore.ts';
-import { blockNode, unblockNode } from './node-block.ts';
+import { blockNode, unblockNode } from './node-start-block.ts';
 import { examineStore, getsNewStore, type OldStore } from './old-store.ts';
-import { ServerProgress } from './progress.ts';
-import { recoverCluster, resetZooKeeper } from './recover.ts';
+import { ServerProgress } from './server-progress.ts';
+import { recoverCluster, resetZooKeeper } from './recover-cluster.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
-import { requireServerSpace } from './room.ts';
-import { runInParallel } from './tasks.ts';
+import { requireServerSpace } from './free-space.ts';
+import { runInParallel } from './parallel-tasks.ts';
 import { uploadFiles } from './upload-files.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 

@@ -8,9 +8,9 @@ import { addAbortListener } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { Server } from '../inspect.ts';
-import { killSsh, shellQuote } from '../remote.ts';
-import { nodeSettingsOnly } from '../settings.ts';
+import type { Server } from '../inspect-server.ts';
+import { killSsh, shellQuote } from '../remote-shell.ts';
+import { nodeSettingsOnly } from '../settings-file.ts';
 
 /** /run and /tmp may be in memory. */
 export const workParent = '/var/lib';

@@ -1,4 +1,4 @@
-# The step that reports the facts for inspect.ts. It changes nothing.
+# The step that reports the facts for inspect-server.ts. It changes nothing.
 
 # $1 is the server's private address, if the list has one.
 inspect() {

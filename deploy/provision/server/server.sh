@@ -1,4 +1,4 @@
-# The start of each script that remote.ts runs on a server, as root. The other files in this directory follow it.
+# The start of each script that remote-shell.ts runs on a server, as root. The other files in this directory follow it.
 set -eu
 umask 077
 cd /

@@ -4,11 +4,11 @@ import { join, resolve } from 'node:path';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import type { ServerCluster } from '../cluster.ts';
-import type { Server, UnreachableServer } from '../inspect.ts';
+import type { Server, UnreachableServer } from '../inspect-server.ts';
 import { sha256 } from '../laptop-files.ts';
-import { RemoteCommandError, RemoteShell } from '../remote.ts';
+import { RemoteCommandError, RemoteShell } from '../remote-shell.ts';
 import { firewallFiles, nodeFiles, serverSettingsOf, zooKeeperFiles } from '../server-files.ts';
-import { readTemplate } from '../settings.ts';
+import { readTemplate } from '../settings-file.ts';
 
 export const names = ['n1', 'n2', 'n3'];
 const dayMs = 24 * 3600_000;

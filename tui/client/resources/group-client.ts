@@ -1,7 +1,7 @@
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
-import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished.ts';
-import type { Postponement } from '../../../proto/http/matches.ts';
+import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished-messages.ts';
+import type { Postponement } from '../../../proto/http/search-matches.ts';
 import type {
   BrowsedMessage,
   BrowsePage,

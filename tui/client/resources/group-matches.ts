@@ -5,7 +5,7 @@ import type {
   Postponement,
   PostponeRequest,
   RetryPostponedResult,
-} from '../../../proto/http/matches.ts';
+} from '../../../proto/http/search-matches.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';

@@ -1,4 +1,4 @@
-import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished.ts';
+import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished-messages.ts';
 import type {
   BrowsedMessage,
   BrowsePage,

@@ -9,7 +9,7 @@ import type {
   Refused,
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
-import type { MessageEnd } from '../../../proto/http/results.ts';
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import {

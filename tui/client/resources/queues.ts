@@ -7,7 +7,7 @@ import type {
 import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
-import type { MessageEnd } from '../../../proto/http/results.ts';
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { recordCancel, recordCancelPrefix } from '../receive/own-ends.ts';

@@ -6,7 +6,7 @@ import {
   isAnyArrayBuffer,
 } from '../../../proto/bytes.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
-import type { MessageEnd } from '../../../proto/http/results.ts';
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import { limits } from '../../../proto/limits.ts';
 import { isJsonContent, isNestedDeeper } from '../../../proto/text/json-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';

@@ -1,5 +1,5 @@
 import type { DefinedTopic } from '../../../proto/http/definitions.ts';
-import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain.ts';
+import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain-route.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import { topicPaths } from '../../../proto/http/paths.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';

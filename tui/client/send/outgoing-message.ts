@@ -10,7 +10,7 @@ import {
 } from '../../../proto/options.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
-import { parseTime } from '../../../proto/text/typed-time.ts';
+import { parseTime } from '../../../proto/text/parse-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, invalidFieldError } from './encode-json.ts';

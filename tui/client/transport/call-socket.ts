@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { CallResponseReader } from '../../../proto/calls/answer-reader.ts';
+import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import {
   buildWebSocketFrame,

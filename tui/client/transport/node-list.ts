@@ -1,6 +1,6 @@
 import { distrustReasons, identityText } from '../../../proto/http/broker-identity.ts';
 import { limits } from '../../../proto/limits.ts';
-import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
+import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { bestNode, usableNodes } from './choose-node.ts';
 import { KnownBroker } from './known-broker.ts';

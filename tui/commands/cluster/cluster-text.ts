@@ -1,6 +1,6 @@
 import { countOpenMoves, plannedReplicas } from '../../../proto/catch-up.ts';
 import { nodesByZone } from '../../../proto/diagnosis/zone-risks.ts';
-import { listText } from '../../../proto/text/list-words.ts';
+import { listText } from '../../../proto/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
 import { healthProblemOf } from '../../operations/cluster-findings.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';

@@ -1,5 +1,5 @@
-import { contextNamePattern, nameProblem } from '../../../proto/text/pattern-rules.ts';
-import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
+import { contextNamePattern, nameProblem } from '../../../proto/text/pattern-descriptions.ts';
+import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
 import {
   type ContextColor,
   type ContextMark,

@@ -6,7 +6,7 @@ import {
   type Advice,
   type AdvisedCommand,
   fullAdviceText,
-} from '../../../proto/diagnosis/cause-row.ts';
+} from '../../../proto/diagnosis/cause-definition.ts';
 import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/command-line.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';

@@ -1,7 +1,7 @@
 // The findings of `queue why` with their advice, as JSON and as text.
 
 import { adviceOf, findingLinesOf, type NamedGroup } from '../../../proto/diagnosis/advice.ts';
-import type { Refusals } from '../../../proto/diagnosis/cause-row.ts';
+import type { Refusals } from '../../../proto/diagnosis/cause-definition.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';

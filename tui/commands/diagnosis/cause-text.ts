@@ -2,7 +2,7 @@
 
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { bySeverity, distinctGroups, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';

@@ -2,7 +2,7 @@
 // culprit and its action. A last line has its other causes and queues, if there are any.
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
 import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import type { CurrentIncident, Reason } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../proto/node-settings.ts';
 import { isLoopbackHost } from '../../../proto/text/loopback.ts';
 import { isPemText } from '../../../proto/text/pem-text.ts';
-import { withoutSecrets } from '../../../proto/text/without-secrets.ts';
+import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
 import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
 import { formatCommand } from '../../text/command-line.ts';
 import { CommandError, usageError } from '../command-error.ts';

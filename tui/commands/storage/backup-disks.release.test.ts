@@ -10,7 +10,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withMariadb } from '../../../broker/test/rig/with-mysql.ts';
 import { withPostgres } from '../../../broker/test/rig/with-postgres.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
-import { mebibyte } from '../../../storage-adapters/backups/backup-room.ts';
+import { mebibyte } from '../../../storage-adapters/backups/backup-space-guard.ts';
 import { sampleBatch } from '../../../storage-adapters/conformance/sample-rows.ts';
 import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';

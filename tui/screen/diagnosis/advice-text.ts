@@ -1,11 +1,11 @@
 // The advice of a finding as the screen words it: its key comes first.
 
 import { adviceOf, anyQueue, prerequisiteOf } from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
 import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import { culpritOf } from '../../../proto/diagnosis/wait-findings.ts';
-import { capitalized, splitFirstSentence } from '../../../proto/diagnosis/words.ts';
+import { capitalized, splitFirstSentence } from '../../../proto/diagnosis/format-text.ts';
 import { keysOf } from '../keys.ts';
 
 /**

@@ -2,7 +2,7 @@
 // here, so a key does the same wherever the advice names it.
 
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import type { AdvisedCommand } from '../../../proto/diagnosis/cause-row.ts';
+import type { AdvisedCommand } from '../../../proto/diagnosis/cause-definition.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { isWaitReason } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';

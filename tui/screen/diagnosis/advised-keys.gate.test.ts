@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import type { AdviceKeyName } from '../../../proto/diagnosis/cause-row.ts';
+import type { AdviceKeyName } from '../../../proto/diagnosis/cause-definition.ts';
 import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Chasqui } from '../../client/client.ts';

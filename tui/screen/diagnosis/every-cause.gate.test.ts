@@ -10,7 +10,7 @@ import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { readOnlyCommands } from '../../../broker/test/incidents/on-call.ts';
 import { adviceOf, commandLines, generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { fullAdviceText } from '../../../proto/diagnosis/cause-row.ts';
+import { fullAdviceText } from '../../../proto/diagnosis/cause-definition.ts';
 import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/node-causes.ts';
 import {
   causes,

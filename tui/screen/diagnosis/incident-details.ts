@@ -3,7 +3,7 @@
 import { describeTrait } from '../../../broker/core/diagnosis/trait-words.ts';
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../../proto/diagnosis/affected-groups.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
 import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { queueRowOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';

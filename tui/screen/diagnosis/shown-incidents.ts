@@ -6,7 +6,7 @@
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
-import { effects } from '../../../proto/diagnosis/effects.ts';
+import { effects } from '../../../proto/diagnosis/cause-effects.ts';
 import { effectOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';

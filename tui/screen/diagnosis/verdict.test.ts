@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HarmClass } from '../../../proto/diagnosis/effects.ts';
+import type { HarmClass } from '../../../proto/diagnosis/cause-effects.ts';
 import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import {
   causes,

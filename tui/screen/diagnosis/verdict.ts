@@ -1,5 +1,5 @@
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { effects, type HarmClass } from '../../../proto/diagnosis/effects.ts';
+import { effects, type HarmClass } from '../../../proto/diagnosis/cause-effects.ts';
 import {
   causes,
   effectOf,

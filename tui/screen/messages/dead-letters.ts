@@ -1,5 +1,5 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
-import { errorPhrase } from '../../../proto/diagnosis/words.ts';
+import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
 import { listedByName } from '../../commands/verbs.ts';
 import { deadReasonText } from '../../text/event-text.ts';
 import { commaCountText, thousandsText } from '../../text/numbers.ts';

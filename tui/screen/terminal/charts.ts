@@ -1,5 +1,5 @@
 import type { ChartMeasure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.ts';
-import { formatRunTime } from '../../../proto/diagnosis/words.ts';
+import { formatRunTime } from '../../../proto/diagnosis/format-text.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { shortNumberText, shortRateText } from '../../text/numbers.ts';
 import { clamp, type Size } from './box.ts';

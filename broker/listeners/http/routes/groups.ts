@@ -1,8 +1,8 @@
 import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
-import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished.ts';
+import { EventsHeaders, EventsQuery } from '../../../../proto/http/event-stream.ts';
+import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished-messages.ts';
 import { IncidentList } from '../../../../proto/http/incidents.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
 import { pollHeader, takesProcessHeader } from '../../../../proto/http/paths.ts';
@@ -12,7 +12,7 @@ import {
   PurgeResult,
   WorkerList,
 } from '../../../../proto/http/queues.ts';
-import { exactObject, QueueName } from '../../../../proto/http/shared.ts';
+import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';

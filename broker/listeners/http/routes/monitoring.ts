@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { Type } from 'typebox';
 import { Health } from '../../../../proto/http/cluster.ts';
-import { exactObject, ListQuery } from '../../../../proto/http/shared.ts';
+import { exactObject, ListQuery } from '../../../../proto/http/common-schemas.ts';
 import { routeDefiner } from '../define-route.ts';
 import { checkMatch } from '../list-query.ts';
 

@@ -1,4 +1,4 @@
-import * as schemas from '../../../../proto/http/matches.ts';
+import * as schemas from '../../../../proto/http/search-matches.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';

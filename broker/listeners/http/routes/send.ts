@@ -12,7 +12,7 @@ import {
   SendResults,
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
-import { exactObject, QueueName } from '../../../../proto/http/shared.ts';
+import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { invalidField } from '../../../router/input-checks.ts';

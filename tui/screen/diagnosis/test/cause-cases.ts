@@ -1,7 +1,7 @@
 // A case for each row in the tables of causes. every-cause.gate.test.ts takes it through the
 // commands and the screen.
 import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
-import type { ClusterHealth } from '../../../../proto/diagnosis/cause-row.ts';
+import type { ClusterHealth } from '../../../../proto/diagnosis/cause-definition.ts';
 import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
 
 export const now = Date.parse('2030-01-01T12:00:00Z');

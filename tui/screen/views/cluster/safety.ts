@@ -1,7 +1,7 @@
 import { divergedReplicaRow } from '../../../../proto/diagnosis/diverged-replicas.ts';
 import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { listText } from '../../../../proto/text/list-words.ts';
+import { listText } from '../../../../proto/text/join-words.ts';
 import { causesIn } from '../../../operations/cluster-findings.ts';
 import { commaCountText } from '../../../text/numbers.ts';
 import { inSyncReplicas, partitionsByTrouble } from './health.ts';

@@ -2,7 +2,7 @@
 // than a filter.
 
 import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
-import { formatRunTime } from '../../../../proto/diagnosis/words.ts';
+import { formatRunTime } from '../../../../proto/diagnosis/format-text.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-view.ts';

@@ -10,7 +10,7 @@
 // start locks the row before it reads its number, and a node compares only on a new session, which
 // waits for a lagging replication group.
 import { sql } from '../generated/sql.ts';
-import { bootsMax } from '../known-boots.ts';
+import { bootsMax } from '../boot-history.ts';
 import type { SeenLoss } from '../storage-adapter.ts';
 import { readNodeIdentity, readWritePosition, type WritePosition } from './node-row.ts';
 import { type Query, selectFirst } from './query.ts';

@@ -5,13 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { isLowOnSpace } from '../../proto/limits.ts';
 import { refuseUnfinishedSwap } from '../backups/unfinished-restore.ts';
-import type { WriteOperation } from '../queries/log-store.ts';
+import type { WriteOperation } from '../queries/log-writer.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import { type Dialect, standbyPollMs } from './dialect.ts';
-import { DiskReserve } from './disk-reserve.ts';
+import { DiskReserve } from './sqlite-disk-reserve.ts';
 import { measureDisk } from './disk-space.ts';
-import { unpackResult } from './packed-answer.ts';
+import { unpackResult } from './sqlite-packed-result.ts';
 import {
   fromSqliteError,
   isInUse,

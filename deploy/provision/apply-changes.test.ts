@@ -1,9 +1,9 @@
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { applyChanges } from './apply.ts';
-import type { Server } from './inspect.ts';
-import { settingIn } from './settings.ts';
+import { applyChanges } from './apply-changes.ts';
+import type { Server } from './inspect-server.ts';
+import { settingIn } from './settings-file.ts';
 import { errorOf, withLaptop, withServerDown } from './test/fake-servers.ts';
 
 const only = (name: string, edit: (server: Server) => Partial<Server>) => (server: Server) =>

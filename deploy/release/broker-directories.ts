@@ -1,7 +1,7 @@
 import { cpSync, globSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import { manifest, readCompiled, runProgram, toJson, writeFile } from './files.ts';
+import { manifest, readCompiled, runProgram, toJson, writeFile } from './release-files.ts';
 import { copyGccLibraries } from './gcc-libraries.ts';
 import { linksOf } from './markdown-links.ts';
 

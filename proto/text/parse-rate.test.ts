@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseRate, parseRatePerSecond, smoothRate } from './typed-rate.ts';
+import { parseRate, parseRatePerSecond, smoothRate } from './parse-rate.ts';
 
 test('a rate is a count per second, minute or hour', () => {
   assert.equal(['100/s', '30/m', '36/h'].map(parseRatePerSecond), [100, 0.5, 0.01]);

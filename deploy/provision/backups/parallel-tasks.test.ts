@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runInParallel, runWithWatchdog } from './tasks.ts';
+import { runInParallel, runWithWatchdog } from './parallel-tasks.ts';
 
 const { signal } = new AbortController();
 const failureOf = (work: Promise<unknown>) => work.then(() => 'none', String);

@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space.ts';
 import { bytesText } from '../../../tui/text/numbers.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
-import type { Server } from '../inspect.ts';
+import type { Server } from '../inspect-server.ts';
 import { spareBytes } from '../releases.ts';
-import { shellQuote } from '../remote.ts';
+import { shellQuote } from '../remote-shell.ts';
 import { storeUrlOf } from '../server-files.ts';
 import { dataDirectory, workParent } from './work-directory.ts';
 

@@ -1,4 +1,4 @@
-import { pruneBytesMax } from '../queries/log-store.ts';
+import { pruneBytesMax } from '../queries/log-writer.ts';
 
 /** The smallest step. */
 const stepBytesMin = 128 * 1024;

@@ -4,7 +4,7 @@ import { createPrivateKey } from 'node:crypto';
 import { certificatesIn, isValidAt, rootOf } from '../../broker/offline/certificate-chains.ts';
 import { fileTextOf } from '../../proto/text/text-file.ts';
 import { PreflightError } from './errors.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 
 export interface NodeCertificate {
   readonly certificate: Buffer;

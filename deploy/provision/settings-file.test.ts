@@ -10,7 +10,7 @@ import {
   settingsForNode,
   withHoldAtLeast,
   withSetting,
-} from './settings.ts';
+} from './settings-file.ts';
 
 const example = readFileSync('deploy/chasqui.env', 'utf8');
 

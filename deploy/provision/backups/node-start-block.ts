@@ -1,6 +1,6 @@
 // The *block* is a drop-in that keeps systemd from starting a node while a restore is unfinished.
-import type { Server } from '../inspect.ts';
-import { base64 } from '../remote.ts';
+import type { Server } from '../inspect-server.ts';
+import { base64 } from '../remote-shell.ts';
 
 const blockPath = '/etc/systemd/system/chasqui.service.d/unfinished-restore.conf';
 const blockText = `# provision.sh is restoring a backup. If that was interrupted, run its command restore again.

@@ -1,5 +1,5 @@
 import type { SubscriptionStart } from '../http/subscriptions.ts';
-import { parseTimeOrAge } from './typed-time.ts';
+import { parseTimeOrAge } from './parse-time.ts';
 
 const offsets = /^\d+:\d+(?:,\d+:\d+)*$/;
 

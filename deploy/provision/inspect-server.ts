@@ -1,7 +1,7 @@
 import { PreflightError } from './errors.ts';
-import { RemoteCommandError, RemoteShell } from './remote.ts';
+import { RemoteCommandError, RemoteShell } from './remote-shell.ts';
 import type { ListedServer } from './server-list.ts';
-import { settingIn } from './settings.ts';
+import { settingIn } from './settings-file.ts';
 
 /** A release of Chasqui in a directory of a server. */
 export interface Release {

@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { rootOf } from '../../broker/offline/certificate-chains.ts';
-import { applyChanges } from './apply.ts';
+import { applyChanges } from './apply-changes.ts';
 import { errorOf, signAt, withLaptop, withServerDown } from './test/fake-servers.ts';
 
 const read = (name: string) => readFileSync(name, 'utf8');

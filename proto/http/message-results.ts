@@ -7,7 +7,7 @@ import {
   optionalBoolean,
   optionalInteger,
   optionalString,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 const waiting = {
   waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),

@@ -7,7 +7,7 @@
 // queue-failures.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
 
 import type { ReplicaCatchUp } from '../catch-up.ts';
-import type { CauseEffect, HarmClass } from './effects.ts';
+import type { CauseEffect, HarmClass } from './cause-effects.ts';
 import type { FailureCause } from './failure-causes.ts';
 import type { GroupHealth } from './health.ts';
 import type { Incident } from './incidents.ts';

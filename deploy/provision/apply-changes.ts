@@ -17,7 +17,7 @@ import {
 } from './cluster.ts';
 import { prepareCredentials } from './credentials.ts';
 import { ProvisionError } from './errors.ts';
-import type { Server } from './inspect.ts';
+import type { Server } from './inspect-server.ts';
 import {
   haveSettingsChanged,
   installNodeFiles,
@@ -31,7 +31,7 @@ import {
   restart,
   restartChangedNodes,
   runCheckStep,
-} from './nodes.ts';
+} from './node-services.ts';
 import {
   changedFiles,
   firewallFiles,
@@ -41,14 +41,14 @@ import {
   settingsPath,
   zooKeeperFiles,
 } from './server-files.ts';
-import { readTemplate, settingIn } from './settings.ts';
+import { readTemplate, settingIn } from './settings-file.ts';
 import { namesOf, printForServer } from './terminal.ts';
 import {
   type ClusterCredentials,
   hasExpiredCertificate,
   needsNoNewTrust,
   servesClients,
-} from './trust.ts';
+} from './certificate-trust.ts';
 
 export interface ProvisionPlan {
   readonly cluster: ServerCluster;

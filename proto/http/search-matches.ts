@@ -1,7 +1,7 @@
 // The calls that list, delete and postpone the matches of a search.
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { rateRule } from '../text/typed-rate.ts';
+import { rateRule } from '../text/parse-rate.ts';
 import {
   Counter,
   component,
@@ -13,7 +13,7 @@ import {
   optionalString,
   PageQuery,
   SearchQuery,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 const states = ['ready', 'scheduled', 'retrying', 'postponed', 'dead'] as const;
 

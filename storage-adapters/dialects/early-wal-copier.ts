@@ -1,5 +1,5 @@
 import type { Database as Connection } from 'better-sqlite3';
-import type { DiskReserve } from './disk-reserve.ts';
+import type { DiskReserve } from './sqlite-disk-reserve.ts';
 import { bytesMissingForCopy, diskFreeBytesSync } from './disk-space.ts';
 import { truncateWal } from './sqlite-connection.ts';
 

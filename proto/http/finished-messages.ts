@@ -1,6 +1,13 @@
 import { type Static, Type } from 'typebox';
 import { BrowsePage, BrowseQuery } from './messages.ts';
-import { component, exactObject, Instant, MessageFields, oneOf, optionalString } from './shared.ts';
+import {
+  component,
+  exactObject,
+  Instant,
+  MessageFields,
+  oneOf,
+  optionalString,
+} from './common-schemas.ts';
 
 const { state: _state, ...searching } = BrowseQuery.properties;
 

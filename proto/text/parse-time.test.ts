@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseTime } from './typed-time.ts';
+import { parseTime } from './parse-time.ts';
 
 test('each ISO spelling of a time with a zone gives the same instant', () => {
   const times = [

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bootsMax, withBoot } from './known-boots.ts';
+import { bootsMax, withBoot } from './boot-history.ts';
 
 /** The boot names after `registered`, followed by `times` processes that never registered. */
 function openedAfter(registered: readonly string[], times: number): readonly string[] {

@@ -1,11 +1,11 @@
 // Rebuilds ZooKeeper's records from the restored stores.
-import { startZooKeeper } from '../apply.ts';
+import { startZooKeeper } from '../apply-changes.ts';
 import { type ServerCluster, zooKeepersOf } from '../cluster.ts';
 import { ProvisionError } from '../errors.ts';
-import type { Server } from '../inspect.ts';
-import { stop } from '../nodes.ts';
+import type { Server } from '../inspect-server.ts';
+import { stop } from '../node-services.ts';
 import { installedDirectory } from '../releases.ts';
-import { shellQuote } from '../remote.ts';
+import { shellQuote } from '../remote-shell.ts';
 import { secretPath } from '../server-files.ts';
 import { printForServer } from '../terminal.ts';
 

@@ -7,7 +7,7 @@ import {
   oneOf,
   optionalInteger,
   optionalString,
-} from './shared.ts';
+} from './common-schemas.ts';
 
 export const ExplainQuery = exactObject({
   address: Type.String({

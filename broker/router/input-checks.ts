@@ -4,8 +4,8 @@
 
 import { isUtf8 } from 'node:buffer';
 import { Check, Compile, Errors, type Validator, type XSchema } from 'typebox/schema';
-import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { QueueName } from '../../proto/http/common-schemas.ts';
+import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import { type DeliveryOptions, deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import { isJsonContent, isNestedDeeper } from '../../proto/text/json-text.ts';

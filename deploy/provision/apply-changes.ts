@@ -7,6 +7,12 @@
 import { safeLines } from '../../tui/text/safe-text.ts';
 import { chasquiArchive, ownVersion, zooKeeperArchive } from './archives.ts';
 import { lastBackupText } from './backups/last-backup.ts';
+import {
+  type ClusterCredentials,
+  hasExpiredCertificate,
+  needsNoNewTrust,
+  servesClients,
+} from './certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
 import {
   requireAllServers,
@@ -43,12 +49,6 @@ import {
 } from './server-files.ts';
 import { readTemplate, settingIn } from './settings-file.ts';
 import { namesOf, printForServer } from './terminal.ts';
-import {
-  type ClusterCredentials,
-  hasExpiredCertificate,
-  needsNoNewTrust,
-  servesClients,
-} from './certificate-trust.ts';
 
 export interface ProvisionPlan {
   readonly cluster: ServerCluster;

@@ -2,10 +2,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { canSignCertificates, makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
-import { PreflightError } from './errors.ts';
-import type { Server } from './inspect-server.ts';
-import { readBytes, sha256 } from './laptop-files.ts';
-import { secretPath } from './server-files.ts';
 import {
   type ClusterCredentials,
   checkCa,
@@ -13,6 +9,10 @@ import {
   type NodeCertificate,
   replaceCaAdvice,
 } from './certificate-trust.ts';
+import { PreflightError } from './errors.ts';
+import type { Server } from './inspect-server.ts';
+import { readBytes, sha256 } from './laptop-files.ts';
+import { secretPath } from './server-files.ts';
 
 const secretFile = 'cluster.secret';
 const caFile = 'certs/ca.pem';

@@ -1,4 +1,6 @@
 // The files that each server should have, as they follow from the laptop's files.
+
+import type { ClusterCredentials } from './certificate-trust.ts';
 import { isSingle, type ServerCluster, zooKeeperIdOf, zooKeepersOf } from './cluster.ts';
 import { PreflightError } from './errors.ts';
 import { passwordPlaceholder, type Server } from './inspect-server.ts';
@@ -13,7 +15,6 @@ import {
   withHeldLevel,
   withSetting,
 } from './settings-file.ts';
-import type { ClusterCredentials } from './certificate-trust.ts';
 
 export interface ServerFile {
   readonly path: string;

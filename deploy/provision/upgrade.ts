@@ -6,6 +6,7 @@
 // them before it ends the hold. Each command continues where an interrupted run has stopped.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownArchive, ownVersion } from './archives.ts';
+import { hasExpiredCertificate, servesClients } from './certificate-trust.ts';
 import { checkServersAndData } from './check-servers.ts';
 import { requireInstalled, type ServerCluster } from './cluster.ts';
 import { PreflightError, ProvisionError } from './errors.ts';
@@ -44,7 +45,6 @@ import {
   withSetting,
 } from './settings-file.ts';
 import { confirm, namesOf, printForServer } from './terminal.ts';
-import { hasExpiredCertificate, servesClients } from './certificate-trust.ts';
 
 /** The settings that say where a node and its data are. They may have changed since the upgrade. */
 const locationKeys = [

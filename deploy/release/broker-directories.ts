@@ -1,9 +1,9 @@
 import { cpSync, globSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import { manifest, readCompiled, runProgram, toJson, writeFile } from './release-files.ts';
 import { copyGccLibraries } from './gcc-libraries.ts';
 import { linksOf } from './markdown-links.ts';
+import { manifest, readCompiled, runProgram, toJson, writeFile } from './release-files.ts';
 
 export const platforms = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] as const;
 type Platform = (typeof platforms)[number];

@@ -7,8 +7,8 @@
 import type { Permission } from '../access-table.ts';
 import { sumOf } from '../sum.ts';
 import type { Advice, AdvisedCommand, Reason } from './cause-definition.ts';
-import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
 import type { HarmClass } from './cause-effects.ts';
+import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';
 import { formatCount, instantOf } from './format-text.ts';
 
 export type ClientCause =

@@ -14,12 +14,12 @@ import {
   withTotals,
   worstGroupFirst,
 } from './affected-groups.ts';
-import { clientIncidentFields, clientRowOf } from './client-causes.ts';
 import { byHarm, type CauseEffect, effectNames, effects, type HarmClass } from './cause-effects.ts';
+import { clientIncidentFields, clientRowOf } from './client-causes.ts';
+import { capitalized, instantOf } from './format-text.ts';
 import { type FindingMetadata, type GroupFinding, groupFindings } from './incident-grouping.ts';
 import { causeIdOfName, nodeRowOf } from './node-causes.ts';
 import { effectOf, findingSummaryOf } from './verdict.ts';
-import { capitalized, instantOf } from './format-text.ts';
 
 export type FindingAnnotationsOf = (group: AffectedGroup, cause: BrokerCause) => FindingMetadata;
 

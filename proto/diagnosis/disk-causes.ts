@@ -6,9 +6,9 @@ import { pausedReplicasFeatureLevel } from '../log/feature-level.ts';
 import { catalogPartition } from '../log/partition-hash.ts';
 import { listText } from '../text/join-words.ts';
 import { type Advice, type ClusterHealth, defineNodeCause } from './cause-definition.ts';
+import { formatCount } from './format-text.ts';
 import { checkNodesAdvice } from './sick-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
-import { formatCount } from './format-text.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];

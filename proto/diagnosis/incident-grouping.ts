@@ -12,8 +12,8 @@ import type { Steps } from '../steps.ts';
 import { groupCount, groupKey } from './affected-groups.ts';
 import { type CauseEffect, effects } from './cause-effects.ts';
 import { isLeaseExpiryError } from './failed-attempts.ts';
-import { causes, queueRowOf } from './verdict.ts';
 import { errorPhrase } from './format-text.ts';
+import { causes, queueRowOf } from './verdict.ts';
 
 /** The facts about a finding that its entry in the list of causes lacks. */
 export interface FindingMetadata {

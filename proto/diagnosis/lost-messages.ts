@@ -4,6 +4,7 @@ import { sumOf } from '../sum.ts';
 import { allowedFailures } from './allowances.ts';
 import { defineQueueCause } from './cause-definition.ts';
 import { isLosingMessages } from './failed-attempts.ts';
+import { formatAge, formatCount } from './format-text.ts';
 import {
   isMoving,
   unservedCounts,
@@ -12,7 +13,6 @@ import {
   waitingFacts,
   waitingText,
 } from './waiting-messages.ts';
-import { formatAge, formatCount } from './format-text.ts';
 
 /** A leader forgets its counts of expired and dropped messages this long after the last one. */
 export const lossRememberedMs = 3_600_000;

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Reason } from './cause-definition.ts';
+import { webhookTimeoutText } from './format-text.ts';
 import { isWaitReason, withWaitFindings } from './missing-comparison.ts';
 import type { WaitFinding } from './wait-findings.ts';
-import { webhookTimeoutText } from './format-text.ts';
 
 const reasonOf = (cause: string, facts = {}): Reason => ({
   cause,

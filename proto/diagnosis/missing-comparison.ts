@@ -2,8 +2,8 @@
 // would otherwise read as if no kind of message were at fault.
 
 import type { MissingComparison, Reason } from './cause-definition.ts';
-import type { WaitFinding } from './wait-findings.ts';
 import { webhookTimeoutText } from './format-text.ts';
+import type { WaitFinding } from './wait-findings.ts';
 
 const sentences: Readonly<Record<MissingComparison, string>> = {
   open: 'The messages are still being compared.',

@@ -14,6 +14,7 @@ import {
 import { diskFullRow, diskLowRow } from './disk-causes.ts';
 import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiries.ts';
+import { formatCount } from './format-text.ts';
 import { flappingNodes, mergeByCommonNode, unhealthyNodesOf } from './node-problems.ts';
 import {
   noLeaderRow,
@@ -25,7 +26,6 @@ import {
 import { checkNodesAdvice, healthProblemRows } from './sick-nodes.ts';
 import { partitionListText, stalledReplicaRow } from './stalled-replicas.ts';
 import { budgetAdviceOf } from './ways-out.ts';
-import { formatCount } from './format-text.ts';
 import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];

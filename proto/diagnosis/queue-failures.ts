@@ -23,11 +23,6 @@ import {
   recentDeadMs,
 } from './failed-attempts.ts';
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
-import { allowedLosses } from './lost-messages.ts';
-import { noLeaderRow, tooFewReplicasRow } from './replica-causes.ts';
-import { checkNodesAdvice } from './sick-nodes.ts';
-import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
-import { deliverableCounts, waitingFacts, waitingText } from './waiting-messages.ts';
 import {
   capitalized,
   deadLetterCountText,
@@ -38,6 +33,11 @@ import {
   splitFirstSentence,
   webhookStopText,
 } from './format-text.ts';
+import { allowedLosses } from './lost-messages.ts';
+import { noLeaderRow, tooFewReplicasRow } from './replica-causes.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
+import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
+import { deliverableCounts, waitingFacts, waitingText } from './waiting-messages.ts';
 
 /**
  * A time with a tenth of a second, because two times that differ by less than a second may stand

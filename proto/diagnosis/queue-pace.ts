@@ -6,6 +6,7 @@ import { defineQueueCause } from './cause-definition.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts, changesIn } from './changes.ts';
 import { isLosingMessages } from './failed-attempts.ts';
+import { capitalized, formatAge, formatCount, formatRate } from './format-text.ts';
 import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './health.ts';
 import { growingHolder } from './lease-growth.ts';
 import { deliveryLimitOf } from './limits-reached.ts';
@@ -20,7 +21,6 @@ import {
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { capitalized, formatAge, formatCount, formatRate } from './format-text.ts';
 
 const sendingMs = 5_000;
 

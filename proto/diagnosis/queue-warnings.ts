@@ -6,6 +6,7 @@ import { allowedWait, chosenWait } from './allowances.ts';
 import { type Advice, type CauseFacts, defineQueueCause } from './cause-definition.ts';
 import { changeLines } from './change-lines.ts';
 import { changeFacts } from './changes.ts';
+import { formatAge, formatCount, formatRunTime } from './format-text.ts';
 import { isConsumed } from './health.ts';
 import { deliveryLimitOf, isDeliveryStopped } from './limits-reached.ts';
 import { expiringRow } from './lost-messages.ts';
@@ -21,7 +22,6 @@ import {
   waitingText,
   waitsForJobs,
 } from './waiting-messages.ts';
-import { formatAge, formatCount, formatRunTime } from './format-text.ts';
 import { onHoldRow } from './worker-holds.ts';
 
 const deadlockMs = 5_000;

@@ -7,13 +7,13 @@ import {
   defineNodeCause,
   type NodeCauseRow,
 } from './cause-definition.ts';
+import { formatRunTime } from './format-text.ts';
 import {
   type HealthProblem,
   healthProblemsOf,
   type ProblemKind,
   unhealthyNodesOf,
 } from './node-problems.ts';
-import { formatRunTime } from './format-text.ts';
 
 /** Advice that begins with a check of the nodes. */
 export const checkNodesAdvice = (text: string): Advice => ({

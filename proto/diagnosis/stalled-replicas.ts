@@ -4,8 +4,8 @@
 import { isStalled, remainingBytesOf, stalledAfterMs } from '../catch-up.ts';
 import { listText } from '../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from './cause-definition.ts';
-import { checkNodesAdvice } from './sick-nodes.ts';
 import { formatAge } from './format-text.ts';
+import { checkNodesAdvice } from './sick-nodes.ts';
 
 /** Names a `listText` of partitions: `partition 3`, or `partitions 3 and 5`. */
 export const partitionListText = (list: string): string =>

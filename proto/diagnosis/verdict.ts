@@ -13,13 +13,13 @@ import {
 } from './cause-definition.ts';
 import type { CauseEffect } from './cause-effects.ts';
 import { listedCausesMax } from './failure-causes.ts';
+import { instantOf } from './format-text.ts';
 import type { GroupHealth } from './health.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponing.ts';
 import { failureRows } from './queue-failures.ts';
 import { keepingUpRow } from './queue-pace.ts';
 import { warningRows } from './queue-warnings.ts';
-import { instantOf } from './format-text.ts';
 
 export type { Reason, Severity };
 

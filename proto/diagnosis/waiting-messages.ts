@@ -1,6 +1,7 @@
 // The messages that a finding counts as waiting. A postponed message is *runnable* if its rule
 // would let an idle worker have it now. While workers are present, it waits by design.
 
+import { formatCount } from './format-text.ts';
 import { consumerGraceMs, type GroupHealth, isConsumed } from './health.ts';
 import {
   type BacklogWait,
@@ -10,7 +11,6 @@ import {
   mergeBacklogWaits,
 } from './lateness.ts';
 import { deliveryLimitOf, isDeliveryStopped } from './limits-reached.ts';
-import { formatCount } from './format-text.ts';
 
 type WaitingFacts = { readonly ready: number; readonly runnable?: number | undefined };
 

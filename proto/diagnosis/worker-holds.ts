@@ -2,8 +2,8 @@
 
 import { allowedWait } from './allowances.ts';
 import { defineQueueCause } from './cause-definition.ts';
-import { waitsForJobs } from './waiting-messages.ts';
 import { formatAge, formatCount, instantOf, msOf } from './format-text.ts';
+import { waitsForJobs } from './waiting-messages.ts';
 
 export const onHoldRow = defineQueueCause({
   cause: 'on_hold',

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
-import { clientRows } from '../diagnosis/client-causes.ts';
 import { type HarmClass, harms } from '../diagnosis/cause-effects.ts';
+import { clientRows } from '../diagnosis/client-causes.ts';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
 import {

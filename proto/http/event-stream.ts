@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { consumerFields } from './messages.ts';
 import { exactObject, optionalBoolean, optionalInteger, optionalString } from './common-schemas.ts';
+import { consumerFields } from './messages.ts';
 
 /** `GET /v1/queues/{queue}/events` */
 export const EventsQuery = exactObject({

@@ -1,5 +1,4 @@
 import { type Static, Type } from 'typebox';
-import { BrowsePage, BrowseQuery } from './messages.ts';
 import {
   component,
   exactObject,
@@ -8,6 +7,7 @@ import {
   oneOf,
   optionalString,
 } from './common-schemas.ts';
+import { BrowsePage, BrowseQuery } from './messages.ts';
 
 const { state: _state, ...searching } = BrowseQuery.properties;
 

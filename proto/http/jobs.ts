@@ -1,7 +1,5 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { IsPostponed, MovedTo } from './messages.ts';
-import { MessageEnd } from './message-results.ts';
 import {
   Counter,
   component,
@@ -10,6 +8,8 @@ import {
   oneOf,
   optionalBoolean,
 } from './common-schemas.ts';
+import { MessageEnd } from './message-results.ts';
+import { IsPostponed, MovedTo } from './messages.ts';
 
 const dedupId = Type.String({
   minLength: 1,

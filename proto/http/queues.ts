@@ -4,7 +4,6 @@ import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupSorts } from '../text/list-search.ts';
 import { Severity } from './broker-causes.ts';
-import { publicRuleFields } from './search-matches.ts';
 import {
   Counter,
   component,
@@ -23,6 +22,7 @@ import {
   QueueName,
   Traffic,
 } from './common-schemas.ts';
+import { publicRuleFields } from './search-matches.ts';
 
 export const QueueOptionsPatch = component('QueueOptionsPatch', optionInputs(groupOptions));
 export type QueueOptionsPatch = Static<typeof QueueOptionsPatch>;

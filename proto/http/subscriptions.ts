@@ -1,7 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
-import { groupFields, listGroupsQuery } from './queues.ts';
 import {
   Counter,
   component,
@@ -11,6 +10,7 @@ import {
   optionOutputs,
   PartialPagePosition,
 } from './common-schemas.ts';
+import { groupFields, listGroupsQuery } from './queues.ts';
 import { listNamesQuery } from './topics.ts';
 
 export const SubscriptionStart = Type.Union(

@@ -1,5 +1,4 @@
 import { type Static, Type } from 'typebox';
-import { Verdict } from './queues.ts';
 import {
   Counter,
   Duplicates,
@@ -8,6 +7,7 @@ import {
   optionalBoolean,
   optionalString,
 } from './common-schemas.ts';
+import { Verdict } from './queues.ts';
 
 /** `GET /v1/queues/{name}/why` */
 export const WhyQuery = exactObject({

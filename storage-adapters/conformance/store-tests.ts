@@ -6,10 +6,10 @@ import { registerCorruption } from './corruption.ts';
 import { registerIndexBlocks } from './index-blocks.ts';
 import { registerInstallSnapshot } from './install-snapshot.ts';
 import { registerLifecycle } from './lifecycle.ts';
+import { registerState, registerStats } from './partition-state.ts';
 import { registerPrune } from './prune.ts';
 import { registerRead } from './read.ts';
 import { registerRemove } from './remove.ts';
-import { registerState, registerStats } from './partition-state.ts';
 import { type StoreKind, Suite, type TestRunner } from './suite.ts';
 import { registerTruncate } from './truncate.ts';
 

@@ -1,7 +1,7 @@
 import type { Database as Connection } from 'better-sqlite3';
-import type { DiskReserve } from './sqlite-disk-reserve.ts';
 import { bytesMissingForCopy, diskFreeBytesSync } from './disk-space.ts';
 import { truncateWal } from './sqlite-connection.ts';
+import type { DiskReserve } from './sqlite-disk-reserve.ts';
 
 /** The disk is measured each time the write-ahead log has grown by this much. */
 const stepBytes = 256 * 1024;

@@ -1,5 +1,5 @@
-import type { Query } from '../queries/query.ts';
 import { runQueriesTogether } from '../queries/batched-selects.ts';
+import type { Query } from '../queries/query.ts';
 import { StorageError } from '../storage-adapter.ts';
 import type { ServerConnection } from './database-server.ts';
 import type { OutageRetrier } from './retries.ts';

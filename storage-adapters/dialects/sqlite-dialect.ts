@@ -9,9 +9,7 @@ import type { WriteOperation } from '../queries/log-writer.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import { type Dialect, standbyPollMs } from './dialect.ts';
-import { DiskReserve } from './sqlite-disk-reserve.ts';
 import { measureDisk } from './disk-space.ts';
-import { unpackResult } from './sqlite-packed-result.ts';
 import {
   fromSqliteError,
   isInUse,
@@ -20,6 +18,8 @@ import {
   pageSize,
   syncDirectory,
 } from './sqlite-connection.ts';
+import { DiskReserve } from './sqlite-disk-reserve.ts';
+import { unpackResult } from './sqlite-packed-result.ts';
 import { shrinkStepMs } from './sqlite-session.ts';
 import { type ReaderThread, SqliteThread, type WriterThread } from './sqlite-thread.ts';
 import { WalCopier } from './wal-copier.ts';

@@ -9,8 +9,8 @@ import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { PruneStepSizer } from './prune-step-sizer.ts';
-import { SparePages } from './sqlite-dialect.ts';
 import { configureWriter, pageSize, walBytesOf, walFileBytesMax } from './sqlite-connection.ts';
+import { SparePages } from './sqlite-dialect.ts';
 import { SqliteSession } from './sqlite-session.ts';
 
 async function withOpen(

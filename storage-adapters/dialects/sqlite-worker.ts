@@ -9,9 +9,7 @@ import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
-import { DiskReserve } from './sqlite-disk-reserve.ts';
 import { EarlyWalCopier } from './early-wal-copier.ts';
-import { packResult, transferablesOf } from './sqlite-packed-result.ts';
 import { PruneStepSizer } from './prune-step-sizer.ts';
 import {
   appliedMigrations,
@@ -26,6 +24,8 @@ import {
   takeLock,
   truncateWal,
 } from './sqlite-connection.ts';
+import { DiskReserve } from './sqlite-disk-reserve.ts';
+import { packResult, transferablesOf } from './sqlite-packed-result.ts';
 import { SqliteSession, type WalLength } from './sqlite-session.ts';
 import { WalPreallocator } from './wal-preallocator.ts';
 

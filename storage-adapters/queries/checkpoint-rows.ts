@@ -16,9 +16,9 @@ import {
   type PruneSlice,
   StorageError,
 } from '../storage-adapter.ts';
+import { runQueriesTogether } from './batched-selects.ts';
 import { readPartitionOffsets } from './partition-rows.ts';
 import { inLists, type Query, select, selectFirst } from './query.ts';
-import { runQueriesTogether } from './batched-selects.ts';
 
 /**
  * Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one

@@ -9,8 +9,9 @@
 // A false alarm does harm, because its advice is a restore. So both numbers must be current. A
 // start locks the row before it reads its number, and a node compares only on a new session, which
 // waits for a lagging replication group.
-import { sql } from '../generated/sql.ts';
+
 import { bootsMax } from '../boot-history.ts';
+import { sql } from '../generated/sql.ts';
 import type { SeenLoss } from '../storage-adapter.ts';
 import { readNodeIdentity, readWritePosition, type WritePosition } from './node-row.ts';
 import { type Query, selectFirst } from './query.ts';

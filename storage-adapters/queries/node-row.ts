@@ -1,5 +1,5 @@
-import { sql } from '../generated/sql.ts';
 import { withBoot } from '../boot-history.ts';
+import { sql } from '../generated/sql.ts';
 import { partitionStates } from '../partition-rules.ts';
 import { StorageError, type StorageIdentity } from '../storage-adapter.ts';
 import { readPartitions } from './partition-rows.ts';

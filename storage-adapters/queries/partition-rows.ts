@@ -2,8 +2,8 @@ import { sql } from '../generated/sql.ts';
 import { emptyPartition, type PartitionRecord, partitionStates } from '../partition-rules.ts';
 import { rowChecksum, type StoredChecksum } from '../row-checksum.ts';
 import { type PartitionState, StorageError } from '../storage-adapter.ts';
-import { type Query, select, selectFirst } from './query.ts';
 import { runQueriesTogether } from './batched-selects.ts';
+import { type Query, select, selectFirst } from './query.ts';
 
 interface PartitionRow {
   readonly partition: number;

@@ -11,8 +11,8 @@
 import { countBefore } from '../../proto/binary-search.ts';
 import { sql } from '../generated/sql.ts';
 import { type StoredHeads, type StoredSegment, segmentBytesOf } from '../log-segment.ts';
-import { inLists, type Query, type Statement } from './query.ts';
 import { selectEach } from './batched-selects.ts';
+import { inLists, type Query, type Statement } from './query.ts';
 
 /** The most segments whose heads one round trip fetches. They have less than 4 MiB. */
 const headsMax = 1_024;

@@ -8,9 +8,9 @@ import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { registerContention } from './server-contention.ts';
 import { registerLosses } from './server-lost-writes.ts';
-import { registerUnresponsive } from './unresponsive-server.ts';
 import type { TestServer } from './server-stores.ts';
 import { registerTls, type TlsTraits } from './server-tls.ts';
+import { registerUnresponsive } from './unresponsive-server.ts';
 import { emptyDatabase, openErrorOf, withStore } from './with-store.ts';
 
 /** The parts of the failure tests that differ between servers. */

@@ -38,6 +38,7 @@ export type {
   Health,
   KeyReplacement,
 } from '../../proto/http/cluster.ts';
+export type { Traffic } from '../../proto/http/common-schemas.ts';
 export type { Receiver, RouteExplanation } from '../../proto/http/explain-route.ts';
 export type {
   FeedMessage as FeedMessageJson,
@@ -53,7 +54,7 @@ export type {
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
 export type { BrokerIncidentsQuery } from '../../proto/http/incidents.ts';
 export type { CancelPrefixResult, CancelResult, PrefixCount } from '../../proto/http/jobs.ts';
-export type { MatchesPage, Postponement } from '../../proto/http/search-matches.ts';
+export type { MessageEnd } from '../../proto/http/message-results.ts';
 export type {
   BrowsedMessage,
   BrowsePage,
@@ -88,9 +89,8 @@ export type {
   StatsQuery,
   WorkerInfo,
 } from '../../proto/http/queues.ts';
-export type { MessageEnd } from '../../proto/http/message-results.ts';
 export type { ListSchedulesQuery, Schedule, SchedulePage } from '../../proto/http/schedules.ts';
-export type { Traffic } from '../../proto/http/common-schemas.ts';
+export type { MatchesPage, Postponement } from '../../proto/http/search-matches.ts';
 export type {
   ListSubscriptionsQuery,
   PutSubscription,

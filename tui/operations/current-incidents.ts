@@ -1,9 +1,9 @@
 // The broker's current incidents, as `chasqui why` and home list them.
 
 import { groupCount, groupKey } from '../../proto/diagnosis/affected-groups.ts';
+import { byHarm } from '../../proto/diagnosis/cause-effects.ts';
 import { devicesText } from '../../proto/diagnosis/client-causes.ts';
 import { incidentGroupsOf, incidentsOf } from '../../proto/diagnosis/current-incidents.ts';
-import { byHarm } from '../../proto/diagnosis/cause-effects.ts';
 import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
 import type {
   AffectedGroup,

@@ -9,15 +9,15 @@ import { groupCount } from '../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../proto/diagnosis/cause-definition.ts';
 import { isThrottling } from '../../proto/diagnosis/error-pattern.ts';
 import { repairKeyOf, throttlingAdvice } from '../../proto/diagnosis/failure-advice.ts';
-import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
-import { withoutCount } from '../../proto/diagnosis/share-text.ts';
-import { queueRowOf } from '../../proto/diagnosis/verdict.ts';
-import type { WaitFinding } from '../../proto/diagnosis/wait-findings.ts';
 import {
   capitalized,
   deadLetterCountText,
   splitFirstSentence,
 } from '../../proto/diagnosis/format-text.ts';
+import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
+import { withoutCount } from '../../proto/diagnosis/share-text.ts';
+import { queueRowOf } from '../../proto/diagnosis/verdict.ts';
+import type { WaitFinding } from '../../proto/diagnosis/wait-findings.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
 import { commaCountText, thousandsText } from '../text/numbers.ts';
 import { groupsText } from './broker-causes.ts';

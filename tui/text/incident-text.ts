@@ -3,8 +3,8 @@
 
 import { comparedLines } from '../../proto/diagnosis/advice.ts';
 import { changeLines, inLocalTime } from '../../proto/diagnosis/change-lines.ts';
-import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { formatAge, formatRunTime } from '../../proto/diagnosis/format-text.ts';
+import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { limits } from '../../proto/limits.ts';
 import { clockText, dayText, minuteText } from './numbers.ts';
 

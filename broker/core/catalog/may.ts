@@ -5,8 +5,8 @@ import {
   type Permission,
   permissions,
 } from '../../../proto/access-table.ts';
-import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { accessDeniedText, noTokenText } from '../../../proto/text/access-denied-text.ts';
+import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/topic-filter.ts';
 import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';

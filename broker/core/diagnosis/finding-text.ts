@@ -2,6 +2,13 @@
 
 import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
 import {
+  capitalized,
+  errorPhrase,
+  formatAge,
+  formatCount,
+  formatRunTime,
+} from '../../../proto/diagnosis/format-text.ts';
+import {
   failuresText,
   percentText,
   type SampledState,
@@ -10,13 +17,6 @@ import {
   sampleShareText,
   sampleSizeText,
 } from '../../../proto/diagnosis/share-text.ts';
-import {
-  capitalized,
-  errorPhrase,
-  formatAge,
-  formatCount,
-  formatRunTime,
-} from '../../../proto/diagnosis/format-text.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
 import type { Flood } from './compare-arrivals.ts';

@@ -2,11 +2,11 @@
 // fields alone, so a value cannot reach them by mistake.
 
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
+import { errorPhrase, formatRunTime, instantOf } from '../../../proto/diagnosis/format-text.ts';
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import { isWaitReason } from '../../../proto/diagnosis/missing-comparison.ts';
 import { queueRowOf, titleClauseOf } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn, starvationIn } from '../../../proto/diagnosis/wait-findings.ts';
-import { errorPhrase, formatRunTime, instantOf } from '../../../proto/diagnosis/format-text.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
 import type { StoredIncident } from '../groups/incident-records.ts';
 import { type Findings, findingsIn, statsIn, termsOfCause } from './known-findings.ts';

@@ -1,7 +1,7 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
-import { findingRankOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
 import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
+import { findingRankOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { CausesByState } from './compare-failures.ts';
 import type { MergedWorkers } from './merge-workers.ts';

@@ -4,6 +4,8 @@ import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/f
 import { runAllSteps } from '../../../proto/steps.ts';
 import { decimalOf } from '../../../proto/text/decimal.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
+import { parseByteSize } from '../../../proto/text/parse-size.ts';
+import { parseTimeOrAge } from '../../../proto/text/parse-time.ts';
 import {
   decodeExactName,
   guessJsonTerm,
@@ -12,8 +14,6 @@ import {
   pathStepsOf,
   termsOf,
 } from '../../../proto/text/search-term.ts';
-import { parseByteSize } from '../../../proto/text/parse-size.ts';
-import { parseTimeOrAge } from '../../../proto/text/parse-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressMatcher } from '../routing/address-matcher.ts';
 import { withoutPrivatePrefix } from '../routing/topic-filter.ts';

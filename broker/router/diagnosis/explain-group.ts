@@ -1,6 +1,7 @@
 // Adds the findings of a comparison to a verdict. They come from a fresh inspection, or from the
 // record of the incident. The counts are always live.
 import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
+import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/format-text.ts';
 import {
   failureCauses,
   isWaitReason,
@@ -9,7 +10,6 @@ import {
 } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, withComparedCount } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
-import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/format-text.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
 import {

@@ -5,6 +5,7 @@ import {
 } from '../../../proto/diagnosis/current-incidents.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import { causesToBlame } from '../../../proto/diagnosis/node-causes.ts';
 import {
   messageCountOf,
@@ -12,7 +13,6 @@ import {
   type Reason,
   severityOf,
 } from '../../../proto/diagnosis/verdict.ts';
-import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import type {
   AffectedGroup,
   BrokerCauses,

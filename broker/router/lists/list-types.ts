@@ -1,12 +1,12 @@
 import type { BrokerIncidents, Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type {
   PartitionContents,
   PartitionContentsQuery,
 } from '../../../proto/http/partition-contents.ts';
-import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { ListSort } from '../../../proto/text/list-search.ts';

@@ -1,9 +1,9 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the stats of
 // their partitions.
 
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import type { GroupHealth, Symptoms } from '../../../proto/diagnosis/health.ts';
 import { type Reason, verdictOf } from '../../../proto/diagnosis/verdict.ts';
-import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';

@@ -1,8 +1,8 @@
 import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
-import type { Queue } from '../../../proto/http/queues.ts';
 import type { Duplicates, Traffic } from '../../../proto/http/common-schemas.ts';
+import type { Queue } from '../../../proto/http/queues.ts';
 import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
 import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
 

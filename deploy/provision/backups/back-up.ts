@@ -15,11 +15,11 @@ import { RemoteCommandError } from '../remote-shell.ts';
 import { heldLevelOf } from '../server-files.ts';
 import { DraftSet, listSets } from './backup-directory.ts';
 import { type BackupSet, backupPathIn, defaultDirectory, verifyFiles } from './backup-set.ts';
-import { describeSet, recordBackup } from './last-backup.ts';
-import { ServerProgress } from './server-progress.ts';
 import { requireLaptopSpace } from './free-space.ts';
-import { judgeFiles, missingFileText, type NodeWithoutFile } from './sufficient-files.ts';
+import { describeSet, recordBackup } from './last-backup.ts';
 import { runWithWatchdog, type WatchedTask } from './parallel-tasks.ts';
+import { ServerProgress } from './server-progress.ts';
+import { judgeFiles, missingFileText, type NodeWithoutFile } from './sufficient-files.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 
 /** How long the preparation may take. It uploads the archive to servers of an older release. */

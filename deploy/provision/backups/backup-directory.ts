@@ -19,8 +19,8 @@ import {
   readSet,
   writeManifest,
 } from './backup-set.ts';
-import { expendableSets, expiredSets, freedBytesOf, isComplete } from './retention.ts';
 import { missingLaptopBytes, requireLaptopSpace } from './free-space.ts';
+import { expendableSets, expiredSets, freedBytesOf, isComplete } from './retention.ts';
 
 const workName = '.chasqui-backup';
 const setName = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;

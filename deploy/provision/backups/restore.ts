@@ -37,13 +37,13 @@ import { namesOf, printForServer } from '../terminal.ts';
 import { findSet } from './backup-directory.ts';
 import { defaultDirectory } from './backup-set.ts';
 import { confirmRestore } from './confirm-restore.ts';
+import { requireServerSpace } from './free-space.ts';
 import { blockNode, unblockNode } from './node-start-block.ts';
 import { examineStore, getsNewStore, type OldStore } from './old-store.ts';
-import { ServerProgress } from './server-progress.ts';
+import { runInParallel } from './parallel-tasks.ts';
 import { recoverCluster, resetZooKeeper } from './recover-cluster.ts';
 import { openSet, type RestorableSet } from './restorable-set.ts';
-import { requireServerSpace } from './free-space.ts';
-import { runInParallel } from './parallel-tasks.ts';
+import { ServerProgress } from './server-progress.ts';
 import { uploadFiles } from './upload-files.ts';
 import { closeInParallel, WorkDirectory } from './work-directory.ts';
 

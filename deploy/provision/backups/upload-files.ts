@@ -10,8 +10,8 @@ import { ProvisionError } from '../errors.ts';
 import { readBytes, sha256 } from '../laptop-files.ts';
 import type { BackupFile } from './backup-file.ts';
 import { backupPathIn } from './backup-set.ts';
-import { ServerProgress } from './server-progress.ts';
 import { runInParallel, runWithWatchdog } from './parallel-tasks.ts';
+import { ServerProgress } from './server-progress.ts';
 import type { WorkDirectory } from './work-directory.ts';
 
 type Source = Pick<BackupFile, 'path' | 'bytes' | 'sha256'>;

@@ -1,7 +1,6 @@
 import type { Incident } from '../../../proto/diagnosis/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished-messages.ts';
-import type { Postponement } from '../../../proto/http/search-matches.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -19,6 +18,7 @@ import type {
   QueueOptionsPatch,
   WorkerInfo,
 } from '../../../proto/http/queues.ts';
+import type { Postponement } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';

@@ -1,3 +1,4 @@
+import type { GroupPaths } from '../../../proto/http/paths.ts';
 import type {
   DeleteMatchesRequest,
   MatchesPage,
@@ -6,7 +7,6 @@ import type {
   PostponeRequest,
   RetryPostponedResult,
 } from '../../../proto/http/search-matches.ts';
-import type { GroupPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';

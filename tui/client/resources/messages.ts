@@ -1,4 +1,5 @@
 import { randomId } from '../../../proto/bytes.ts';
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import type {
   CorrectionJson,
   CorrectResult,
@@ -9,7 +10,6 @@ import type {
   Refused,
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import {

@@ -4,10 +4,10 @@ import type {
   Job as JobJson,
   PrefixCount,
 } from '../../../proto/http/jobs.ts';
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import type { CopyRequest, CopyResults } from '../../../proto/http/messages.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { recordCancel, recordCancelPrefix } from '../receive/own-ends.ts';

@@ -5,8 +5,8 @@ import {
   encodeUtf8,
   isAnyArrayBuffer,
 } from '../../../proto/bytes.ts';
-import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { MessageEnd } from '../../../proto/http/message-results.ts';
+import type { AckWithResult } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { isJsonContent, isNestedDeeper } from '../../../proto/text/json-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';

@@ -1,7 +1,7 @@
 import { randomId } from '../../../proto/bytes.ts';
+import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/message-results.ts';
 import type { Refused } from '../../../proto/http/messages.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
-import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/message-results.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';

@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import {
   buildWebSocketFrame,
@@ -7,6 +6,7 @@ import {
   opcodes,
   WebSocketReader,
 } from '../../../proto/calls/call-socket.ts';
+import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { abortGraceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';

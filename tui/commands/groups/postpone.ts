@@ -1,7 +1,7 @@
 import { conditionsText, type PostponeConditions } from '../../../proto/diagnosis/postponing.ts';
 import { limits } from '../../../proto/limits.ts';
-import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import { parseRate, smoothRate } from '../../../proto/text/parse-rate.ts';
+import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/group-view.ts';
 import { formatCommand } from '../../text/command-line.ts';

@@ -5,8 +5,8 @@
 // that continues it. The cursor therefore stays on an incident for as long as that lasts.
 
 import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
-import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { effects } from '../../../proto/diagnosis/cause-effects.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { effectOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';

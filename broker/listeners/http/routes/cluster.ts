@@ -10,12 +10,12 @@ import {
   LeaderRequest,
   NodeName,
 } from '../../../../proto/http/cluster.ts';
+import { exactObject } from '../../../../proto/http/common-schemas.ts';
 import {
   PartitionContents,
   PartitionContentsQuery,
 } from '../../../../proto/http/partition-contents.ts';
 import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
-import { exactObject } from '../../../../proto/http/common-schemas.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';

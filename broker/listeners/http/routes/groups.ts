@@ -1,6 +1,7 @@
 import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
+import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/event-stream.ts';
 import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished-messages.ts';
 import { IncidentList } from '../../../../proto/http/incidents.ts';
@@ -12,7 +13,6 @@ import {
   PurgeResult,
   WorkerList,
 } from '../../../../proto/http/queues.ts';
-import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';

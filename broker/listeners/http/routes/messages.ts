@@ -1,12 +1,12 @@
 import { Type } from 'typebox';
-import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
+import { exactObject } from '../../../../proto/http/common-schemas.ts';
 import {
   EndQuery,
   EndsRequest,
   MessageEnd,
   MessageEnds,
 } from '../../../../proto/http/message-results.ts';
-import { exactObject } from '../../../../proto/http/common-schemas.ts';
+import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';

@@ -1,6 +1,7 @@
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import { packedBatchType, receiptRunsType } from '../../../../proto/calls/packed-batch.ts';
+import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import {
   CopyRequest,
   CopyResults,
@@ -12,7 +13,6 @@ import {
   SendResults,
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
-import { exactObject, QueueName } from '../../../../proto/http/common-schemas.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { invalidField } from '../../../router/input-checks.ts';

@@ -10,8 +10,8 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../broker/test/rig/temporary-directory.ts';
 import { slowly, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { withNode } from '../tui/client/test/with-node.ts';
-import { withFailureRig } from './test/bad-day.ts';
-import { leaseMs, onQueue, runWorkerFailures } from './test/worker-day.ts';
+import { withFailureRig } from './test/failure-rig.ts';
+import { leaseMs, onQueue, runWorkerFailures } from './test/worker-failures.ts';
 
 const root = join(import.meta.dirname, '../..');
 const run = promisify(execFile);

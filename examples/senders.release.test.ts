@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
-import { type Command, example, type FailureRig, withFailureRig } from './test/bad-day.ts';
+import { type Command, example, type FailureRig, withFailureRig } from './test/failure-rig.ts';
 
 /** Starts a recipe while the node is down, and waits for its end. */
 async function runThroughRestart(rig: FailureRig, command: Command) {

@@ -2,9 +2,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
-import { type Command, example, withFailureRig } from './test/bad-day.ts';
+import { type Command, example, withFailureRig } from './test/failure-rig.ts';
 import { urlOf } from './test/running-example.ts';
-import { leaseMs, onQueue, runWorkerFailures } from './test/worker-day.ts';
+import { leaseMs, onQueue, runWorkerFailures } from './test/worker-failures.ts';
 
 /** A job of `chasqui queue work`, whose payload is a number of seconds. */
 const shellJob = ['sh', '-c', 'sleep "$(cat)"'];

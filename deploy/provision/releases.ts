@@ -1,6 +1,6 @@
 // The directories in /opt. A release appears under its name only when it is complete.
 
-import { bytesText } from '../../tui/text/numbers.ts';
+import { bytesText } from '../../tui/text/number-text.ts';
 import { type Archive, ownArchive, ownVersion } from './archives.ts';
 import { ProvisionError } from './errors.ts';
 import type { Release, Server } from './inspect-server.ts';

@@ -7,7 +7,7 @@ import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withCluster } from '../../broker/test/rig/with-cluster.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
-import { withFailureRig } from '../test/bad-day.ts';
+import { withFailureRig } from '../test/failure-rig.ts';
 import { FlowApplication, sendAlbum } from '../test/flow-application.ts';
 
 /** Runs `body` on a closed broker, with the token of a user who is no admin. */

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
-import { withFailureRig } from '../test/bad-day.ts';
+import { withFailureRig } from '../test/failure-rig.ts';
 
 const test = testUnless(missingPackage('golang-go'));
 

@@ -8,7 +8,7 @@ import {
   postgresPackages,
   withPostgres,
 } from '../../broker/test/rig/with-postgres.ts';
-import { example, type FailureRig, withFailureRig } from '../test/bad-day.ts';
+import { example, type FailureRig, withFailureRig } from '../test/failure-rig.ts';
 
 const test = testUnless(missingPackage(...postgresPackages));
 const database = 'shop';

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
-import { type Command, type FailureRig, withFailureRig } from '../test/bad-day.ts';
-import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-day.ts';
+import { type Command, type FailureRig, withFailureRig } from '../test/failure-rig.ts';
+import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-failures.ts';
 
 const test = testUnless(missingPackage('python3'));
 /** The options `-I -S` hide all installed packages. */

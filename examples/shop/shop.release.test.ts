@@ -10,8 +10,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withFailureRig } from '../test/bad-day.ts';
-import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-day.ts';
+import { withFailureRig } from '../test/failure-rig.ts';
+import { leaseMs, onQueue, runWorkerFailures } from '../test/worker-failures.ts';
 
 const WAREHOUSE_SECRET = `whsec_${'A'.repeat(32)}`;
 

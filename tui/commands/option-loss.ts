@@ -1,6 +1,6 @@
 // Asks or warns when a change of options deletes messages.
 import type { UpdatePreview } from '../client/client.ts';
-import { hasErrorCode } from '../operations/has-code.ts';
+import { hasErrorCode } from '../operations/has-error-code.ts';
 import type { CommandContext } from './command.ts';
 
 /** The answer on the screen that makes such a change. */

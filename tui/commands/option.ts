@@ -1,4 +1,4 @@
-import { durationText, sizeText } from '../text/numbers.ts';
+import { durationText, sizeText } from '../text/number-text.ts';
 import { usageError } from './command-error.ts';
 import { parseDuration } from './parse/duration.ts';
 import { parseSize } from './parse/size.ts';

@@ -1,5 +1,5 @@
 import type { Chasqui } from '../client/client.ts';
-import { addConnectionFlags, type CommandTarget } from '../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, isHumanReadable, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';

@@ -3,7 +3,11 @@
 
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
-import { addConnectionFlags, type CommandTarget, formatCommand } from '../text/command-line.ts';
+import {
+  addConnectionFlags,
+  type CommandTarget,
+  formatCommand,
+} from '../text/suggested-commands.ts';
 import { optionName } from '../text/option-text.ts';
 import {
   type AnyCommand,

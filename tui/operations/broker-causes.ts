@@ -7,7 +7,7 @@ import type {
   CallOptions,
   Chasqui,
 } from '../client/client.ts';
-import { commaCountText } from '../text/numbers.ts';
+import { commaCountText } from '../text/number-text.ts';
 import { causesIn } from './cluster-findings.ts';
 import { type ClusterReport, fetchClusterReport } from './cluster-report.ts';
 

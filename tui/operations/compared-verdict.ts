@@ -4,7 +4,7 @@
 import type { MissingComparison } from '../../proto/diagnosis/cause-definition.ts';
 import { withoutComparison } from '../../proto/diagnosis/missing-comparison.ts';
 import type { CallOptions, Chasqui, Reason, WhyOptions } from '../client/client.ts';
-import { hasErrorCode } from './has-code.ts';
+import { hasErrorCode } from './has-error-code.ts';
 
 /** The state of a comparison whose call has failed with this error. */
 export const comparisonStateAfter = (error: unknown): MissingComparison =>

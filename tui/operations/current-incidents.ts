@@ -14,10 +14,10 @@ import type {
   Chasqui,
   CurrentIncident,
 } from '../client/client.ts';
-import { commaCountText } from '../text/numbers.ts';
+import { commaCountText } from '../text/number-text.ts';
 import { causesUnknownToNode, narrowQuery, withReportCauses } from './broker-causes.ts';
 import { type ClusterReport, fetchClusterReport } from './cluster-report.ts';
-import { hasErrorCode } from './has-code.ts';
+import { hasErrorCode } from './has-error-code.ts';
 
 export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
   readonly incidents: CurrentIncident[];

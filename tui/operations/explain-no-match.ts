@@ -8,7 +8,7 @@ import {
   termsOf,
 } from '../../proto/text/search-term.ts';
 import { type PayloadJson, payloadBytes } from '../client/internal.ts';
-import { type PageRequest, paginate } from './page-by-page.ts';
+import { type PageRequest, paginate } from './paginate.ts';
 
 /** Fetches a page of the messages that were searched, with another search or with none. */
 export type FetchSearchPage = (

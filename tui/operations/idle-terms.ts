@@ -3,7 +3,7 @@
 import { type ParsedTerm, termsOf, withoutNegation } from '../../proto/text/search-term.ts';
 import type { CallOptions, Matches } from '../client/client.ts';
 import { type GroupMessages, matchPages } from '../client/internal.ts';
-import { hasErrorCode } from './has-code.ts';
+import { hasErrorCode } from './has-error-code.ts';
 
 /** The messages of a queue or subscription that a command selects by a search. */
 export interface SearchedGroup extends Pick<Matches, 'state'> {

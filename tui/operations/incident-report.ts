@@ -19,7 +19,7 @@ import { withoutCount } from '../../proto/diagnosis/share-text.ts';
 import { queueRowOf } from '../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../proto/diagnosis/wait-findings.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
-import { commaCountText, thousandsText } from '../text/numbers.ts';
+import { commaCountText, thousandsText } from '../text/number-text.ts';
 import { groupsText } from './broker-causes.ts';
 import { causesInGroup } from './current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from './examine-group.ts';

@@ -16,10 +16,10 @@ import type {
   Topic,
   Traffic,
 } from '../client/client.ts';
-import type { HiddenCount } from '../text/hidden-text.ts';
-import { omitUndefined } from './defined.ts';
-import { type GroupDescription, unsettledCount } from './group-view.ts';
-import { hasErrorCode } from './has-code.ts';
+import type { HiddenCount } from '../text/hidden-count-text.ts';
+import { omitUndefined } from './omit-undefined.ts';
+import { type GroupDescription, unsettledCount } from './group-description.ts';
+import { hasErrorCode } from './has-error-code.ts';
 
 export interface ListedByNoun {
   readonly queue: Queue & { readonly why: Reason[] };

@@ -4,7 +4,12 @@ import { isStalled, remainingBytesOf } from '../../proto/catch-up.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { listText } from '../../proto/text/join-words.ts';
 import type { Cluster } from '../client/client.ts';
-import { bytesText, commaCountText, shortDurationText, thousandsText } from '../text/numbers.ts';
+import {
+  bytesText,
+  commaCountText,
+  shortDurationText,
+  thousandsText,
+} from '../text/number-text.ts';
 
 type Partition = Cluster['partitions'][number];
 type Replica = Partition['replicas'][number];

@@ -6,7 +6,7 @@ import { escapeForTerminal } from '../../proto/text/escape-bare.ts';
 import { findValues, isJsonContent } from '../../proto/text/json-text.ts';
 import type { OutgoingJson } from '../client/client.ts';
 import { encodeMessage, isMapping } from '../client/internal.ts';
-import { bytesText } from '../text/numbers.ts';
+import { bytesText } from '../text/number-text.ts';
 import { isJson, utf8Of } from '../text/payload-text.ts';
 import { safeJson } from '../text/safe-text.ts';
 

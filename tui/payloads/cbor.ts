@@ -1,6 +1,6 @@
 import type { Tag } from 'cbor2';
 import { decodingLimits } from './decoding-limits.ts';
-import { cbor } from './libraries.ts';
+import { cbor } from './decoder-libraries.ts';
 import { FloatSizes } from './short-floats.ts';
 import { MapEntries, writeJson } from './write-json.ts';
 

@@ -11,12 +11,12 @@ import {
 } from './declared-format.ts';
 import { failureReasonOf, runWithTimeLimit } from './decoding-limits.ts';
 import { gunzip } from './gzip.ts';
-import { cbor, msgpack, protobuf, protojson } from './libraries.ts';
+import { cbor, msgpack, protobuf, protojson } from './decoder-libraries.ts';
 import { msgpackToJson } from './msgpack.ts';
-import { isJsonDocument } from './plain-format.ts';
+import { isJsonDocument } from './detect-text.ts';
 import { type ProtoSchema, typeName } from './proto-schema.ts';
-import { decodeWithSchema } from './protobuf-named.ts';
-import { decodeWithoutSchema } from './protobuf-numbered.ts';
+import { decodeWithSchema } from './protobuf-with-schema.ts';
+import { decodeWithoutSchema } from './protobuf-without-schema.ts';
 import { writeJson } from './write-json.ts';
 
 /** The user's choice for payloads that do not state their own format or message type. */

@@ -1,7 +1,7 @@
 // Writes decoded payloads and results as text, each with its label.
 import { compactJson } from '../../proto/text/json-format.ts';
 import { payloadBytes } from '../client/internal.ts';
-import { bytesText } from '../text/numbers.ts';
+import { bytesText } from '../text/number-text.ts';
 import {
   type Payload,
   payloadSummary,
@@ -10,7 +10,7 @@ import {
 } from '../text/payload-text.ts';
 import type { TypedPayload } from './declared-format.ts';
 import { type DecodingChoice, decodePayload, decodingText } from './decode-payload.ts';
-import { isText } from './plain-format.ts';
+import { isText } from './detect-text.ts';
 
 type MessageJson = Payload & Pick<TypedPayload, 'headers' | 'size'>;
 

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { limits } from '../../proto/limits.ts';
-import { bytesText, durationText } from '../text/numbers.ts';
+import { bytesText, durationText } from '../text/number-text.ts';
 
 /** The limits for decoding one payload. */
 export const decodingLimits = {

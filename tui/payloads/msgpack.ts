@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '../../proto/bytes.ts';
-import { msgpack } from './libraries.ts';
+import { msgpack } from './decoder-libraries.ts';
 import { checkLengths } from './msgpack-lengths.ts';
 import { FloatSizes } from './short-floats.ts';
 import { MapEntries, writeJson } from './write-json.ts';

@@ -5,7 +5,7 @@ import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import type { IParserResult, Root } from 'protobufjs';
 import { fileTextOf } from '../../proto/text/text-file.ts';
-import { protobuf, protobufDirectory } from './libraries.ts';
+import { protobuf, protobufDirectory } from './decoder-libraries.ts';
 
 /** Parses the files and their imports. Throws a sentence that names the file and its mistake. */
 export function readProtoFiles(paths: readonly string[]): Root {

@@ -1,5 +1,5 @@
 import type { NamespaceBase, Type } from 'protobufjs';
-import { protobuf } from './libraries.ts';
+import { protobuf } from './decoder-libraries.ts';
 import { readProtoFiles } from './proto-files.ts';
 
 const namesShownMax = 8;

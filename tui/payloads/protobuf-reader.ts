@@ -1,5 +1,5 @@
 import type { Reader } from 'protobufjs';
-import { protobuf } from './libraries.ts';
+import { protobuf } from './decoder-libraries.ts';
 
 const varintBytesMax = 10;
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { drawSvg } from './draw-svg.ts';
-import { readCells } from './read-cells.ts';
+import { readCells } from './terminal-cells.ts';
 
 const draw = (styled: string): string => drawSvg([readCells(styled)], { title: 'a <title>' });
 

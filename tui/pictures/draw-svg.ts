@@ -1,6 +1,6 @@
 import { dotsOf } from '../screen/terminal/braille.ts';
 import { graphemes, textWidth } from '../screen/terminal/text-width.ts';
-import type { CellRun, Colour } from './read-cells.ts';
+import type { CellRun, Colour } from './terminal-cells.ts';
 
 /**
  * The size of a cell in the picture's own units. They keep coordinates whole, and so the file

@@ -9,8 +9,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { drawSvg } from './draw-svg.ts';
-import { readCells } from './read-cells.ts';
-import { frameMs, main, recordDemo } from './story.ts';
+import { readCells } from './terminal-cells.ts';
+import { frameMs, main, recordDemo } from './record-demo.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -48,6 +48,6 @@ const { size: bytes } = statSync(file);
 console.log(`wrote ${file}, ${Math.round(bytes / 1_000)} kB`);
 if (bytes > bytesMax) {
   throw new Error(
-    `The picture is larger than ${bytesMax / 1_000} kB. Shorten a scene in story.ts.`,
+    `The picture is larger than ${bytesMax / 1_000} kB. Shorten a scene in record-demo.ts.`,
   );
 }

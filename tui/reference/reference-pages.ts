@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
-import { keyGroups } from '../screen/keys.ts';
-import { keyLabel } from '../screen/terminal/input.ts';
+import { keyGroups } from '../screen/key-bindings.ts';
+import { keyLabel } from '../screen/terminal/input-events.ts';
 import { fieldKeys } from '../screen/terminal/text-field.ts';
 import { causesSection } from './causes-section.ts';
-import { errorCodesPage } from './codes-page.ts';
+import { errorCodesPage } from './error-codes-page.ts';
 import { commandsPage } from './commands-page.ts';
 import { code, page, prose, table } from './markdown.ts';
 import { optionsSection } from './options-section.ts';

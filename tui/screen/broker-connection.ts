@@ -5,7 +5,7 @@ import { ChasquiError, type ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { type ClusterReport, fetchClusterReport } from '../operations/cluster-report.ts';
 import { fetchTotals } from '../operations/lists-and-totals.ts';
-import { addConnectionFlags, type CommandTarget } from '../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { type PollResult, Polls } from './polls.ts';
 
 /** A broker that the screen can show. */

@@ -1,15 +1,15 @@
 import { createDemoResources, removeDemoResources } from '../operations/demo/demo-resources.ts';
-import type { DemoLine } from '../operations/demo/demo-story.ts';
+import type { DemoLine } from '../operations/demo/demo-scenario.ts';
 import { runDemoTraffic } from '../operations/demo/demo-traffic.ts';
-import { formatCommand } from '../text/command-line.ts';
+import { formatCommand } from '../text/suggested-commands.ts';
 import { errorText } from './broker-connection.ts';
 import { readIncidents } from './diagnosis/current-incidents.ts';
 import { incidentRepairs } from './diagnosis/incident-actions.ts';
 import { IncidentList } from './diagnosis/incident-list.ts';
 import { askIfProtected } from './dialogs/question.ts';
-import { keysOf } from './keys.ts';
+import { keysOf } from './key-bindings.ts';
 import type { Screen } from './screen.ts';
-import { justify, type Line, lineWidth, span } from './terminal/line.ts';
+import { justify, type Line, lineWidth, span } from './terminal/styled-line.ts';
 import { wrapWords } from './terminal/text-width.ts';
 
 export const demoOf = (screen: Screen): Demo => new Demo(screen);

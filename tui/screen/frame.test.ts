@@ -4,7 +4,7 @@ import { textCursorOf } from './frame.ts';
 import { pageOf } from './page.ts';
 import type { ScreenView } from './screen.ts';
 import { type Chart, chartLines } from './terminal/charts.ts';
-import { lineText, sliceLine, span } from './terminal/line.ts';
+import { lineText, sliceLine, span } from './terminal/styled-line.ts';
 import { withScreen } from './test/with-screen.ts';
 
 test('the text cursor stands behind the typed text in a form, a filter and the palette, and nowhere else', () =>

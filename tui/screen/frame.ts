@@ -1,6 +1,6 @@
-import { pageActions } from './actions.ts';
-import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
-import { keysOf } from './keys.ts';
+import { pageActions } from './page-actions.ts';
+import { footerLine, statusLines, tabsLine, topLine } from './header-and-footer.ts';
+import { keysOf } from './key-bindings.ts';
 import type { Page } from './page.ts';
 import type { Screen } from './screen.ts';
 import {
@@ -12,7 +12,7 @@ import {
   smallestSize,
   withBorder,
 } from './terminal/box.ts';
-import { keyLabel } from './terminal/input.ts';
+import { keyLabel } from './terminal/input-events.ts';
 import {
   fitLine,
   type Line,
@@ -21,7 +21,7 @@ import {
   overlayLine,
   paragraph,
   span,
-} from './terminal/line.ts';
+} from './terminal/styled-line.ts';
 
 /** The content of a pane, and its position. */
 export interface DrawnPane extends Box {

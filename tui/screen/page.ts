@@ -1,5 +1,5 @@
 import { sumOf } from '../../proto/sum.ts';
-import type { KeyMeaning } from './keys.ts';
+import type { KeyMeaning } from './key-bindings.ts';
 import type { Area, Box, Size } from './terminal/box.ts';
 import type { TextEdit } from './terminal/text-field.ts';
 

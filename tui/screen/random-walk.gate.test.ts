@@ -6,11 +6,11 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { seededRandom } from '../client/test/dice.ts';
 import { withNode } from '../client/test/with-node.ts';
-import { pageActions } from './actions.ts';
+import { pageActions } from './page-actions.ts';
 import type { DrawnPane } from './frame.ts';
-import { keysOf, keyTable } from './keys.ts';
-import { keyLabel } from './terminal/input.ts';
-import { lineText } from './terminal/line.ts';
+import { keysOf, keyTable } from './key-bindings.ts';
+import { keyLabel } from './terminal/input-events.ts';
+import { lineText } from './terminal/styled-line.ts';
 import { clickableText, keyEvents, TestScreen } from './test/with-screen.ts';
 
 const seed = Number(process.env.SEED ?? 1);

@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { ChasquiError } from '../client/client.ts';
 import { withNodeAndClient } from '../client/test/with-node.ts';
-import { paintLine } from './terminal/line.ts';
-import { createShop } from './test/shop.ts';
+import { paintLine } from './terminal/styled-line.ts';
+import { createShop } from './test/shop-fixture.ts';
 import { keyEvents, TestScreen, withScreen } from './test/with-screen.ts';
 
 test('keys that are typed ahead act in order, and are dropped after an error', () =>

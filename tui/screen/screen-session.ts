@@ -1,9 +1,9 @@
-import { pageActions } from './actions.ts';
-import type { StatusTone } from './activity.ts';
+import { pageActions } from './page-actions.ts';
+import type { StatusTone } from './user-activity.ts';
 import { errorText } from './broker-connection.ts';
 import { drawFrame, type ScreenFrame } from './frame.ts';
-import { keysOf, noEffectText } from './keys.ts';
-import { loginWatcherOf } from './login-watch.ts';
+import { keysOf, noEffectText } from './key-bindings.ts';
+import { loginWatcherOf } from './login-watcher.ts';
 import type { Page, ScreenAction } from './page.ts';
 import {
   Screen,
@@ -19,12 +19,12 @@ import {
   type MouseEvent,
   type TerminalInput,
   undoEscape,
-} from './terminal/input.ts';
-import { sliceLine } from './terminal/line.ts';
+} from './terminal/input-events.ts';
+import { sliceLine } from './terminal/styled-line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
 import { truncateText } from './terminal/text-width.ts';
 import { welcomeIfLoggedOut } from './views/contexts/welcome.ts';
-import { openFlow } from './views/flow/flow.ts';
+import { openFlow } from './views/flow/flow-map.ts';
 
 /** A wait shorter than this is not shown, and Esc does not end it. */
 const patienceMs = 500;

@@ -1,7 +1,7 @@
 import type { Chasqui, Stats } from '../client/client.ts';
-import { hasErrorCode } from '../operations/has-code.ts';
+import { hasErrorCode } from '../operations/has-error-code.ts';
 import type { ProtoSchema } from '../payloads/proto-schema.ts';
-import { UserActivity } from './activity.ts';
+import { UserActivity } from './user-activity.ts';
 import { BrokerConnection, type BrokerTarget, errorText } from './broker-connection.ts';
 import type { Page, Pane, PlacedPane, ScreenAction } from './page.ts';
 import type { PollFetch, PollOptions, PollResult } from './polls.ts';

@@ -3,8 +3,8 @@ import type { ScreenFrame } from './frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
 import { ScreenSession } from './screen-session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
-import { renderPlainText, renderStyledText } from './terminal/components/picture-text.tsx';
-import { detectTerminalStyle } from './terminal/look.ts';
+import { renderPlainText, renderStyledText } from './terminal/components/render-to-text.tsx';
+import { detectTerminalStyle } from './terminal/terminal-style.ts';
 import { views } from './views/views.ts';
 
 const noTerminal: Terminal = {

@@ -4,7 +4,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { withCluster } from './with-cluster.ts';
-import { quit, wide, withUpCommand } from './with-up.ts';
+import { quit, wide, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 

@@ -3,7 +3,7 @@ import { withTemporaryDirectory } from '../../broker/test/rig/temporary-director
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { main, processesOf, wide } from './with-up.ts';
+import { main, processesOf, wide } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 

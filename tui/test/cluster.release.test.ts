@@ -4,7 +4,7 @@ import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { type TestCluster, withCluster } from './with-cluster.ts';
-import { main, narrow, wide } from './with-up.ts';
+import { main, narrow, wide } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 

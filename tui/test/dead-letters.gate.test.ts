@@ -1,8 +1,8 @@
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
-import { givenDeadLetters, orders, readyAndDead } from '../screen/messages/test/given.ts';
-import { assertTerminalRestored, narrow, withUpCommand } from './with-up.ts';
+import { givenDeadLetters, orders, readyAndDead } from '../screen/messages/test/queue-fixtures.ts';
+import { assertTerminalRestored, narrow, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 

@@ -1,7 +1,7 @@
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
-import { orders } from '../screen/messages/test/given.ts';
-import { quit, wide, withUpCommand } from './with-up.ts';
+import { orders } from '../screen/messages/test/queue-fixtures.ts';
+import { quit, wide, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 

@@ -1,6 +1,6 @@
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { connect } from '../client/client.ts';
-import { confirmQuit, narrow, withUpCommand } from './with-up.ts';
+import { confirmQuit, narrow, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 

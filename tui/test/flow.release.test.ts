@@ -2,8 +2,8 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
-import { orders } from '../screen/test/shop.ts';
-import { narrow, withUpCommand } from './with-up.ts';
+import { orders } from '../screen/test/shop-fixture.ts';
+import { narrow, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 

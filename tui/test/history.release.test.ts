@@ -6,9 +6,9 @@ import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import type { Chasqui, History } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { timeOfDayText } from '../text/numbers.ts';
+import { timeOfDayText } from '../text/number-text.ts';
 import { type TestCluster, withCluster } from './with-cluster.ts';
-import { main, wide } from './with-up.ts';
+import { main, wide } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 const slowly = { everyMs: 200 };

@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { narrow, quit, withUpCommand } from './with-up.ts';
+import { narrow, quit, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 

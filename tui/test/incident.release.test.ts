@@ -8,8 +8,8 @@ import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { connect } from '../client/client.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { orders } from '../screen/messages/test/given.ts';
-import { main, narrow, processesOf, quit, wide, withUpCommand } from './with-up.ts';
+import { orders } from '../screen/messages/test/queue-fixtures.ts';
+import { main, narrow, processesOf, quit, wide, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 

@@ -1,6 +1,6 @@
 // The steps of two ordinary users' day in the terminal UI. They do not depend on where the broker runs.
 import * as assert from 'uvu/assert';
-import type { SimulatedUser } from './user-at-terminal.ts';
+import type { SimulatedUser } from './simulated-user.ts';
 
 const password = 'correct horse';
 

@@ -16,8 +16,8 @@ import {
   useQueues,
   useTopics,
 } from './journey-steps.ts';
-import { SimulatedUser } from './user-at-terminal.ts';
-import { narrow, processesOf } from './with-up.ts';
+import { SimulatedUser } from './simulated-user.ts';
+import { narrow, processesOf } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', ...mariadbPackages));
 

@@ -7,7 +7,7 @@ import { ContextStore } from '../client/contexts/context-store.ts';
 import { password, runCommandLine, withCommands } from '../commands/test/with-commands.ts';
 import { withTlsCommands } from '../commands/test/with-tls-commands.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { main, narrow, quit, withUpCommand } from './with-up.ts';
+import { main, narrow, quit, withUpCommand } from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const readContext = async (directory: string) =>

@@ -14,7 +14,7 @@ import { longPatienceMs, slowly, waitUntil } from '../../broker/test/rig/wait-un
 import { withRepositoryCopy } from '../../broker/test/rig/with-repository-copy.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { drawSvg } from '../pictures/draw-svg.ts';
-import { readCells } from '../pictures/read-cells.ts';
+import { readCells } from '../pictures/terminal-cells.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 import { reactionMs } from '../screen/page.ts';
 

@@ -7,7 +7,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { createShop } from '../screen/test/shop.ts';
+import { createShop } from '../screen/test/shop-fixture.ts';
 import {
   assertTerminalRestored,
   main,
@@ -16,7 +16,7 @@ import {
   quit,
   wide,
   withUpCommand,
-} from './with-up.ts';
+} from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;

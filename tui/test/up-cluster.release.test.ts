@@ -6,7 +6,14 @@ import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import type { ClusterFile } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { assertTerminalRestored, main, processesOf, quit, type UpRig, wide } from './with-up.ts';
+import {
+  assertTerminalRestored,
+  main,
+  processesOf,
+  quit,
+  type UpRig,
+  wide,
+} from './with-up-command.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 

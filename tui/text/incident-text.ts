@@ -6,7 +6,7 @@ import { changeLines, inLocalTime } from '../../proto/diagnosis/change-lines.ts'
 import { formatAge, formatRunTime } from '../../proto/diagnosis/format-text.ts';
 import type { Incident } from '../../proto/diagnosis/incidents.ts';
 import { limits } from '../../proto/limits.ts';
-import { clockText, dayText, minuteText } from './numbers.ts';
+import { clockText, dayText, minuteText } from './number-text.ts';
 
 /** The text to show if there are no incidents. */
 export const noIncidentText = `No incident is known from the last ${limits.incidentKeptMs / 86_400_000} days.`;

@@ -1,5 +1,5 @@
 import { type OptionSpec, type OptionTable, unsetWord } from '../../proto/option-spec.ts';
-import { bytesText, durationText, sizeText } from './numbers.ts';
+import { bytesText, durationText, sizeText } from './number-text.ts';
 import { safeText } from './safe-text.ts';
 
 /** Converts a camel-case key to its command-line name: `maxAttempts` → `max-attempts`. */

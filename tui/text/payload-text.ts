@@ -3,8 +3,8 @@ import { onOneLine } from '../../proto/text/json-format.ts';
 import { isJsonContent } from '../../proto/text/json-text.ts';
 import type { Delivery } from '../client/client.ts';
 import { payloadBytes } from '../client/internal.ts';
-import { bytesText } from './numbers.ts';
-import { celeryTaskOf, unwrapPayload } from './wrapped-payload.ts';
+import { bytesText } from './number-text.ts';
+import { celeryTaskOf, unwrapPayload } from './unwrap-payload.ts';
 
 /** Decodes UTF-8. Returns `undefined` for invalid bytes. */
 export function utf8Of(bytes: Uint8Array): string | undefined {

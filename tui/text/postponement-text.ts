@@ -1,6 +1,6 @@
 import { conditionsText } from '../../proto/diagnosis/postponing.ts';
 import type { Queue } from '../client/client.ts';
-import { clockText } from './numbers.ts';
+import { clockText } from './number-text.ts';
 
 type Rule = NonNullable<Queue['postponeRule']> & {
   readonly search?: string | undefined;

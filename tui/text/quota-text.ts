@@ -1,6 +1,6 @@
 import { type QuotaName, quotaOptions, storedKinds } from '../../proto/quotas.ts';
 import type { User } from '../client/client.ts';
-import { bytesText } from './numbers.ts';
+import { bytesText } from './number-text.ts';
 
 /** Whether a user has used all of a quota. */
 export const isQuotaFull = (user: User, name: QuotaName): boolean =>

@@ -8,8 +8,8 @@ import {
   useQueues,
   useTopics,
 } from '../../../tui/test/journey-steps.ts';
-import { SimulatedUser } from '../../../tui/test/user-at-terminal.ts';
-import { narrow } from '../../../tui/test/with-up.ts';
+import { SimulatedUser } from '../../../tui/test/simulated-user.ts';
+import { narrow } from '../../../tui/test/with-up-command.ts';
 import type { Shell } from '../readme/with-shell.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';

@@ -322,7 +322,7 @@ export const layers: readonly Layer[] = [
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/text/'], ours: [...sdkEntries, 'proto/'], packages: [], node: false },
-  // Only types are imported: tui/payloads/libraries.ts loads each library on demand.
+  // Only types are imported: tui/payloads/decoder-libraries.ts loads each library on demand.
   {
     at: ['tui/payloads/'],
     ours: ['tui/text/', ...sdkEntries, 'proto/'],

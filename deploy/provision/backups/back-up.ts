@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { sumOf } from '../../../proto/sum.ts';
-import { bytesText } from '../../../tui/text/numbers.ts';
+import { bytesText } from '../../../tui/text/number-text.ts';
 import { openCluster, requireInstalled, requireNoRestore, type ServerCluster } from '../cluster.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
 import { inspect, type Server } from '../inspect-server.ts';

@@ -1,6 +1,6 @@
 // Tells the operator what a restore replaces, and asks for consent.
 import { basename } from 'node:path';
-import { bytesText, relativeText } from '../../../tui/text/numbers.ts';
+import { bytesText, relativeText } from '../../../tui/text/number-text.ts';
 import { safeLines } from '../../../tui/text/safe-text.ts';
 import type { Server } from '../inspect-server.ts';
 import { storeUrlOf } from '../server-files.ts';

@@ -1,7 +1,7 @@
 // Checks that the laptop and the servers have enough free space for a set.
 import { dirname } from 'node:path';
 import { diskFreeBytesSync } from '../../../storage-adapters/dialects/disk-space.ts';
-import { bytesText } from '../../../tui/text/numbers.ts';
+import { bytesText } from '../../../tui/text/number-text.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';
 import type { Server } from '../inspect-server.ts';
 import { spareBytes } from '../releases.ts';

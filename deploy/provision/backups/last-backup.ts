@@ -2,7 +2,7 @@
 // directory. So each backup leaves its location and time on the servers.
 import { hostname } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { relativeText } from '../../../tui/text/numbers.ts';
+import { relativeText } from '../../../tui/text/number-text.ts';
 import type { ServerCluster } from '../cluster.ts';
 import type { Server } from '../inspect-server.ts';
 import { base64 } from '../remote-shell.ts';

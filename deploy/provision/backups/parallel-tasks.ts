@@ -1,6 +1,6 @@
 // Runs work on several servers at once, and ends work that hangs.
 import { addAbortListener } from 'node:events';
-import { durationText } from '../../../tui/text/numbers.ts';
+import { durationText } from '../../../tui/text/number-text.ts';
 import { ProvisionError } from '../errors.ts';
 
 /** Runs `work` for all items at once. The first failure stops the others, and is thrown. */

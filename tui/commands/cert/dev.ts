@@ -1,5 +1,5 @@
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { quoteWord } from '../../text/shell-line.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { quoteWord } from '../../text/shell-quote.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { isLoopback } from '../../client/internal.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { nodesMax } from '../up/cluster/plan-cluster.ts';
 
 interface Certificates {

@@ -12,7 +12,7 @@ import {
   movesOf,
   replicaProgressText,
 } from '../../operations/move-progress.ts';
-import { bytesText, countText } from '../../text/numbers.ts';
+import { bytesText, countText } from '../../text/number-text.ts';
 import { details } from '../print/view.ts';
 import { drainText } from './drain-progress.ts';
 

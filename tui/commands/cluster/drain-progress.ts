@@ -3,7 +3,7 @@
 
 import { listText } from '../../../proto/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
-import { commaCountText } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/number-text.ts';
 
 type Partition = Cluster['partitions'][number];
 

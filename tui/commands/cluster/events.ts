@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CallOptions, ClusterEvents } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { RecoveryPlan } from '../../../broker/offline/operator-session.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

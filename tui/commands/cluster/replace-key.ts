@@ -1,5 +1,5 @@
 import type { KeyReplacement } from '../../client/client.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { confirmFlag } from '../confirm.ts';
 import { text, withCommandHints } from '../print/view.ts';

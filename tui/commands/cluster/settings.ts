@@ -6,8 +6,8 @@ import {
 import { limits } from '../../../proto/limits.ts';
 import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClusterSettings } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { durationText, sizeText } from '../../text/numbers.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { durationText, sizeText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag, requirePermission } from '../confirm.ts';

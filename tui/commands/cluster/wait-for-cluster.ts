@@ -13,7 +13,7 @@ import {
   movesOf,
   remainingText,
 } from '../../operations/move-progress.ts';
-import { commaCountText } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import {
   drainRemainderText,

@@ -8,7 +8,7 @@ import {
   type SavedContext,
   type SavedContexts,
 } from '../../client/internal.ts';
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import { usageError } from '../command-error.ts';
 import type { CommonValues } from '../common-options.ts';
 import type { Env } from '../shell/shell.ts';

@@ -1,5 +1,5 @@
 import { ContextStore } from '../../client/internal.ts';
-import { quoteWord } from '../../text/shell-line.ts';
+import { quoteWord } from '../../text/shell-quote.ts';
 import type { CommonValues } from '../common-options.ts';
 import type { Env } from '../shell/shell.ts';
 

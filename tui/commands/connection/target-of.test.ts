@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { addConnectionFlags, formatCommand } from '../../text/command-line.ts';
+import { addConnectionFlags, formatCommand } from '../../text/suggested-commands.ts';
 import { loadCommands } from '../registry.ts';
 import { password, withCommands } from '../test/with-commands.ts';
 

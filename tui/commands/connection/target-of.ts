@@ -1,4 +1,4 @@
-import type { CommandTarget } from '../../text/command-line.ts';
+import type { CommandTarget } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { type ContextMark, ContextStore, contextColors } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { type ListedContext, listContexts } from '../../operations/saved-contexts.ts';
 import { defineCommand } from '../command.ts';
 import { type CommandErrorCode, usageError } from '../command-error.ts';

@@ -9,7 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { signCertificate } from '../../../broker/offline/sign-certificate.ts';
-import type { CommandTarget } from '../../text/command-line.ts';
+import type { CommandTarget } from '../../text/suggested-commands.ts';
 import { closedUrl, password, runUntilError } from '../test/with-commands.ts';
 import { withTlsCommands } from '../test/with-tls-commands.ts';
 import type { FieldError } from '../verb.ts';

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { ContextStore, readCaCertificates, type SavedContexts } from '../../client/internal.ts';
-import type { CommandTarget } from '../../text/command-line.ts';
+import type { CommandTarget } from '../../text/suggested-commands.ts';
 import { usageError } from '../command-error.ts';
 import { hasNodeAddress, unusedContextName } from '../connection/context-of.ts';
 import { connectionProblemOf } from '../print/connection-faults.ts';

@@ -4,7 +4,7 @@ import type { Permission } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Issue } from '../../client/client.ts';
 import { type DefinitionItem, type DefinitionKind, keyOf } from '../../client/internal.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { CommandError } from '../command-error.ts';
 
 export const invalidFileError = (location: string, cause: string) =>

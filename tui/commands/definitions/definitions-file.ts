@@ -21,7 +21,7 @@ import {
 } from '../../../proto/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, fieldsOf, isMapping } from '../../client/internal.ts';
-import { sizeText } from '../../text/numbers.ts';
+import { sizeText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';

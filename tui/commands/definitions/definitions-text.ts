@@ -7,7 +7,7 @@ import {
   itemsOf,
   kinds,
 } from '../../client/internal.ts';
-import { durationText, sizeText } from '../../text/numbers.ts';
+import { durationText, sizeText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { SkippedItem } from './conversion.ts';
 

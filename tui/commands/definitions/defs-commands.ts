@@ -1,5 +1,5 @@
 import type { Change, DefinitionSet } from '../../client/client.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flag, one } from '../option.ts';

@@ -1,6 +1,6 @@
 import { callAfter } from '../../client/internal.ts';
 import { createDemoResources, removeDemoResources } from '../../operations/demo/demo-resources.ts';
-import type { DemoLine } from '../../operations/demo/demo-story.ts';
+import type { DemoLine } from '../../operations/demo/demo-scenario.ts';
 import { runDemoTraffic } from '../../operations/demo/demo-traffic.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';

@@ -8,7 +8,7 @@ import {
   fullAdviceText,
 } from '../../../proto/diagnosis/cause-definition.ts';
 import type { PermissionsQuery } from '../../../proto/http/users.ts';
-import { advisedCommand } from '../../text/command-line.ts';
+import { advisedCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import { connectionTargetOf } from '../connection/target-of.ts';

@@ -8,7 +8,7 @@ import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { duplicatesSentence } from '../../text/duplicates-text.ts';
 import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
-import { thousandsText } from '../../text/numbers.ts';
+import { thousandsText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import {

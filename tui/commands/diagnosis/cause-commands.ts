@@ -6,8 +6,8 @@ import type { AffectedGroup, BrokerCause, Chasqui } from '../../client/client.ts
 import { ChasquiError } from '../../client/internal.ts';
 import { groupsText } from '../../operations/broker-causes.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
-import { paginate } from '../../operations/page-by-page.ts';
-import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import { paginate } from '../../operations/paginate.ts';
+import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';

@@ -15,7 +15,7 @@ import {
   withGroupFindings,
 } from '../../operations/examine-group.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
-import { thousandsText } from '../../text/numbers.ts';
+import { thousandsText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import {

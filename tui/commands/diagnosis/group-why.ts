@@ -1,7 +1,7 @@
 import { verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Incident } from '../../client/client.ts';
 import { fetchComparedVerdict } from '../../operations/compared-verdict.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';
 import { defineCommand, isHumanReadable } from '../command.ts';

@@ -8,7 +8,7 @@ import type { CurrentIncident, Reason } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
 import { buildIncidentReport } from '../../operations/incident-report.ts';
-import { clockText } from '../../text/numbers.ts';
+import { clockText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { fetchReaderPermissions, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
 import { indentedBlock } from './cause-advice.ts';

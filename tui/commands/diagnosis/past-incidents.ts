@@ -3,7 +3,7 @@
 import type { BrokerIncident, Incident } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
 import { incidentLines, incidentText, noIncidentText } from '../../text/incident-text.ts';
-import { commaCountText } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { indentedBlock } from './cause-advice.ts';

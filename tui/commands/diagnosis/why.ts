@@ -7,8 +7,8 @@ import type {
 } from '../../client/client.ts';
 import { fetchBrokerCauses } from '../../operations/broker-causes.ts';
 import { fetchCurrentIncidents } from '../../operations/current-incidents.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { commaCountText } from '../../text/numbers.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand, isHumanReadable } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flag, integer, optional } from '../option.ts';

@@ -1,6 +1,6 @@
 import { addressOfName, firstLevel, reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import type { RouteExplanation } from '../../client/client.ts';
-import { explanationLines } from '../../text/route-text.ts';
+import { explanationLines } from '../../text/routing-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { one, text as textOption } from '../option.ts';

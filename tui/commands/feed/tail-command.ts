@@ -1,6 +1,6 @@
 import type { Chasqui, FeedMessage, FeedMessageJson, FeedOptions } from '../../client/client.ts';
 import { callAfter } from '../../client/internal.ts';
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { GroupKind } from '../groups/group-kind.ts';

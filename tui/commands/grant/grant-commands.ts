@@ -9,8 +9,8 @@ import {
   topicOfPattern,
 } from '../../../proto/text/address-pattern.ts';
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { paginate } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { paginate } from '../../operations/paginate.ts';
 import { defineCommand, type RequiredPermission } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';

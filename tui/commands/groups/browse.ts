@@ -1,9 +1,9 @@
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
-import type { GroupDescription } from '../../operations/group-view.ts';
+import type { GroupDescription } from '../../operations/group-description.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { deadReasonText } from '../../text/event-text.ts';
-import { ageText } from '../../text/numbers.ts';
+import { deadReasonText } from '../../text/message-event-text.ts';
+import { ageText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';

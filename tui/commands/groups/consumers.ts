@@ -1,5 +1,5 @@
 import type { Consumer, WorkerInfo } from '../../client/client.ts';
-import { ageText, durationText } from '../../text/numbers.ts';
+import { ageText, durationText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { type TableColumn, table } from '../print/view.ts';

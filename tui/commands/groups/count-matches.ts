@@ -1,6 +1,6 @@
 import { joinSearches } from '../../../proto/text/search-term.ts';
 import type { Matches } from '../../client/client.ts';
-import { commaCountText } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';

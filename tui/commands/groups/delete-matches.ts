@@ -1,6 +1,6 @@
 import type { Matches } from '../../client/client.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
-import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';

@@ -1,5 +1,5 @@
 import type { Matches } from '../../client/client.ts';
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { countEachSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';

@@ -1,8 +1,8 @@
 import type { ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { unsettledCount } from '../../operations/group-view.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { countText, thousandsText } from '../../text/numbers.ts';
+import { unsettledCount } from '../../operations/group-description.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { countText, thousandsText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';

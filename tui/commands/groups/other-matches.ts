@@ -2,8 +2,8 @@
 // that reads one of these states reports the matches in the other.
 import type { Matches } from '../../client/client.ts';
 import { matchPages } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
 import { connectionTargetOf } from '../connection/target-of.ts';
 import type { GroupKind } from './group-kind.ts';

@@ -3,15 +3,15 @@ import { limits } from '../../../proto/limits.ts';
 import { parseRate, smoothRate } from '../../../proto/text/parse-rate.ts';
 import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
-import type { GroupDescription } from '../../operations/group-view.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import type { GroupDescription } from '../../operations/group-description.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import {
   clockText,
   commaCountText,
   durationText,
   sizeText,
   thousandsText,
-} from '../../text/numbers.ts';
+} from '../../text/number-text.ts';
 import { hasEnded, ruleText } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

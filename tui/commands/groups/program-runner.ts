@@ -9,7 +9,7 @@ import { adminPasswordVariable } from '../../../proto/node-settings.ts';
 import { isNestedDeeper } from '../../../proto/text/json-text.ts';
 import type { Backoff, Interruption, ReceivedMessage } from '../../client/client.ts';
 import { abandonMs, ackWithResult, backoffMs, callAfter } from '../../client/internal.ts';
-import { countText, durationText } from '../../text/numbers.ts';
+import { countText, durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';

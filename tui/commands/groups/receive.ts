@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/text/json-format.ts';
 import type { Delivery } from '../../client/client.ts';
 import { Fetcher, payloadBytes } from '../../client/internal.ts';
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';

@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import { parseRatePerSecond } from '../../../proto/text/parse-rate.ts';
 import type { Matches, RedriveResult, RedriveStep, RetryOptions } from '../../client/client.ts';
 import type { GroupMessages } from '../../client/internal.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';

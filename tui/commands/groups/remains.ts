@@ -1,4 +1,4 @@
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 
 /**

@@ -8,8 +8,8 @@ import type {
   Queue,
   Subscription,
 } from '../../client/client.ts';
-import { unsettledCount } from '../../operations/group-view.ts';
-import { countText } from '../../text/numbers.ts';
+import { unsettledCount } from '../../operations/group-description.ts';
+import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { fetchShownMessage } from './manage-commands.ts';

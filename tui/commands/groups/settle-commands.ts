@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { countText, durationText } from '../../text/numbers.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { countText, durationText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { duration, flag, many, type OptionSet, text, type ValuesOf } from '../option.ts';

@@ -1,6 +1,6 @@
 import type { TakeBackResult } from '../../client/client.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { ageText, countText } from '../../text/numbers.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { ageText, countText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';

@@ -1,8 +1,8 @@
 // A repaired unique job gets its dedup id back, unless another job holds that. If an acked job keeps
 // the id, the repair repeats finished work. The commands warn of both before they repair.
 import type { BrowsedMessage } from '../../client/client.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { countText } from '../../text/numbers.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 
 /** The dead letters of a redrive: those with these ids, or those that match, or else all. */

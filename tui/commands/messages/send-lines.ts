@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { messageOptions } from '../../../proto/options.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';

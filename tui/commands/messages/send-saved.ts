@@ -10,7 +10,7 @@ import {
   type SavedMessage,
   savedLineBytesMax,
 } from '../../operations/saved-messages.ts';
-import { commaCountText } from '../../text/numbers.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';

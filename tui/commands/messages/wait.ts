@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { MessageEnd, Receipt } from '../../client/client.ts';
 import { ChasquiError, messageEndText } from '../../client/internal.ts';
-import { progressText } from '../../text/event-text.ts';
+import { progressText } from '../../text/message-event-text.ts';
 import { utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { duration, many } from '../option.ts';

@@ -1,15 +1,15 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { MqttClient } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import {
   clientFacts,
   clientStateText,
   downNodesText,
   filtersText,
-} from '../../text/client-text.ts';
-import { countText, durationText } from '../../text/numbers.ts';
+} from '../../text/mqtt-client-text.ts';
+import { countText, durationText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sizeText } from '../../text/numbers.ts';
+import { sizeText } from '../../text/number-text.ts';
 import type { CommandError } from '../command-error.ts';
 import { parseSize } from './size.ts';
 

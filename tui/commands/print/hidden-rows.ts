@@ -1,6 +1,6 @@
 // Carries the number of rows that a user may not see from a listing command to its printer.
-import type { PageRequest } from '../../operations/page-by-page.ts';
-import { type HiddenCount, unlistedText } from '../../text/hidden-text.ts';
+import type { PageRequest } from '../../operations/paginate.ts';
+import { type HiddenCount, unlistedText } from '../../text/hidden-count-text.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
 import type { RowPrinter } from './row-printer.ts';
 

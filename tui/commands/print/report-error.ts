@@ -1,4 +1,4 @@
-import { addConnectionFlags, type CommandTarget } from '../../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../../text/suggested-commands.ts';
 import { safeJson, safeText } from '../../text/safe-text.ts';
 import type { Shell } from '../shell/shell.ts';
 import { describeError, describeRefusal, type ErrorReport } from './describe-error.ts';

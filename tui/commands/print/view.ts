@@ -1,4 +1,4 @@
-import { addConnectionFlags, type CommandTarget } from '../../text/command-line.ts';
+import { addConnectionFlags, type CommandTarget } from '../../text/suggested-commands.ts';
 
 /**
  * Describes how a command's results are shown. The printer escapes all text, so a view may include

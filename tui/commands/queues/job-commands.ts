@@ -1,5 +1,5 @@
 import type { CancelPrefixResult, CancelResult, Job } from '../../client/client.ts';
-import { ageText, commaCountText, countText, thousandsText } from '../../text/numbers.ts';
+import { ageText, commaCountText, countText, thousandsText } from '../../text/number-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

@@ -1,7 +1,7 @@
 import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
 import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
 import { errorOfItem, payloadBytes } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { keptFields } from '../groups/resend.ts';
 
 /** The fate of one copy. It is neither stored nor failed if its original has ended meanwhile. */

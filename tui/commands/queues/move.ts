@@ -1,6 +1,6 @@
 import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { countText } from '../../text/numbers.ts';
+import { countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { integer, one } from '../option.ts';

@@ -1,10 +1,10 @@
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes, retryIfResponseLost } from '../../client/internal.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { paginate } from '../../operations/page-by-page.ts';
-import { ageText } from '../../text/numbers.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { paginate } from '../../operations/paginate.ts';
+import { ageText } from '../../text/number-text.ts';
 import { lastRunText, nextRunText, scheduleFacts, timingText } from '../../text/schedule-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';

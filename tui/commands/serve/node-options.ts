@@ -11,7 +11,7 @@ import { isLoopbackHost } from '../../../proto/text/loopback.ts';
 import { isPemText } from '../../../proto/text/pem-text.ts';
 import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
 import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { parsePemOption, storeCaVariable, withStoreCa } from './authority-settings.ts';

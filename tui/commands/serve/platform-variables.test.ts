@@ -9,7 +9,7 @@ import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-direc
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { parseDatabaseAddress } from '../../../storage-adapters/dialects/server-address.ts';
 import { connect } from '../../client/client.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';
 import { serveArguments, serveEnvironment } from '../up/serve-command.ts';
 import { defaultStoreWarning } from './node-options.ts';

@@ -1,4 +1,4 @@
-import { formatCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
 import { rowPrinter } from '../print/row-printer.ts';
 import { details, text } from '../print/view.ts';

@@ -1,7 +1,7 @@
 import type { User } from '../../client/client.ts';
 import { ChasquiError, ContextStore, retryIfResponseLost } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { formatCommand } from '../../text/command-line.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { chooseLoginContext, saveSession } from '../connection/context-of.ts';

@@ -1,6 +1,6 @@
 import { measures, spanNames, timeMeasures } from '../../../proto/diagnosis/chart-spans.ts';
 import type { History } from '../../client/client.ts';
-import { durationText } from '../../text/numbers.ts';
+import { durationText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { type Argument, choice } from '../option.ts';

@@ -1,6 +1,6 @@
 import type { Stats } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { bytesText, rateText } from '../../text/numbers.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { bytesText, rateText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { any, flag, integer } from '../option.ts';
 import { text } from '../print/view.ts';

@@ -1,4 +1,4 @@
-import { bytesText } from '../../text/numbers.ts';
+import { bytesText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
 import { fileTextOf } from '../../../proto/text/text-file.ts';
-import { bytesText, countText } from '../../text/numbers.ts';
+import { bytesText, countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { text as textOption } from '../option.ts';

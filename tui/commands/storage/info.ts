@@ -1,5 +1,5 @@
 import type { StoreDescription } from '../../../broker/offline/stopped-store.ts';
-import { bytesText, countText } from '../../text/numbers.ts';
+import { bytesText, countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';

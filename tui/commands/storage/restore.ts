@@ -1,5 +1,5 @@
 import type { RestoredStore, RestoreStep } from '../../../broker/offline/restore-store.ts';
-import { bytesText } from '../../text/numbers.ts';
+import { bytesText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';

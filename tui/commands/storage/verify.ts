@@ -1,5 +1,5 @@
 import type { VerifiedPartition } from '../../../broker/offline/verify-store.ts';
-import { bytesText } from '../../text/numbers.ts';
+import { bytesText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { optional } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';

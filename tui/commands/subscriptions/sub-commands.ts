@@ -1,10 +1,10 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { unsettledCount } from '../../operations/group-view.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { countText } from '../../text/numbers.ts';
-import { quoteWord } from '../../text/shell-line.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { unsettledCount } from '../../operations/group-description.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { countText } from '../../text/number-text.ts';
+import { quoteWord } from '../../text/shell-quote.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';

@@ -1,6 +1,6 @@
 import type { CallOptions, Chasqui, TopicDeletion } from '../../client/client.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
-import { countText } from '../../text/numbers.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { RemovalPlan } from '../resource-commands.ts';

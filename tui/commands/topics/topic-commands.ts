@@ -7,10 +7,10 @@ import {
   topicOptions,
 } from '../../../proto/options.ts';
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import { duplicatesText } from '../../text/duplicates-text.ts';
-import { ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
+import { ageText, bytesText, countText, rateText } from '../../text/number-text.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
 import type { AddressRow } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { type PageRequest, paginate } from '../../operations/page-by-page.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import type { DecodingChoice } from '../../payloads/decode-payload.ts';
 import { readableSummary } from '../../payloads/decoded-text.ts';
-import { slowRateText } from '../../text/numbers.ts';
+import { slowRateText } from '../../text/number-text.ts';
 import { type Payload, payloadText } from '../../text/payload-text.ts';
-import { incompleteText } from '../../text/route-text.ts';
+import { incompleteText } from '../../text/routing-text.ts';
 import { defineCommand } from '../command.ts';
 import { nameSearchOption } from '../common-options.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';

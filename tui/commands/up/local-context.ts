@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ContextStore, type SavedContext } from '../../client/internal.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';

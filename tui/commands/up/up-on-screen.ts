@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { formatCommand } from '../../text/command-line.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';

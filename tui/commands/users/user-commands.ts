@@ -1,9 +1,9 @@
 import type { Affected, HandoverCounts, RemovedUser } from '../../../proto/http/users.ts';
 import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/defined.ts';
-import { paginate } from '../../operations/page-by-page.ts';
-import { countText } from '../../text/numbers.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
+import { paginate } from '../../operations/paginate.ts';
+import { countText } from '../../text/number-text.ts';
 import { optionSummary } from '../../text/option-text.ts';
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../text/quota-text.ts';
 import { type AnyCommand, type CommandContext, defineCommand } from '../command.ts';

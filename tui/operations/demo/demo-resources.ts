@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
-import { hasErrorCode } from '../has-code.ts';
+import { hasErrorCode } from '../has-error-code.ts';
 
 /** One queue, topic, subscription or schedule of the demo, with the call that creates it. */
 type DemoResource = readonly [

@@ -6,7 +6,7 @@ import { type Chasqui, ChasquiError } from '../../client/client.ts';
 import type { WorkOptions } from '../../client/receive/worker.ts';
 import { withClock } from '../../client/test/with-clock.ts';
 import { callAfter } from '../../client/transport/timers.ts';
-import type { DemoLine } from './demo-story.ts';
+import type { DemoLine } from './demo-scenario.ts';
 import { runDemoTraffic } from './demo-traffic.ts';
 
 interface Job {

@@ -8,8 +8,8 @@ import {
   demoProducers,
   type InjectedFaults,
 } from './demo-shop.ts';
-import { type DemoLine, runScenario } from './demo-story.ts';
-import { abortableSleep } from './pause.ts';
+import { type DemoLine, runScenario } from './demo-scenario.ts';
+import { abortableSleep } from './abortable-sleep.ts';
 
 interface TrafficOptions {
   /** The devices use REST without this address, or if they cannot connect to it. */

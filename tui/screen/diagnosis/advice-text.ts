@@ -6,7 +6,7 @@ import { capitalized, splitFirstSentence } from '../../../proto/diagnosis/format
 import { missingComparisonText } from '../../../proto/diagnosis/missing-comparison.ts';
 import { type Reason, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import { culpritOf } from '../../../proto/diagnosis/wait-findings.ts';
-import { keysOf } from '../keys.ts';
+import { keysOf } from '../key-bindings.ts';
 
 /**
  * The node's sentence, its culprit and the action, for a view whose keys act on the whole queue.

@@ -10,9 +10,9 @@ import type { FormValues } from '../../commands/verb.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import { postponeAction } from '../messages/postpone-actions.ts';
 import type { ScreenAction } from '../page.ts';
-import { commandAction, runCommandForm } from '../run-verb.ts';
+import { commandAction, runCommandForm } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
-import { troublesIn } from './verdict.ts';
+import { troublesIn } from './verdict-style.ts';
 
 /** The reason why the messages of an error must not be retried all at once, if there is one. */
 export const burstRefusal = (error: string): string | false =>

@@ -11,7 +11,7 @@ import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';
-import { lineText } from '../terminal/line.ts';
+import { lineText } from '../terminal/styled-line.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
 import { calmQueue, queueCases } from './test/cause-cases.ts';
 

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { createShop } from '../test/shop.ts';
+import { createShop } from '../test/shop-fixture.ts';
 import { detailsOf, withScreen } from '../test/with-screen.ts';
 
 /** Sends a message for each error, and fails it with that error. */

@@ -18,12 +18,12 @@ import {
   isNodeIncident,
   withNodeCauses,
 } from '../../operations/current-incidents.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import type { PollCall, PollOptions, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type ListedGroup, nounOf } from '../views/queues/queues.ts';
 import { fetchWindow, nounLabels } from '../views/resource-page.ts';
-import { incidentStyle, troublesIn, worstFirst } from './verdict.ts';
+import { incidentStyle, troublesIn, worstFirst } from './verdict-style.ts';
 
 export interface IncidentListing {
   readonly incidents: readonly CurrentIncident[];

@@ -21,7 +21,7 @@ import {
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
 import { commandForms } from '../../commands/verbs.ts';
-import { lineText } from '../terminal/line.ts';
+import { lineText } from '../terminal/styled-line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
 import { adviceText } from './advice-text.ts';
 import { calmQueue, nodeCases, queueCases, secret } from './test/cause-cases.ts';

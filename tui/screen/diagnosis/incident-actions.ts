@@ -6,21 +6,21 @@ import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { buildIncidentReport, type IncidentReport } from '../../operations/incident-report.ts';
-import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';
 import type { ScreenAction } from '../page.ts';
 import type { PollCall, PollResult } from '../polls.ts';
-import { type CommandUse, commandAction } from '../run-verb.ts';
+import { type CommandUse, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { fetchGroup, groupActions, type ListedGroup } from '../views/queues/queues.ts';
 import { showResource } from '../views/resource-page.ts';
 import { burstRefusal } from './advised-actions.ts';
-import { readComparedReasons, readComparison } from './comparison.ts';
+import { readComparedReasons, readComparison } from './message-comparison.ts';
 import { isClusterCause } from './current-incidents.ts';
-import type { IncidentRow } from './shown-incidents.ts';
+import type { IncidentRow } from './incident-rows.ts';
 
 /** Reads the counts and the verdict of an incident's queue or subscription. */
 export function readGroup(

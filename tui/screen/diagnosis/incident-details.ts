@@ -10,28 +10,28 @@ import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup, headlineOf, scopeText } from '../../operations/current-incidents.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
 import type { Culprit } from '../../operations/incident-report.ts';
-import { advisedCommand } from '../../text/command-line.ts';
+import { advisedCommand } from '../../text/suggested-commands.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
-import { shortDurationText, thousandsText, timeOfDayText } from '../../text/numbers.ts';
-import { keysOf } from '../keys.ts';
+import { shortDurationText, thousandsText, timeOfDayText } from '../../text/number-text.ts';
+import { keysOf } from '../key-bindings.ts';
 import { groupClient, toMessage, withDecoding } from '../messages/message.ts';
-import { summaryLine } from '../messages/payload.ts';
+import { summaryLine } from '../messages/payload-rendering.ts';
 import type { ScreenAction } from '../page.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
 import { type Chart, chartLines, sparkLine } from '../terminal/charts.ts';
-import { keyLabel } from '../terminal/input.ts';
-import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/line.ts';
+import { keyLabel } from '../terminal/input-events.ts';
+import { type Line, lineWidth, paragraph, paragraphWith, span } from '../terminal/styled-line.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { dataSafetyOf } from '../views/cluster/safety.ts';
+import { dataSafetyOf } from '../views/cluster/data-safety.ts';
 import { readChart } from '../views/queues/chart-pane.ts';
 import { adviceText } from './advice-text.ts';
 import { isClusterCause } from './current-incidents.ts';
 import { incidentRepairs, openIncidentAction, readIncidentReport } from './incident-actions.ts';
-import type { IncidentRow } from './shown-incidents.ts';
-import { incidentStyle } from './verdict.ts';
+import type { IncidentRow } from './incident-rows.ts';
+import { incidentStyle } from './verdict-style.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
 interface Part {

@@ -1,18 +1,18 @@
 import { incidentGroupsOf } from '../../../proto/diagnosis/current-incidents.ts';
 import { headlineOf, scopeText } from '../../operations/current-incidents.ts';
-import { commaCountText, dayText, minuteText } from '../../text/numbers.ts';
+import { commaCountText, dayText, minuteText } from '../../text/number-text.ts';
 import { List } from '../lists/list.ts';
 import type { ScreenAction } from '../page.ts';
 import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import type { Box, Size } from '../terminal/box.ts';
-import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
+import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
 import { textWidth, truncateName } from '../terminal/text-width.ts';
 import { type IncidentListing, readIncidents } from './current-incidents.ts';
 import { hasGroupChoice, incidentActions, readGroup } from './incident-actions.ts';
 import { incidentDetailsBox } from './incident-details.ts';
-import { type IncidentRow, refreshRows, withNextGroup } from './shown-incidents.ts';
-import { incidentStyle } from './verdict.ts';
+import { type IncidentRow, refreshRows, withNextGroup } from './incident-rows.ts';
+import { incidentStyle } from './verdict-style.ts';
 
 /** The time for which the list keeps the space of rows that have gone. */
 const keptMs = 10_000;

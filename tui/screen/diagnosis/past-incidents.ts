@@ -2,15 +2,20 @@
 
 import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';
-import { hasErrorCode } from '../../operations/has-code.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import {
   incidentLines,
   incidentText,
   lastIncidentText,
   noIncidentText,
 } from '../../text/incident-text.ts';
-import { clockText, commaCountText, shortDurationText, zoneSuffix } from '../../text/numbers.ts';
-import { keysOf } from '../keys.ts';
+import {
+  clockText,
+  commaCountText,
+  shortDurationText,
+  zoneSuffix,
+} from '../../text/number-text.ts';
+import { keysOf } from '../key-bindings.ts';
 import { type ListColumn, nameColumn } from '../lists/columns.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
@@ -19,9 +24,9 @@ import { type Page, type PlacedPane, placePanes, type ScreenAction } from '../pa
 import type { PollCall, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
-import { type Line, paragraph, span } from '../terminal/line.ts';
+import { type Line, paragraph, span } from '../terminal/styled-line.ts';
 import { nounLabels, showResource } from '../views/resource-page.ts';
-import { harmlessStyle, linesWithSign } from './verdict.ts';
+import { harmlessStyle, linesWithSign } from './verdict-style.ts';
 
 const everyMs = 5_000;
 const listedMax = 200;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadCommands } from '../../commands/registry.ts';
-import { createShop } from '../test/shop.ts';
+import { createShop } from '../test/shop-fixture.ts';
 import { keyEvents, type TestScreen, withScreen } from '../test/with-screen.ts';
 import { synonymsOf } from './command-names.ts';
 

@@ -1,9 +1,9 @@
 // The names by which `:` finds the CLI's commands.
 import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
-import { keysOf, type keyTable } from '../keys.ts';
+import { keysOf, type keyTable } from '../key-bindings.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { keyLabel } from '../terminal/input.ts';
+import { keyLabel } from '../terminal/input-events.ts';
 
 /** Commands that need no selection, because their form asks for everything. */
 export const formCommands = (Object.keys(commandForms) as CommandFormName[]).filter(

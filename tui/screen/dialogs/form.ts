@@ -1,6 +1,6 @@
 import { type CommandField, FieldError, type FormValues } from '../../commands/verb.ts';
-import { addConnectionFlags } from '../../text/command-line.ts';
-import { bytesText } from '../../text/numbers.ts';
+import { addConnectionFlags } from '../../text/suggested-commands.ts';
+import { bytesText } from '../../text/number-text.ts';
 import { isJson } from '../../text/payload-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { Page, Pane, ScreenAction } from '../page.ts';
@@ -8,7 +8,14 @@ import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, centered, clamp, type Size } from '../terminal/box.ts';
 import { editInEditor } from '../terminal/external-programs.ts';
-import { clickable, fitLine, type Line, lineWidth, paragraph, span } from '../terminal/line.ts';
+import {
+  clickable,
+  fitLine,
+  type Line,
+  lineWidth,
+  paragraph,
+  span,
+} from '../terminal/styled-line.ts';
 import {
   editField,
   fieldLine,

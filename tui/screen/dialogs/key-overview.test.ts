@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { givenQueue, orders } from '../messages/test/given.ts';
+import { givenQueue, orders } from '../messages/test/queue-fixtures.ts';
 import { withScreen } from '../test/with-screen.ts';
 
 const groups = /│ Messages +p send.*│ Manage .*│ List +\/ filter.*│ Move +0-9.*│ Screen .*q quit/s;

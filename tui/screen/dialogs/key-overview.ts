@@ -1,10 +1,10 @@
 // The first page of the help: the keys of the current pane, under the headings of their groups.
-import { keyGroups, keysOf } from '../keys.ts';
+import { keyGroups, keysOf } from '../key-bindings.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import type { Size } from '../terminal/box.ts';
-import { keyLabel } from '../terminal/input.ts';
-import { fitLine, type Line, lineWidth, span } from '../terminal/line.ts';
+import { keyLabel } from '../terminal/input-events.ts';
+import { fitLine, type Line, lineWidth, span } from '../terminal/styled-line.ts';
 
 interface ShownKey {
   readonly keys: string;

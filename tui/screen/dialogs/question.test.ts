@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lineText } from '../terminal/line.ts';
+import { lineText } from '../terminal/styled-line.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
 import { askQuestion } from './question.ts';
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lineText } from '../terminal/line.ts';
+import { lineText } from '../terminal/styled-line.ts';
 import { countColumn, type ListColumn, nameColumn, tableLines } from './columns.ts';
 
 interface Row {

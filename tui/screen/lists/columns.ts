@@ -1,6 +1,6 @@
 import { sumOf } from '../../../proto/sum.ts';
-import { shortNumberText, shortRateText, thousandsText } from '../../text/numbers.ts';
-import { fitLine, type Line, span } from '../terminal/line.ts';
+import { shortNumberText, shortRateText, thousandsText } from '../../text/number-text.ts';
+import { fitLine, type Line, span } from '../terminal/styled-line.ts';
 import { fitText, textWidth, truncateName, truncateText } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
 import { underlineMatches } from './search.ts';

@@ -1,8 +1,8 @@
 import { type Page, type Pane, placePanes, type ScreenAction, withSpareRows } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { clamp, splitColumns, splitRows } from '../terminal/box.ts';
-import { factLines, type LabelledValues } from '../terminal/facts.ts';
-import type { Line } from '../terminal/line.ts';
+import { factLines, type LabelledValues } from '../terminal/labelled-values.ts';
+import type { Line } from '../terminal/styled-line.ts';
 import { List, type ListSpec } from './list.ts';
 import { TextPane } from './text-pane.ts';
 

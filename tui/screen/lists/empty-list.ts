@@ -1,6 +1,6 @@
-import { type HiddenCount, unlistedText } from '../../text/hidden-text.ts';
+import { type HiddenCount, unlistedText } from '../../text/hidden-count-text.ts';
 import type { Size } from '../terminal/box.ts';
-import { type Line, paragraph, span } from '../terminal/line.ts';
+import { type Line, paragraph, span } from '../terminal/styled-line.ts';
 
 interface EmptyList {
   readonly noun: string;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { createShop } from '../test/shop.ts';
+import { createShop } from '../test/shop-fixture.ts';
 import { withScreen } from '../test/with-screen.ts';
 
 const nameOf = (index: number): string => `q-${String(index).padStart(3, '0')}`;

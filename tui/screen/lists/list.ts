@@ -1,18 +1,25 @@
 import type { ListWindow } from '../../operations/lists-and-totals.ts';
-import type { HiddenCount } from '../../text/hidden-text.ts';
-import { thousandsText } from '../../text/numbers.ts';
+import type { HiddenCount } from '../../text/hidden-count-text.ts';
+import { thousandsText } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
 import { askQuestion } from '../dialogs/question.ts';
 import { moveActions, type Pane, reactionMs, type ScreenAction } from '../page.ts';
 import type { PollCall, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
-import { clickable, fitLine, type Line, paragraph, span, type TextSpan } from '../terminal/line.ts';
+import {
+  clickable,
+  fitLine,
+  type Line,
+  paragraph,
+  span,
+  type TextSpan,
+} from '../terminal/styled-line.ts';
 import { truncateText } from '../terminal/text-width.ts';
 import type { StyleToken } from '../terminal/theme.ts';
 import { type ListColumn, tableLines, zeroSign } from './columns.ts';
 import { emptyListLines } from './empty-list.ts';
-import { MarkedRows } from './marks.ts';
+import { MarkedRows } from './marked-rows.ts';
 import { compileSearch, openPrompt, underlineMatches } from './search.ts';
 
 export interface RowsQuery {

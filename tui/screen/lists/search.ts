@@ -1,6 +1,6 @@
 import type { Pane, ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { justify, type Line, span, type TextSpan } from '../terminal/line.ts';
+import { justify, type Line, span, type TextSpan } from '../terminal/styled-line.ts';
 import { editField, fieldLine, oneLine, proposedField } from '../terminal/text-field.ts';
 
 /** Splits a search into lower-case words. Text in double quotes is one word. */

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui, OutgoingMessage } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { givenDeadLetters, givenQueue, orders, readyAndDead } from './test/given.ts';
+import { givenDeadLetters, givenQueue, orders, readyAndDead } from './test/queue-fixtures.ts';
 
 const withLetters = (
   messages: readonly OutgoingMessage[],

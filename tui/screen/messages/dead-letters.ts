@@ -1,13 +1,13 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
 import { listedByName } from '../../commands/verbs.ts';
-import { deadReasonText } from '../../text/event-text.ts';
-import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import { deadReasonText } from '../../text/message-event-text.ts';
+import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';
-import type { CommandUse } from '../run-verb.ts';
+import type { CommandUse } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
-import { clickable, span } from '../terminal/line.ts';
+import { clickable, span } from '../terminal/styled-line.ts';
 import { errorOf, type GroupName, groupClient, type ShownMessage } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';

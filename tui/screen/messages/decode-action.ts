@@ -6,9 +6,9 @@ import { ProtoSchema } from '../../payloads/proto-schema.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { type DecodingCache, scopesOf } from './decodings.ts';
+import { type DecodingCache, scopesOf } from './decoding-cache.ts';
 import type { ShownMessage } from './message.ts';
-import { contentOf, decodedOf, formatsOf } from './payload.ts';
+import { contentOf, decodedOf, formatsOf } from './payload-rendering.ts';
 
 const formatFields = [
   formField('format', 'Format', 'For payloads that state no format; gzip is always recognised', {

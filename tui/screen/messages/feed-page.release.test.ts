@@ -4,7 +4,7 @@ import type { Chasqui } from '../../client/client.ts';
 import { FeedMessage } from '../../client/receive/follow-feed.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
 import { openFeed } from './feed-page.ts';
-import { givenQueue, orders } from './test/given.ts';
+import { givenQueue, orders } from './test/queue-fixtures.ts';
 
 test('a feed follows, pauses on a move, searches, opens a message and says why it has ended', () =>
   withScreen({ view: 'queues', given: (client) => givenQueue(client, []) }, async (ui, client) => {

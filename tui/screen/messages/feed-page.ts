@@ -1,13 +1,13 @@
-import { thousandsText, zoneSuffix } from '../../text/numbers.ts';
+import { thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
 import type { ListColumn } from '../lists/columns.ts';
 import { type Page, type Pane, type PlacedPane, placePanes, type ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
-import { justify, type Line, span } from '../terminal/line.ts';
+import { justify, type Line, span } from '../terminal/styled-line.ts';
 import { messageMatcher, type ShownMessage, toMessage } from './message.ts';
-import { preciseTime } from './message-events.ts';
+import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
 import { editAction } from './repair-actions.ts';
 

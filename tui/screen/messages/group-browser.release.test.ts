@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { OutgoingMessage } from '../../client/client.ts';
-import { lineWidth } from '../terminal/line.ts';
+import { lineWidth } from '../terminal/styled-line.ts';
 import { keyEvents, withScreen } from '../test/with-screen.ts';
-import { givenQueue, jsonText, orders, readyAndDead } from './test/given.ts';
+import { givenQueue, jsonText, orders, readyAndDead } from './test/queue-fixtures.ts';
 
 const withQueue = (messages: readonly OutgoingMessage[], body: Parameters<typeof withScreen>[1]) =>
   withScreen({ view: 'queues', given: (client) => givenQueue(client, messages) }, body);

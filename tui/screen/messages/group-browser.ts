@@ -1,15 +1,15 @@
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
-import { commaCountText, thousandsText, zoneSuffix } from '../../text/numbers.ts';
+import { commaCountText, thousandsText, zoneSuffix } from '../../text/number-text.ts';
 import { advisedPostpone, advisedRetry } from '../diagnosis/advised-actions.ts';
-import { countToken } from '../diagnosis/verdict.ts';
+import { countToken } from '../diagnosis/verdict-style.ts';
 import { askIfProtected } from '../dialogs/question.ts';
 import type { ScreenAction } from '../page.ts';
-import { commandAction } from '../run-verb.ts';
+import { commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed-page.ts';
-import { isFlowing, LiveMessages } from './flowing-messages.ts';
-import { type HeldLeases, heldLeasesOf } from './leases.ts';
+import { isFlowing, LiveMessages } from './live-messages.ts';
+import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
 import {
   delayedCount,
   type GroupName,
@@ -17,7 +17,7 @@ import {
   isLeaderless,
   type ShownMessage,
 } from './message.ts';
-import { preciseTime } from './message-events.ts';
+import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
 import { postponeAction } from './postpone-actions.ts';

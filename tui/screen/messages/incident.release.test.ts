@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, ChasquiError, connect } from '../../client/client.ts';
 import { TestScreen, withScreen } from '../test/with-screen.ts';
-import { givenQueue, givenRetrying, orders } from './test/given.ts';
+import { givenQueue, givenRetrying, orders } from './test/queue-fixtures.ts';
 
 const withRetrying = (count: number, body: Parameters<typeof withScreen>[1]) =>
   withScreen({ view: 'queues', given: (client) => givenRetrying(client, orders(count)) }, body);

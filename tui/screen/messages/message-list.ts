@@ -1,7 +1,7 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { searchTerm } from '../../../proto/text/search-term.ts';
-import { deadReasonText } from '../../text/event-text.ts';
+import { deadReasonText } from '../../text/message-event-text.ts';
 import {
   bytesText,
   shortDurationText,
@@ -9,7 +9,7 @@ import {
   thousandsText,
   timeLeftText,
   timeOfDayText,
-} from '../../text/numbers.ts';
+} from '../../text/number-text.ts';
 import { countCell, type ListColumn } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlineMatches } from '../lists/search.ts';
@@ -17,21 +17,21 @@ import { type Pane, type PlacedPane, placePanes, type ScreenAction } from '../pa
 import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
-import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
+import { clickable, type Line, lineText, lineWidth, span } from '../terminal/styled-line.ts';
 import type { StyleToken } from '../terminal/theme.ts';
-import { ColumnSelector } from './column-choice.ts';
+import { ColumnSelector } from './column-selector.ts';
 import { decodeActions } from './decode-action.ts';
-import { refusalOfSearch } from './decoded-search.ts';
+import { refusalOfSearch } from './decoded-search-guard.ts';
 import {
   type MessageActions,
   messageHeadLines,
   openInspector,
   payloadActions,
-} from './inspector.ts';
+} from './message-inspector.ts';
 import { attemptsOf, errorOf, keyOrderText, type ShownMessage, withDecoding } from './message.ts';
-import { historyLines } from './message-events.ts';
+import { historyLines } from './message-history.ts';
 import type { MessageLoader } from './message-loader.ts';
-import { previewLines } from './payload.ts';
+import { previewLines } from './payload-rendering.ts';
 import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
 import { askToSave } from './save-messages.ts';
 import {
@@ -41,7 +41,7 @@ import {
   markedRows,
   type SaveSelection,
 } from './save-selections.ts';
-import { SearchFieldResolver } from './typed-search.ts';
+import { SearchFieldResolver } from './search-field-resolver.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
 export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;

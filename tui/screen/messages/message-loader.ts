@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { CallOptions } from '../../client/client.ts';
-import { thousandsText } from '../../text/numbers.ts';
+import { thousandsText } from '../../text/number-text.ts';
 import type { PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type ShownMessage, toMessage } from './message.ts';

@@ -9,7 +9,7 @@ import type {
 } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import type { Screen } from '../screen.ts';
-import { DecodingCache } from './decodings.ts';
+import { DecodingCache } from './decoding-cache.ts';
 
 type MessageJson = Omit<MessageStatus, 'groups'> &
   Partial<Omit<BrowsedMessage, 'state'>> & {

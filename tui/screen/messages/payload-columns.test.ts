@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lineText, lineWidth } from '../terminal/line.ts';
+import { lineText, lineWidth } from '../terminal/styled-line.ts';
 import type { ShownMessage } from './message.ts';
-import { summaryLine, summaryOf } from './payload.ts';
+import { summaryLine, summaryOf } from './payload-rendering.ts';
 import { PayloadColumns } from './payload-columns.ts';
 
 const message = (payload: string, isJson = true) =>

@@ -11,7 +11,7 @@ import {
   labelsOf,
   summaryLine,
   summaryOf,
-} from './payload.ts';
+} from './payload-rendering.ts';
 
 /** A column of messages. One with a `term` can be counted and filtered. */
 export interface MessageColumn extends ListColumn<ShownMessage> {

@@ -1,9 +1,9 @@
 import { earlierRulesText } from '../../../proto/diagnosis/postponing.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
-import { thousandsText } from '../../text/numbers.ts';
+import { thousandsText } from '../../text/number-text.ts';
 import { ruleText } from '../../text/postponement-text.ts';
 import type { ScreenAction } from '../page.ts';
-import { commandAction } from '../run-verb.ts';
+import { commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { type GroupName, groupClient } from './message.ts';
 

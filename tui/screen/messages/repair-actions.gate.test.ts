@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { type givenQueue, givenRetrying, orders } from './test/given.ts';
+import { type givenQueue, givenRetrying, orders } from './test/queue-fixtures.ts';
 
 const withQueues = (
   given: (client: Chasqui) => Promise<unknown>,

@@ -3,13 +3,13 @@
 import type { FormValues } from '../../commands/verb.ts';
 import { commandForms, messageValues, publishTimeName } from '../../commands/verbs.ts';
 import { ineffectiveTermsText } from '../../operations/idle-terms.ts';
-import { commaCountText } from '../../text/numbers.ts';
-import { hiddenReceiversText } from '../../text/route-text.ts';
+import { commaCountText } from '../../text/number-text.ts';
+import { hiddenReceiversText } from '../../text/routing-text.ts';
 import type { ScreenAction } from '../page.ts';
-import { type CommandUse, commandAction, runCommandForm } from '../run-verb.ts';
+import { type CommandUse, commandAction, runCommandForm } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import type { GroupName, ShownMessage } from './message.ts';
-import { isBinary } from './payload.ts';
+import { isBinary } from './payload-rendering.ts';
 
 type NamedMessage = Pick<ShownMessage, 'id' | 'publishedAt'>;
 

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
 import { parseSavedLine } from '../../operations/saved-messages.ts';
-import { givenQueue, jsonText, orders } from './test/given.ts';
+import { givenQueue, jsonText, orders } from './test/queue-fixtures.ts';
 import { withSaving } from './test/with-saving.ts';
 
 const queueOf = (count: number) => (client: Chasqui) => givenQueue(client, orders(count));

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { givenDeadLetters, givenQueue, jsonText, orders } from './test/given.ts';
+import { givenDeadLetters, givenQueue, jsonText, orders } from './test/queue-fixtures.ts';
 import { withSaving } from './test/with-saving.ts';
 
 const queueOf = (count: number) => (client: Chasqui) => givenQueue(client, orders(count));

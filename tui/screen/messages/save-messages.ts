@@ -2,12 +2,17 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { encodeSavedLine } from '../../operations/saved-messages.ts';
-import { commaCountText } from '../../text/numbers.ts';
-import type { BackgroundJob } from '../activity.ts';
+import { commaCountText } from '../../text/number-text.ts';
+import type { BackgroundJob } from '../user-activity.ts';
 import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
-import { createSaveState, refuseWhileSaving, type SaveRecord, saveJobName } from './last-save.ts';
+import {
+  createSaveState,
+  refuseWhileSaving,
+  type SaveRecord,
+  saveJobName,
+} from './unsaved-warning.ts';
 import { checkNewFile, writePrivateFile } from './private-file.ts';
 import type { SaveSelection } from './save-selections.ts';
 

@@ -1,5 +1,5 @@
 // The sets of messages that can be saved. Each knows which messages its file leaves out.
-import { commaCountText, thousandsText } from '../../text/numbers.ts';
+import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { ShownMessage } from './message.ts';
 
 export interface SaveSelection {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { orders } from './test/given.ts';
+import { orders } from './test/queue-fixtures.ts';
 
 async function given(client: Chasqui): Promise<void> {
   await client.topics.create({ name: 'shop' });

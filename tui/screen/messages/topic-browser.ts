@@ -1,9 +1,9 @@
 import type { Topic } from '../../client/client.ts';
-import { thousandsText } from '../../text/numbers.ts';
+import { thousandsText } from '../../text/number-text.ts';
 import { formField, openForm } from '../dialogs/form.ts';
-import { topicPathField } from '../dialogs/path-field.ts';
+import { topicPathField } from '../dialogs/topic-path-field.ts';
 import type { ScreenAction } from '../page.ts';
-import { type CommandFormOptions, commandAction } from '../run-verb.ts';
+import { type CommandFormOptions, commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { feedAction, pathColumn } from './feed-page.ts';
 import { messageMatcher, toMessage } from './message.ts';

@@ -1,4 +1,4 @@
-import { fitLine, type Line, lineWidth, span } from './line.ts';
+import { fitLine, type Line, lineWidth, span } from './styled-line.ts';
 
 export interface Size {
   readonly width: number;

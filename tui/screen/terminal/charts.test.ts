@@ -10,7 +10,7 @@ import {
   rateLine,
   sparkLine,
 } from './charts.ts';
-import { lineText, lineWidth } from './line.ts';
+import { lineText, lineWidth } from './styled-line.ts';
 
 const series = inAndOutSeries(
   { inPerSecond: 25, outPerSecond: 5 },

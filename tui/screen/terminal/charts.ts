@@ -1,7 +1,7 @@
 import type { ChartMeasure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.ts';
 import { formatRunTime } from '../../../proto/diagnosis/format-text.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { shortNumberText, shortRateText } from '../../text/numbers.ts';
+import { shortNumberText, shortRateText } from '../../text/number-text.ts';
 import { clamp, type Size } from './box.ts';
 import {
   type AxisLabel,
@@ -12,8 +12,8 @@ import {
   timeTicks,
   unknownSign,
   zoneName,
-} from './curves.ts';
-import { fitLine, type Line, span } from './line.ts';
+} from './chart-curves.ts';
+import { fitLine, type Line, span } from './styled-line.ts';
 import { textWidth, truncateText } from './text-width.ts';
 
 /**

@@ -3,7 +3,7 @@ import { useRef } from 'react';
 import type { ScreenFrame } from '../frame.ts';
 import { FullScreen } from './components/full-screen.tsx';
 import { TerminalStyleContext } from './components/row.tsx';
-import { detectTerminalStyle, type TerminalStyle } from './look.ts';
+import { detectTerminalStyle, type TerminalStyle } from './terminal-style.ts';
 
 /** The parts of Ink that exist only inside a component. */
 interface InkParts {

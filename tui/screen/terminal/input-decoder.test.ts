@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TerminalInput } from './input.ts';
+import type { TerminalInput } from './input-events.ts';
 import { InputDecoder } from './input-decoder.ts';
 
 /** Decodes chunks that arrive `gapMs` apart. `^` stands for Esc. */

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noControlCharactersInRegex: the patterns describe escape sequences
-import { type TerminalInput, undoEscape } from './input.ts';
+import { type TerminalInput, undoEscape } from './input-events.ts';
 import { keyEventOf, parseSequence } from './key-sequences.ts';
 import { graphemes } from './text-width.ts';
 

@@ -1,6 +1,6 @@
 // The meaning of the characters and escape sequences that terminals send for keys and for the
 // mouse.
-import type { KeyEvent, MouseEvent } from './input.ts';
+import type { KeyEvent, MouseEvent } from './input-events.ts';
 
 const controls: Readonly<Record<string, string>> = {
   '\r': 'enter',

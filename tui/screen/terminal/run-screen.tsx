@@ -5,7 +5,7 @@ import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { FramePacer } from './frame-pacer.ts';
 import { InkDisplay } from './ink-display.tsx';
-import { SigintSuppressor } from './interrupt-mute.ts';
+import { SigintSuppressor } from './sigint-suppressor.ts';
 import { TerminalModes } from './terminal-modes.ts';
 import { WindowTitle } from './window-title.ts';
 

@@ -1,5 +1,5 @@
 import { InputDecoder, type InputListener } from './input-decoder.ts';
-import { isConsole } from './look.ts';
+import { isConsole } from './terminal-style.ts';
 import type { WindowTitle } from './window-title.ts';
 
 const { stdin, stdout } = process;

@@ -1,4 +1,4 @@
-import { type Line, span } from './line.ts';
+import { type Line, span } from './styled-line.ts';
 import { graphemes, headOf, safeRowText, tailOf, textWidth, wrapText } from './text-width.ts';
 
 /** A text being edited. `cursor` is a UTF-16 index that never splits a grapheme. */

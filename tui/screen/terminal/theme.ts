@@ -1,4 +1,4 @@
-import type { TerminalStyle } from './look.ts';
+import type { TerminalStyle } from './terminal-style.ts';
 
 const bold = 1;
 const dim = 2;

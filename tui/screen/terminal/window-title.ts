@@ -1,5 +1,5 @@
 import { toAscii } from './ascii.ts';
-import { detectTerminalStyle } from './look.ts';
+import { detectTerminalStyle } from './terminal-style.ts';
 import { safeRowText, truncateText } from './text-width.ts';
 
 const titleWidthMax = 120;

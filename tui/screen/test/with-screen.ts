@@ -9,9 +9,9 @@ import { reactionMs } from '../page.ts';
 import type { Screen, ScreenOptions, ScreenView } from '../screen.ts';
 import { ScreenSession } from '../screen-session.ts';
 import type { CopyResult } from '../terminal/clipboard.ts';
-import { renderPlainText, renderStyledText } from '../terminal/components/picture-text.tsx';
-import type { KeyEvent } from '../terminal/input.ts';
-import { lineText, lineWidth } from '../terminal/line.ts';
+import { renderPlainText, renderStyledText } from '../terminal/components/render-to-text.tsx';
+import type { KeyEvent } from '../terminal/input-events.ts';
+import { lineText, lineWidth } from '../terminal/styled-line.ts';
 import { views } from '../views/views.ts';
 import { inTimeZone } from './in-time-zone.ts';
 

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventTable, operatorEventText } from '../../../proto/event-table.ts';
-import { lineWidth } from '../terminal/line.ts';
-import { createShop } from '../test/shop.ts';
+import { lineWidth } from '../terminal/styled-line.ts';
+import { createShop } from '../test/shop-fixture.ts';
 import { steadyNow, withScreen } from '../test/with-screen.ts';
 
 const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as const).map(

@@ -1,6 +1,6 @@
 import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
 import type { LocalNodes } from '../../../screen/broker-connection.ts';
-import { quoteWord } from '../../../text/shell-line.ts';
+import { quoteWord } from '../../../text/shell-quote.ts';
 import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';

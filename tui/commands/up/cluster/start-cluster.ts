@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
 import { readFileIfExists } from '../../../client/internal.ts';
 import type { LocalNodes } from '../../../screen/broker-connection.ts';
-import { formatCommand } from '../../../text/command-line.ts';
+import { formatCommand } from '../../../text/suggested-commands.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import { advertiseWarning } from '../../serve/certificate-hosts.ts';

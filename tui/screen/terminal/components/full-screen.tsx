@@ -2,7 +2,7 @@
 import { Box, useCursor } from 'ink';
 import { type Picture, textCursorOf } from '../../frame.ts';
 import { type Area, contains } from '../box.ts';
-import type { Line } from '../line.ts';
+import type { Line } from '../styled-line.ts';
 import { Pane } from './pane.tsx';
 import { memoByContent, Row } from './row.tsx';
 

@@ -3,8 +3,8 @@ import { use } from 'react';
 import type { DrawnPane } from '../../frame.ts';
 import { toAscii } from '../ascii.ts';
 import { borderLabel, insideOf } from '../box.ts';
-import { type Line, lineWidth } from '../line.ts';
-import type { TerminalStyle } from '../look.ts';
+import { type Line, lineWidth } from '../styled-line.ts';
+import type { TerminalStyle } from '../terminal-style.ts';
 import { styleChange, styleOf } from '../theme.ts';
 import { memoByContent, Row, TerminalStyleContext } from './row.tsx';
 

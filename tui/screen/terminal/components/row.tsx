@@ -1,7 +1,7 @@
 import { Text, Transform } from 'ink';
 import { createContext, type FunctionComponent, memo, use } from 'react';
-import { fitLine, type Line, paintLine } from '../line.ts';
-import type { TerminalStyle } from '../look.ts';
+import { fitLine, type Line, paintLine } from '../styled-line.ts';
+import type { TerminalStyle } from '../terminal-style.ts';
 import { isSingleWidth } from '../text-width.ts';
 
 export const TerminalStyleContext = createContext<TerminalStyle>({ colors: 256 });

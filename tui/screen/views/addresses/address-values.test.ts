@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { AddressRow } from '../../../client/client.ts';
-import { lineText } from '../../terminal/line.ts';
+import { lineText } from '../../terminal/styled-line.ts';
 import { inTimeZone } from '../../test/in-time-zone.ts';
 import { type AddressValue, silenceText, valueLines } from './address-values.ts';
 

@@ -1,5 +1,5 @@
 import type { AddressRow } from '../../../client/client.ts';
-import { bytesText, shortDurationText, timeOfDayText } from '../../../text/numbers.ts';
+import { bytesText, shortDurationText, timeOfDayText } from '../../../text/number-text.ts';
 import type { ShownMessage } from '../../messages/message.ts';
 import {
   contentOf,
@@ -9,9 +9,9 @@ import {
   labelLines,
   previewLines,
   summaryOf,
-} from '../../messages/payload.ts';
+} from '../../messages/payload-rendering.ts';
 import type { Size } from '../../terminal/box.ts';
-import { type Line, span } from '../../terminal/line.ts';
+import { type Line, span } from '../../terminal/styled-line.ts';
 import { longestUsualGap, plotLines } from './value-plots.ts';
 
 /** A message of an address. If `size` is more than its bytes, the node has cut the payload. */

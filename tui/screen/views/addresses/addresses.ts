@@ -1,28 +1,33 @@
 import { limits } from '../../../../proto/limits.ts';
 import { topicOfName } from '../../../../proto/text/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
-import { hasErrorCode } from '../../../operations/has-code.ts';
-import { shortDurationText, slowRateText, thousandsText } from '../../../text/numbers.ts';
-import { incompleteText } from '../../../text/route-text.ts';
+import { hasErrorCode } from '../../../operations/has-error-code.ts';
+import { shortDurationText, slowRateText, thousandsText } from '../../../text/number-text.ts';
+import { incompleteText } from '../../../text/routing-text.ts';
 import { type ListColumn, plainTable, zeroSign } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { decodeActions } from '../../messages/decode-action.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { withDecoding } from '../../messages/message.ts';
-import { historyLines } from '../../messages/message-events.ts';
-import { isEncoded, linesShownAs, summaryLine, summaryOf } from '../../messages/payload.ts';
+import { historyLines } from '../../messages/message-history.ts';
+import {
+  isEncoded,
+  linesShownAs,
+  summaryLine,
+  summaryOf,
+} from '../../messages/payload-rendering.ts';
 import { formatColumn } from '../../messages/payload-columns.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, PlacedPane, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { commandAction } from '../../run-verb.ts';
+import { commandAction } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
-import { type Line, span } from '../../terminal/line.ts';
+import { type Line, span } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { chartPane } from '../queues/chart-pane.ts';
-import { explainRoutingAction } from '../topics/explain.ts';
+import { explainRoutingAction } from '../topics/explain-routing.ts';
 import { silenceText, valueLines, valuesOf } from './address-values.ts';
 import { rhythmMessages } from './value-plots.ts';
 

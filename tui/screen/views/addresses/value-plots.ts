@@ -1,4 +1,4 @@
-import { timeOfDayText } from '../../../text/numbers.ts';
+import { timeOfDayText } from '../../../text/number-text.ts';
 import { clamp, type Size } from '../../terminal/box.ts';
 import {
   curveRows,
@@ -7,8 +7,8 @@ import {
   scaleLabel,
   timeTicks,
   zoneName,
-} from '../../terminal/curves.ts';
-import { type Line, span } from '../../terminal/line.ts';
+} from '../../terminal/chart-curves.ts';
+import { type Line, span } from '../../terminal/styled-line.ts';
 import { fitText, textWidth } from '../../terminal/text-width.ts';
 
 /** The least number of messages that shows a rhythm. */

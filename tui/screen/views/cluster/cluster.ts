@@ -1,21 +1,21 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { formatCommand } from '../../../text/command-line.ts';
+import { formatCommand } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { askQuestion } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Page, type Pane, pageOf, type ScreenAction, withSpareRows } from '../../page.ts';
-import { commandAction, runCommandForm } from '../../run-verb.ts';
+import { commandAction, runCommandForm } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Box, type Size, splitRows } from '../../terminal/box.ts';
-import { factLines, type LabelledValues } from '../../terminal/facts.ts';
-import { span } from '../../terminal/line.ts';
-import { nodeFacts, partitionFacts, partitionName } from './cluster-facts.ts';
+import { factLines, type LabelledValues } from '../../terminal/labelled-values.ts';
+import { span } from '../../terminal/styled-line.ts';
+import { nodeFacts, partitionFacts, partitionName } from './cluster-text.ts';
 import {
   type ClusterNode,
   type ClusterPartition,
   isStandalone,
   possibleLeaders,
-} from './health.ts';
+} from './partition-health.ts';
 import { NodeMap } from './node-map.ts';
 import { contentFacts } from './partition-contents.ts';
 import { leaderChanges, PartitionPane } from './partition-pane.ts';

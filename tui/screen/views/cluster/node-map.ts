@@ -17,13 +17,18 @@ import {
   span,
   type TextSpan,
   wrapFacts,
-} from '../../terminal/line.ts';
+} from '../../terminal/styled-line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
-import { freeSpaceText, nodeState, uptime } from './cluster-facts.ts';
-import { type ClusterNode, type ClusterPartition, isStandalone, troubleOf } from './health.ts';
-import { moveLines } from './move-lines.ts';
+import { freeSpaceText, nodeState, uptime } from './cluster-text.ts';
+import {
+  type ClusterNode,
+  type ClusterPartition,
+  isStandalone,
+  troubleOf,
+} from './partition-health.ts';
+import { moveLines } from './partition-moves.ts';
 import type { PartitionPane } from './partition-pane.ts';
-import { causesOfSafety, type DataSafety, dataSafetyOf } from './safety.ts';
+import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety.ts';
 
 /**
  * The signs of the cells, in the order of the legend. They also differ without colours, and in

@@ -1,12 +1,12 @@
 // The queues and topics of partitions, in words.
 import type { PartitionContents } from '../../../client/client.ts';
-import { hiddenText } from '../../../text/hidden-text.ts';
-import { commaCountText, thousandsText } from '../../../text/numbers.ts';
+import { hiddenText } from '../../../text/hidden-count-text.ts';
+import { commaCountText, thousandsText } from '../../../text/number-text.ts';
 import { errorText } from '../../broker-connection.ts';
 import { zeroSign } from '../../lists/columns.ts';
 import type { PollCall, PollResult } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
-import type { LabelledValues } from '../../terminal/facts.ts';
+import type { LabelledValues } from '../../terminal/labelled-values.ts';
 import { truncateText } from '../../terminal/text-width.ts';
 
 type Content = PartitionContents['partitions'][number];

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { replicasText } from '../../../operations/placement.ts';
-import { commaCountText, shortDurationText } from '../../../text/numbers.ts';
+import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
 import { type ListColumn, tableLines, zeroSign } from '../../lists/columns.ts';
 import { moveActions, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
@@ -13,16 +13,16 @@ import {
   lineWidth,
   paragraph,
   span,
-} from '../../terminal/line.ts';
+} from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { partitionSummary } from './cluster-facts.ts';
+import { partitionSummary } from './cluster-text.ts';
 import {
   type ClusterPartition,
   isStandalone,
   LeaderChangeTracker,
   partitionsByTrouble,
   troubleOf,
-} from './health.ts';
+} from './partition-health.ts';
 import { contentText } from './partition-contents.ts';
 
 const troubleTokens = {

@@ -8,7 +8,7 @@ import { isLoggedOut } from '../../broker-connection.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { type ScreenAction, withSpareRows } from '../../page.ts';
-import { commandAction } from '../../run-verb.ts';
+import { commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { overviewPane } from '../home/overview-pane.ts';
 import { connectTo, openLogin } from './log-in.ts';

@@ -1,9 +1,9 @@
 import type { CommandOutcome } from '../../../commands/verb.ts';
-import { formatCommand } from '../../../text/command-line.ts';
+import { formatCommand } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { askQuestion, cancelChoice } from '../../dialogs/question.ts';
 import type { ScreenAction } from '../../page.ts';
-import { runCommandForm } from '../../run-verb.ts';
+import { runCommandForm } from '../../run-command-form.ts';
 import type { Screen } from '../../screen.ts';
 
 /**

@@ -2,17 +2,17 @@
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError } from '../../../commands/verb.ts';
 import { type FoundBroker, findBroker } from '../../../commands/verbs.ts';
-import { omitUndefined } from '../../../operations/defined.ts';
-import { hasErrorCode } from '../../../operations/has-code.ts';
+import { omitUndefined } from '../../../operations/omit-undefined.ts';
+import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { listContexts } from '../../../operations/saved-contexts.ts';
-import type { CommandTarget } from '../../../text/command-line.ts';
+import type { CommandTarget } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { choiceLines, type QuestionChoice } from '../../dialogs/question.ts';
 import { moveActions, type Page, type Pane, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, centered, clamp, type Size } from '../../terminal/box.ts';
-import { type Line, paragraph, span } from '../../terminal/line.ts';
+import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
 import { runnerLogo } from '../home/overview-pane.ts';
 import { openLogin } from './log-in.ts';
 

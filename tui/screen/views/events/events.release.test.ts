@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { orders } from '../../test/shop.ts';
+import { orders } from '../../test/shop-fixture.ts';
 import { withScreen } from '../../test/with-screen.ts';
 
 test('a burst of dead letters appears among the events, and leaves them after a day', () =>

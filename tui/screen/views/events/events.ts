@@ -1,12 +1,12 @@
 import { eventHelp } from '../../../../proto/event-table.ts';
 import type { ClusterEvents } from '../../../client/client.ts';
-import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/numbers.ts';
+import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/number-text.ts';
 import { List } from '../../lists/list.ts';
 import { type Page, type Pane, placePanes } from '../../page.ts';
 import type { PollFetch } from '../../polls.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
-import { paragraph, span } from '../../terminal/line.ts';
+import { paragraph, span } from '../../terminal/styled-line.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];

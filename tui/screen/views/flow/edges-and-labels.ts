@@ -2,17 +2,17 @@
 
 import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
 import { queueRowOf, type Reason } from '../../../../proto/diagnosis/verdict.ts';
-import { unsettledCount } from '../../../operations/group-view.ts';
-import { commaCountText, shortNumberText, shortRateText } from '../../../text/numbers.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
+import { commaCountText, shortNumberText, shortRateText } from '../../../text/number-text.ts';
 import { timingText } from '../../../text/schedule-text.ts';
-import { reasonStyle, severityStyles, statOrUnknown } from '../../diagnosis/verdict.ts';
+import { reasonStyle, severityStyles, statOrUnknown } from '../../diagnosis/verdict-style.ts';
 import { clamp } from '../../terminal/box.ts';
-import { type Line, span, type TextSpan } from '../../terminal/line.ts';
+import { type Line, span, type TextSpan } from '../../terminal/styled-line.ts';
 import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues.ts';
-import { type Lane, troublesOf } from './lanes.ts';
-import type { LaneClients, LaneWorkers } from './neighbours.ts';
+import { type Lane, troublesOf } from './map-lanes.ts';
+import type { LaneClients, LaneWorkers } from './lane-clients.ts';
 
 /** The path of messages between two items on the map. */
 export interface Edge {

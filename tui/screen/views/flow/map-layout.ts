@@ -2,7 +2,7 @@
 // value does.
 import { clamp, type Size } from '../../terminal/box.ts';
 import { webhookText } from './edges-and-labels.ts';
-import type { Lane } from './lanes.ts';
+import type { Lane } from './map-lanes.ts';
 
 /** The columns from `left` up to, but without, `right`. */
 export type ColumnRange = readonly [left: number, right: number];

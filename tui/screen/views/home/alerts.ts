@@ -1,6 +1,6 @@
 import { headlineOf, scopeText } from '../../../operations/current-incidents.ts';
 import { readIncidents } from '../../diagnosis/current-incidents.ts';
-import { incidentStyle } from '../../diagnosis/verdict.ts';
+import { incidentStyle } from '../../diagnosis/verdict-style.ts';
 import type { ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../client/client.ts';
-import { lineText } from '../../terminal/line.ts';
+import { lineText } from '../../terminal/styled-line.ts';
 import { detailsOf, type TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const sizes = [

@@ -5,7 +5,7 @@ import { LeaderSurvey } from '../../../../broker/router/lists/leader-survey.ts';
 import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { calmQueue, now, queueCases } from '../../diagnosis/test/cause-cases.ts';
-import { lineText } from '../../terminal/line.ts';
+import { lineText } from '../../terminal/styled-line.ts';
 import { keyEvents, type TestScreen, withScreen } from '../../test/with-screen.ts';
 
 /** Opens home at 80×24 with three queues. Each of `waiting` gets a message and no consumer. */

@@ -12,7 +12,7 @@ import { incidentGroupsOf } from '../../../../proto/diagnosis/current-incidents.
 import type { AffectedGroup } from '../../../client/client.ts';
 import { incidentRepairs, readGroup } from '../../diagnosis/incident-actions.ts';
 import type { IncidentList } from '../../diagnosis/incident-list.ts';
-import type { IncidentRow } from '../../diagnosis/shown-incidents.ts';
+import type { IncidentRow } from '../../diagnosis/incident-rows.ts';
 import { type Pane, reactionMs, type ScreenAction } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type ListedGroup, nounOf } from '../queues/queues.ts';

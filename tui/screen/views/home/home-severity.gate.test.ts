@@ -5,7 +5,7 @@ import { LeaderSurvey } from '../../../../broker/router/lists/leader-survey.ts';
 import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
 import type { Chasqui } from '../../../client/client.ts';
 import { calmQueue, queueCases } from '../../diagnosis/test/cause-cases.ts';
-import { type Line, lineText } from '../../terminal/line.ts';
+import { type Line, lineText } from '../../terminal/styled-line.ts';
 import { styleOf } from '../../terminal/theme.ts';
 import { type TestScreen, withScreen } from '../../test/with-screen.ts';
 

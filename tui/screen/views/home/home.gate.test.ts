@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../client/client.ts';
-import { lineText } from '../../terminal/line.ts';
-import { createShop } from '../../test/shop.ts';
+import { lineText } from '../../terminal/styled-line.ts';
+import { createShop } from '../../test/shop-fixture.ts';
 import { detailsOf, withScreen } from '../../test/with-screen.ts';
 
 const feedOf = (text: string): string => text.slice(text.indexOf('Live feed'));

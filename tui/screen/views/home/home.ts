@@ -1,21 +1,26 @@
 // Home: the incidents on top, and below it the queues, the topics and a feed of both.
 import { groupNameOf } from '../../../operations/examine-group.ts';
-import { unsettledCount } from '../../../operations/group-view.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
 import { actionsOnGroup, incidentRepairs } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';
 import { IncidentList } from '../../diagnosis/incident-list.ts';
-import { advisedKeys, statOrUnknown, troublesIn, worstStyle } from '../../diagnosis/verdict.ts';
-import type { KeyMeaning } from '../../keys.ts';
+import {
+  advisedKeys,
+  statOrUnknown,
+  troublesIn,
+  worstStyle,
+} from '../../diagnosis/verdict-style.ts';
+import type { KeyMeaning } from '../../key-bindings.ts';
 import { countCell, countColumn, type ListColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed-page.ts';
-import { heldLeasesOf } from '../../messages/leases.ts';
+import { heldLeasesOf } from '../../messages/held-leases.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, Pane, PlacedPane, ScreenAction } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import type { Area } from '../../terminal/box.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { flowPane } from '../flow/flow.ts';
+import { flowPane } from '../flow/flow-map.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import {
   deleteActions,
@@ -28,7 +33,7 @@ import {
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
 import { announceIncidents, bellAction } from './alerts.ts';
-import { type Headline, homeAreas } from './home-areas.ts';
+import { type Headline, homeAreas } from './home-layout.ts';
 import { HomeFocus } from './home-focus.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';
 import { noIncidentsLine, overviewPane, welcomePane } from './overview-pane.ts';

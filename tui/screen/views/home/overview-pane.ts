@@ -1,17 +1,17 @@
 // The panes about the broker as a whole: its totals and chart, the line of a calm broker, and the
 // welcome of an empty one.
-import type { GroupDescription } from '../../../operations/group-view.ts';
+import type { GroupDescription } from '../../../operations/group-description.ts';
 import {
   bytesText,
   commaCountText,
   shortNumberText,
   shortRateText,
   thousandsText,
-} from '../../../text/numbers.ts';
+} from '../../../text/number-text.ts';
 import type { Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
-import { joinFacts, type Line, lineWidth, span } from '../../terminal/line.ts';
+import { joinFacts, type Line, lineWidth, span } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { periodTabs, readChart } from '../queues/chart-pane.ts';
 

@@ -1,8 +1,8 @@
 import type { Subscription, Topic } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-view.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
 import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
-import { commaCountText } from '../../../text/numbers.ts';
-import { statOrUnknown, worstFirst, worstStyle } from '../../diagnosis/verdict.ts';
+import { commaCountText } from '../../../text/number-text.ts';
+import { statOrUnknown, worstFirst, worstStyle } from '../../diagnosis/verdict-style.ts';
 import { countCell, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import type { ScreenAction } from '../../page.ts';

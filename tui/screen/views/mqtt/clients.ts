@@ -5,17 +5,17 @@ import {
   clientStateText,
   downNodesText,
   filtersText,
-} from '../../../text/client-text.ts';
-import { relativeText, thousandsText } from '../../../text/numbers.ts';
+} from '../../../text/mqtt-client-text.ts';
+import { relativeText, thousandsText } from '../../../text/number-text.ts';
 import { isPartOfCommand } from '../../dialogs/command-names.ts';
 import { countCell, type ListColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { type Page, type Pane, type ScreenAction, withSpareRows } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { type CommandUse, commandAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { clickable, type Line, span } from '../../terminal/line.ts';
+import { clickable, type Line, span } from '../../terminal/styled-line.ts';
 import { AddressesPage, addressCommands } from '../addresses/addresses.ts';
 
 export const clientsView: ScreenView = {

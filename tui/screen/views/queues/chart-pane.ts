@@ -6,8 +6,8 @@ import {
   timeMeasures,
 } from '../../../../proto/diagnosis/chart-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
-import { hasErrorCode } from '../../../operations/has-code.ts';
-import { shortNumberText, timeOfDayText } from '../../../text/numbers.ts';
+import { hasErrorCode } from '../../../operations/has-error-code.ts';
+import { shortNumberText, timeOfDayText } from '../../../text/number-text.ts';
 import type { Pane, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
@@ -20,7 +20,7 @@ import {
   overlayLine,
   paragraph,
   span,
-} from '../../terminal/line.ts';
+} from '../../terminal/styled-line.ts';
 import type { StyleToken } from '../../terminal/theme.ts';
 
 const chosen = () => ({ span: '2m' as ChartSpan });

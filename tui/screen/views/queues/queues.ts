@@ -5,7 +5,7 @@ import { formatRunTime } from '../../../../proto/diagnosis/format-text.ts';
 import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-view.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
 import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
 import { duplicatesSentence } from '../../../text/duplicates-text.ts';
 import {
@@ -16,7 +16,7 @@ import {
   shortNumberText,
   thousandsText,
   timeLeftText,
-} from '../../../text/numbers.ts';
+} from '../../../text/number-text.ts';
 import { reasonWithAdvice } from '../../diagnosis/advice-text.ts';
 import {
   advisedOption,
@@ -24,9 +24,9 @@ import {
   advisedRetry,
   optionsText,
 } from '../../diagnosis/advised-actions.ts';
-import { readComparedReasons } from '../../diagnosis/comparison.ts';
+import { readComparedReasons } from '../../diagnosis/message-comparison.ts';
 import { incidentsAction, lastIncidentLines } from '../../diagnosis/past-incidents.ts';
-import { refusalLines } from '../../diagnosis/refusals.ts';
+import { refusalLines } from '../../diagnosis/refused-clients.ts';
 import {
   harmlessStyle,
   linesWithSign,
@@ -34,7 +34,7 @@ import {
   statOrUnknown,
   troublesIn,
   worstStyle,
-} from '../../diagnosis/verdict.ts';
+} from '../../diagnosis/verdict-style.ts';
 import {
   countCell,
   countColumn,
@@ -45,14 +45,14 @@ import {
   zeroSign,
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { askToConsume } from '../../messages/consume.ts';
+import { askToConsume } from '../../messages/consumer-page.ts';
 import {
   GroupBrowser,
   receiveAction,
   sendAction,
   watchActions,
 } from '../../messages/group-browser.ts';
-import { heldLeasesOf } from '../../messages/leases.ts';
+import { heldLeasesOf } from '../../messages/held-leases.ts';
 import { delayedCount, type GroupName, groupClient } from '../../messages/message.ts';
 import {
   postponeAction,
@@ -62,9 +62,9 @@ import {
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { type CommandUse, commandAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { type Line, paragraph } from '../../terminal/line.ts';
+import { type Line, paragraph } from '../../terminal/styled-line.ts';
 import {
   createAction,
   fetchWindow,
@@ -74,7 +74,7 @@ import {
   resourceCommands,
   resourcePage,
 } from '../resource-page.ts';
-import { changedOptionFacts } from './details.ts';
+import { changedOptionFacts } from './resource-details.ts';
 
 export type GroupNoun = 'queue' | 'sub';
 export type ListedGroup = ListedByNoun[GroupNoun];

@@ -1,6 +1,6 @@
 import type { CallOptions, Schedule } from '../../../client/client.ts';
 import { windowOf } from '../../../operations/lists-and-totals.ts';
-import { relativeText, zoneSuffix } from '../../../text/numbers.ts';
+import { relativeText, zoneSuffix } from '../../../text/number-text.ts';
 import {
   lastRunText,
   nextRunText,
@@ -11,9 +11,9 @@ import { countCell, nameColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import type { ScreenAction } from '../../page.ts';
-import { commandAction } from '../../run-verb.ts';
+import { commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { span } from '../../terminal/line.ts';
+import { span } from '../../terminal/styled-line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 
 export const schedulesView: ScreenView = {

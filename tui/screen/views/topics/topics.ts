@@ -1,11 +1,11 @@
 import { topicOptions } from '../../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
-import { unsettledCount } from '../../../operations/group-view.ts';
-import { countsText, hiddenText } from '../../../text/hidden-text.ts';
-import { bytesText, durationText, thousandsText } from '../../../text/numbers.ts';
-import { topicPathField } from '../../dialogs/path-field.ts';
-import { fetchAllPages } from '../../lists/all-pages.ts';
+import { unsettledCount } from '../../../operations/group-description.ts';
+import { countsText, hiddenText } from '../../../text/hidden-count-text.ts';
+import { bytesText, durationText, thousandsText } from '../../../text/number-text.ts';
+import { topicPathField } from '../../dialogs/topic-path-field.ts';
+import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import {
   countCell,
   countColumn,
@@ -16,15 +16,15 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed-page.ts';
-import { mqttReceivers } from '../../messages/message-events.ts';
+import { mqttReceivers } from '../../messages/message-history.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Page, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
-import { type CommandUse, commandAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { paragraph } from '../../terminal/line.ts';
+import { paragraph } from '../../terminal/styled-line.ts';
 import { addressTreeLines } from '../addresses/addresses.ts';
-import { changedOptionFacts, isCluster } from '../queues/details.ts';
+import { changedOptionFacts, isCluster } from '../queues/resource-details.ts';
 import {
   createAction,
   fetchWindow,
@@ -34,7 +34,7 @@ import {
   resourceCommands,
   resourcePage,
 } from '../resource-page.ts';
-import { explainRoutingAction } from './explain.ts';
+import { explainRoutingAction } from './explain-routing.ts';
 
 export const topicsView: ScreenView = {
   name: 'topics',

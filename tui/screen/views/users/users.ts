@@ -1,20 +1,26 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
 import type { CommandFormName } from '../../../commands/verbs.ts';
-import { commaCountText, shortDurationText } from '../../../text/numbers.ts';
+import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../../text/quota-text.ts';
-import { fetchAllPages } from '../../lists/all-pages.ts';
+import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { type ListColumn, nameColumn, plainTable } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import type { Pane, ScreenAction } from '../../page.ts';
 import type { PollCall, PollFetch } from '../../polls.ts';
-import { type CommandUse, commandAction } from '../../run-verb.ts';
+import { type CommandUse, commandAction } from '../../run-command-form.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { span } from '../../terminal/line.ts';
+import { span } from '../../terminal/styled-line.ts';
 import { groupColumns } from '../queues/queues.ts';
 import { fetchWindow } from '../resource-page.ts';
-import { createTokenAction, openGrants, openTokens, openTokensOf, readGrants } from './access.ts';
+import {
+  createTokenAction,
+  openGrants,
+  openTokens,
+  openTokensOf,
+  readGrants,
+} from './grants-and-tokens.ts';
 
 export const usersView: ScreenView = {
   name: 'users',

@@ -1,6 +1,6 @@
 import type { Chasqui } from '../client/client.ts';
-import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { safeText } from '../text/safe-text.ts';
+import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';

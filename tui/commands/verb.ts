@@ -3,12 +3,12 @@
 
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
+import { optionName } from '../text/option-text.ts';
 import {
   addConnectionFlags,
   type CommandTarget,
   formatCommand,
 } from '../text/suggested-commands.ts';
-import { optionName } from '../text/option-text.ts';
 import {
   type AnyCommand,
   type CommandContext,

@@ -17,9 +17,9 @@ import type {
   Traffic,
 } from '../client/client.ts';
 import type { HiddenCount } from '../text/hidden-count-text.ts';
-import { omitUndefined } from './omit-undefined.ts';
 import { type GroupDescription, unsettledCount } from './group-description.ts';
 import { hasErrorCode } from './has-error-code.ts';
+import { omitUndefined } from './omit-undefined.ts';
 
 export interface ListedByNoun {
   readonly queue: Queue & { readonly why: Reason[] };

@@ -1,6 +1,6 @@
 import type { Tag } from 'cbor2';
-import { decodingLimits } from './decoding-limits.ts';
 import { cbor } from './decoder-libraries.ts';
+import { decodingLimits } from './decoding-limits.ts';
 import { FloatSizes } from './short-floats.ts';
 import { MapEntries, writeJson } from './write-json.ts';
 

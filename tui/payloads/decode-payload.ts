@@ -9,11 +9,11 @@ import {
   formatNames,
   type TypedPayload,
 } from './declared-format.ts';
-import { failureReasonOf, runWithTimeLimit } from './decoding-limits.ts';
-import { gunzip } from './gzip.ts';
 import { cbor, msgpack, protobuf, protojson } from './decoder-libraries.ts';
-import { msgpackToJson } from './msgpack.ts';
+import { failureReasonOf, runWithTimeLimit } from './decoding-limits.ts';
 import { isJsonDocument } from './detect-text.ts';
+import { gunzip } from './gzip.ts';
+import { msgpackToJson } from './msgpack.ts';
 import { type ProtoSchema, typeName } from './proto-schema.ts';
 import { decodeWithSchema } from './protobuf-with-schema.ts';
 import { decodeWithoutSchema } from './protobuf-without-schema.ts';

@@ -2,8 +2,8 @@
 // rows would not share their columns, and a wrong message type would hide data.
 import type { Field, Type } from 'protobufjs';
 import { protobuf, protojson } from './decoder-libraries.ts';
-import { decodeWithoutSchema } from './protobuf-without-schema.ts';
 import { createExactReader } from './protobuf-reader.ts';
+import { decodeWithoutSchema } from './protobuf-without-schema.ts';
 import { shortestFloat } from './short-floats.ts';
 import { MapEntries } from './write-json.ts';
 

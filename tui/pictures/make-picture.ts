@@ -9,8 +9,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { drawSvg } from './draw-svg.ts';
-import { readCells } from './terminal-cells.ts';
 import { frameMs, main, recordDemo } from './record-demo.ts';
+import { readCells } from './terminal-cells.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

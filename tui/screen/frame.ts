@@ -1,7 +1,7 @@
-import { pageActions } from './page-actions.ts';
 import { footerLine, statusLines, tabsLine, topLine } from './header-and-footer.ts';
 import { keysOf } from './key-bindings.ts';
 import type { Page } from './page.ts';
+import { pageActions } from './page-actions.ts';
 import type { Screen } from './screen.ts';
 import {
   type Area,

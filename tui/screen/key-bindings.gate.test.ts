@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shownNames, views as viewNames } from '../commands/ui/views.ts';
-import { pageActions } from './page-actions.ts';
 import { keysOf, keyTable, noEffectText } from './key-bindings.ts';
+import { pageActions } from './page-actions.ts';
 import { createShop } from './test/shop-fixture.ts';
 import { keyEvents, withScreen } from './test/with-screen.ts';
 import { views } from './views/views.ts';

@@ -16,12 +16,10 @@ import {
   previewDeletion,
 } from '../commands/verbs.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
-import { addConnectionFlags } from '../text/suggested-commands.ts';
 import { optionName } from '../text/option-text.ts';
-import type { BackgroundJob } from './user-activity.ts';
+import { addConnectionFlags } from '../text/suggested-commands.ts';
 import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
-import type { TopicPathField } from './dialogs/topic-path-field.ts';
 import {
   PayloadHistoryCursor,
   payloadHistory,
@@ -35,11 +33,13 @@ import {
   protectedText,
 } from './dialogs/question.ts';
 import { showSecret } from './dialogs/show-secret.ts';
+import type { TopicPathField } from './dialogs/topic-path-field.ts';
 import { refuseWhileSaving, unsavedWarning } from './messages/unsaved-warning.ts';
 import type { ScreenAction } from './page.ts';
 import type { PollCall, PollResult } from './polls.ts';
 import type { Screen } from './screen.ts';
 import { truncateText } from './terminal/text-width.ts';
+import type { BackgroundJob } from './user-activity.ts';
 
 /** The form in which a command asks for its values. */
 export interface CommandFormOptions {

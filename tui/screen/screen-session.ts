@@ -1,10 +1,9 @@
-import { pageActions } from './page-actions.ts';
-import type { StatusTone } from './user-activity.ts';
 import { errorText } from './broker-connection.ts';
 import { drawFrame, type ScreenFrame } from './frame.ts';
 import { keysOf, noEffectText } from './key-bindings.ts';
 import { loginWatcherOf } from './login-watcher.ts';
 import type { Page, ScreenAction } from './page.ts';
+import { pageActions } from './page-actions.ts';
 import {
   Screen,
   type ScreenHost,
@@ -23,6 +22,7 @@ import {
 import { sliceLine } from './terminal/styled-line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
 import { truncateText } from './terminal/text-width.ts';
+import type { StatusTone } from './user-activity.ts';
 import { welcomeIfLoggedOut } from './views/contexts/welcome.ts';
 import { openFlow } from './views/flow/flow-map.ts';
 

@@ -1,12 +1,12 @@
 import type { Chasqui, Stats } from '../client/client.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';
 import type { ProtoSchema } from '../payloads/proto-schema.ts';
-import { UserActivity } from './user-activity.ts';
 import { BrokerConnection, type BrokerTarget, errorText } from './broker-connection.ts';
 import type { Page, Pane, PlacedPane, ScreenAction } from './page.ts';
 import type { PollFetch, PollOptions, PollResult } from './polls.ts';
 import type { Area, Size } from './terminal/box.ts';
 import type { CopyResult } from './terminal/clipboard.ts';
+import { UserActivity } from './user-activity.ts';
 
 /** A tab of the screen. */
 export interface ScreenView {

@@ -4,7 +4,6 @@ import { parseRate, smoothRate } from '../../../proto/text/parse-rate.ts';
 import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/group-description.ts';
-import { formatCommand } from '../../text/suggested-commands.ts';
 import {
   clockText,
   commaCountText,
@@ -13,6 +12,7 @@ import {
   thousandsText,
 } from '../../text/number-text.ts';
 import { hasEnded, ruleText } from '../../text/postponement-text.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';

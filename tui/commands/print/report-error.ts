@@ -1,5 +1,5 @@
-import { addConnectionFlags, type CommandTarget } from '../../text/suggested-commands.ts';
 import { safeJson, safeText } from '../../text/safe-text.ts';
+import { addConnectionFlags, type CommandTarget } from '../../text/suggested-commands.ts';
 import type { Shell } from '../shell/shell.ts';
 import { describeError, describeRefusal, type ErrorReport } from './describe-error.ts';
 

@@ -1,8 +1,8 @@
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes, retryIfResponseLost } from '../../client/internal.ts';
-import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { paginate } from '../../operations/paginate.ts';
 import { ageText } from '../../text/number-text.ts';
 import { lastRunText, nextRunText, scheduleFacts, timingText } from '../../text/schedule-text.ts';

@@ -1,8 +1,8 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
-import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { unsettledCount } from '../../operations/group-description.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
+import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { countText } from '../../text/number-text.ts';
 import { quoteWord } from '../../text/shell-quote.ts';
 import { defineCommand } from '../command.ts';

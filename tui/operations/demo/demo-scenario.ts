@@ -4,8 +4,8 @@
 import { severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
-import { floodingCustomer, type InjectedFaults, pictureJob, unhealthyWorker } from './demo-shop.ts';
 import { abortableSleep } from './abortable-sleep.ts';
+import { floodingCustomer, type InjectedFaults, pictureJob, unhealthyWorker } from './demo-shop.ts';
 
 /** One line of the scenario. */
 export interface DemoLine {

@@ -1,15 +1,15 @@
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
+import { abortableSleep } from './abortable-sleep.ts';
 import { connectDevices } from './demo-devices.ts';
 import { isMissingResource } from './demo-resources.ts';
+import { type DemoLine, runScenario } from './demo-scenario.ts';
 import {
   type DemoConsumer,
   demoConsumers,
   demoProducers,
   type InjectedFaults,
 } from './demo-shop.ts';
-import { type DemoLine, runScenario } from './demo-scenario.ts';
-import { abortableSleep } from './abortable-sleep.ts';
 
 interface TrafficOptions {
   /** The devices use REST without this address, or if they cannot connect to it. */

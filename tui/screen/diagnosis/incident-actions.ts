@@ -18,9 +18,9 @@ import type { Screen } from '../screen.ts';
 import { fetchGroup, groupActions, type ListedGroup } from '../views/queues/queues.ts';
 import { showResource } from '../views/resource-page.ts';
 import { burstRefusal } from './advised-actions.ts';
-import { readComparedReasons, readComparison } from './message-comparison.ts';
 import { isClusterCause } from './current-incidents.ts';
 import type { IncidentRow } from './incident-rows.ts';
+import { readComparedReasons, readComparison } from './message-comparison.ts';
 
 /** Reads the counts and the verdict of an incident's queue or subscription. */
 export function readGroup(

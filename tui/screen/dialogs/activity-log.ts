@@ -1,11 +1,11 @@
 import { timeOfDayText, zoneSuffix } from '../../text/number-text.ts';
-import { type LogEntry, toneSigns } from '../user-activity.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { type Page, placePanes } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { splitRows } from '../terminal/box.ts';
 import { paragraph, span } from '../terminal/styled-line.ts';
+import { type LogEntry, toneSigns } from '../user-activity.ts';
 
 /** Opens `@`: the user's actions as shell commands. */
 export function openActivityLog(screen: Screen): void {

@@ -1,7 +1,7 @@
 import { type CommandField, FieldError, type FormValues } from '../../commands/verb.ts';
-import { addConnectionFlags } from '../../text/suggested-commands.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { isJson } from '../../text/payload-text.ts';
+import { addConnectionFlags } from '../../text/suggested-commands.ts';
 import { errorText } from '../broker-connection.ts';
 import type { Page, Pane, ScreenAction } from '../page.ts';
 import type { PollResult } from '../polls.ts';

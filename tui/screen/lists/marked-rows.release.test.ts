@@ -3,7 +3,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { pageActions } from '../page-actions.ts';
 import { type KeyMeaning, keyGroups, keysOf } from '../key-bindings.ts';
 import {
   givenDeadLetters,
@@ -11,6 +10,7 @@ import {
   givenRetrying,
   orders,
 } from '../messages/test/queue-fixtures.ts';
+import { pageActions } from '../page-actions.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
 

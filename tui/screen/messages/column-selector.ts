@@ -6,6 +6,7 @@ import { justify, type Line, lineWidth, span } from '../terminal/styled-line.ts'
 import { truncateText } from '../terminal/text-width.ts';
 import { notSearchedText, otherSearchText } from './decoded-search-guard.ts';
 import type { ShownMessage } from './message.ts';
+import { fieldColumn, type MessageColumn } from './payload-columns.ts';
 import {
   contentOf,
   decodedOf,
@@ -14,7 +15,6 @@ import {
   isEncoded,
   jsonOf,
 } from './payload-rendering.ts';
-import { fieldColumn, type MessageColumn } from './payload-columns.ts';
 
 const nameOf = ({ field, title }: MessageColumn): string => field || title;
 const isSame = (a: MessageColumn, b: MessageColumn | undefined): boolean =>

@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { accessDeniedText } from '../../../proto/text/access-denied-text.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
-import { formatCommand } from '../../text/suggested-commands.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import { errorText } from '../broker-connection.ts';
 import { askQuestion, cancelChoice, protectedText } from '../dialogs/question.ts';
 import type { KeyMeaning } from '../key-bindings.ts';

@@ -8,8 +8,8 @@ import { commandAction } from '../run-command-form.ts';
 import type { Screen } from '../screen.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed-page.ts';
-import { isFlowing, LiveMessages } from './live-messages.ts';
 import { type HeldLeases, heldLeasesOf } from './held-leases.ts';
+import { isFlowing, LiveMessages } from './live-messages.ts';
 import {
   delayedCount,
   type GroupName,

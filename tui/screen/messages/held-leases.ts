@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
-import { formatCommand } from '../../text/suggested-commands.ts';
 import { commaCountText, thousandsText, timeLeftText } from '../../text/number-text.ts';
+import { formatCommand } from '../../text/suggested-commands.ts';
 import type { BrokerConnection } from '../broker-connection.ts';
 import type { ScreenAction } from '../page.ts';
 import { commandAction } from '../run-command-form.ts';

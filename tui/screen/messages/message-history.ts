@@ -2,8 +2,8 @@ import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/tex
 import type { MessageStatus } from '../../client/client.ts';
 import { fetchResult } from '../../operations/result-of.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
-import { deadReasonText, messageEventText, progressText } from '../../text/message-event-text.ts';
 import { hiddenText } from '../../text/hidden-count-text.ts';
+import { deadReasonText, messageEventText, progressText } from '../../text/message-event-text.ts';
 import {
   dayText,
   shortDurationText,

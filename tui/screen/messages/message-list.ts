@@ -22,17 +22,17 @@ import type { StyleToken } from '../terminal/theme.ts';
 import { ColumnSelector } from './column-selector.ts';
 import { decodeActions } from './decode-action.ts';
 import { refusalOfSearch } from './decoded-search-guard.ts';
+import { attemptsOf, errorOf, keyOrderText, type ShownMessage, withDecoding } from './message.ts';
+import { historyLines } from './message-history.ts';
 import {
   type MessageActions,
   messageHeadLines,
   openInspector,
   payloadActions,
 } from './message-inspector.ts';
-import { attemptsOf, errorOf, keyOrderText, type ShownMessage, withDecoding } from './message.ts';
-import { historyLines } from './message-history.ts';
 import type { MessageLoader } from './message-loader.ts';
-import { previewLines } from './payload-rendering.ts';
 import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
+import { previewLines } from './payload-rendering.ts';
 import { askToSave } from './save-messages.ts';
 import {
   feedRows,

@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText, lineWidth } from '../terminal/styled-line.ts';
 import type { ShownMessage } from './message.ts';
-import { summaryLine, summaryOf } from './payload-rendering.ts';
 import { PayloadColumns } from './payload-columns.ts';
+import { summaryLine, summaryOf } from './payload-rendering.ts';
 
 const message = (payload: string, isJson = true) =>
   ({ bytes: Buffer.from(payload), isJson }) as ShownMessage;

@@ -4,8 +4,8 @@ import { celeryMessage } from '../../../broker/test/rig/celery-message.ts';
 import { payloadSummary } from '../../text/payload-text.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import type { ShownMessage } from './message.ts';
-import { fieldsOf, formatsOf, payloadLines, previewLines } from './payload-rendering.ts';
 import { fieldColumn } from './payload-columns.ts';
+import { fieldsOf, formatsOf, payloadLines, previewLines } from './payload-rendering.ts';
 
 const message = (payload: string, isJson = true) =>
   ({ bytes: Buffer.from(payload), isJson }) as ShownMessage;

@@ -3,18 +3,18 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { encodeSavedLine } from '../../operations/saved-messages.ts';
 import { commaCountText } from '../../text/number-text.ts';
-import type { BackgroundJob } from '../user-activity.ts';
 import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';
 import type { Screen } from '../screen.ts';
+import type { BackgroundJob } from '../user-activity.ts';
+import { checkNewFile, writePrivateFile } from './private-file.ts';
+import type { SaveSelection } from './save-selections.ts';
 import {
   createSaveState,
   refuseWhileSaving,
   type SaveRecord,
   saveJobName,
 } from './unsaved-warning.ts';
-import { checkNewFile, writePrivateFile } from './private-file.ts';
-import type { SaveSelection } from './save-selections.ts';
 
 /** The most messages in one file. Their ids stay in memory. */
 const savedMax = 1_000_000;

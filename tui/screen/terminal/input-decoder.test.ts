@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TerminalInput } from './input-events.ts';
 import { InputDecoder } from './input-decoder.ts';
+import type { TerminalInput } from './input-events.ts';
 
 /** Decodes chunks that arrive `gapMs` apart. `^` stands for Esc. */
 function decode(chunks: readonly string[], gapMs = 300) {

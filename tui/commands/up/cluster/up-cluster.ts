@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { unlessAborted } from '../../../client/internal.ts';
 import type { LocalNodes } from '../../../screen/broker-connection.ts';
-import { formatCommand } from '../../../text/suggested-commands.ts';
 import { countText } from '../../../text/number-text.ts';
+import { formatCommand } from '../../../text/suggested-commands.ts';
 import type { CommandContext } from '../../command.ts';
 import { refuseOtherClusterStore } from '../../serve/cluster-stores.ts';
 import { logStartupText } from '../../serve/serving-text.ts';

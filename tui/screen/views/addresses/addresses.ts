@@ -11,13 +11,13 @@ import { decodeActions } from '../../messages/decode-action.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { withDecoding } from '../../messages/message.ts';
 import { historyLines } from '../../messages/message-history.ts';
+import { formatColumn } from '../../messages/payload-columns.ts';
 import {
   isEncoded,
   linesShownAs,
   summaryLine,
   summaryOf,
 } from '../../messages/payload-rendering.ts';
-import { formatColumn } from '../../messages/payload-columns.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Page, PlacedPane, ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';

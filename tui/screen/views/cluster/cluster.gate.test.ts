@@ -5,9 +5,9 @@ import { causesIn, findingOf } from '../../../operations/cluster-findings.ts';
 import { placementText, placementTexts } from '../../../operations/placement.ts';
 import { toAscii } from '../../terminal/ascii.ts';
 import { type ScreenSetup, TestScreen, withScreen } from '../../test/with-screen.ts';
-import { LeaderChangeTracker } from './partition-health.ts';
-import { cellSigns } from './node-map.ts';
 import { dataSafetyOf } from './data-safety.ts';
+import { cellSigns } from './node-map.ts';
+import { LeaderChangeTracker } from './partition-health.ts';
 
 const clusterProblems = (cluster: Cluster) => causesIn(cluster).map(findingOf);
 

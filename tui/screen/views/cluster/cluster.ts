@@ -10,14 +10,14 @@ import { type Box, type Size, splitRows } from '../../terminal/box.ts';
 import { factLines, type LabelledValues } from '../../terminal/labelled-values.ts';
 import { span } from '../../terminal/styled-line.ts';
 import { nodeFacts, partitionFacts, partitionName } from './cluster-text.ts';
+import { NodeMap } from './node-map.ts';
+import { contentFacts } from './partition-contents.ts';
 import {
   type ClusterNode,
   type ClusterPartition,
   isStandalone,
   possibleLeaders,
 } from './partition-health.ts';
-import { NodeMap } from './node-map.ts';
-import { contentFacts } from './partition-contents.ts';
 import { leaderChanges, PartitionPane } from './partition-pane.ts';
 
 export const clusterView: ScreenView = {

@@ -20,6 +20,7 @@ import {
 } from '../../terminal/styled-line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
 import { freeSpaceText, nodeState, uptime } from './cluster-text.ts';
+import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety.ts';
 import {
   type ClusterNode,
   type ClusterPartition,
@@ -28,7 +29,6 @@ import {
 } from './partition-health.ts';
 import { moveLines } from './partition-moves.ts';
 import type { PartitionPane } from './partition-pane.ts';
-import { causesOfSafety, type DataSafety, dataSafetyOf } from './data-safety.ts';
 
 /**
  * The signs of the cells, in the order of the legend. They also differ without colours, and in

@@ -16,6 +16,7 @@ import {
 } from '../../terminal/styled-line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { partitionSummary } from './cluster-text.ts';
+import { contentText } from './partition-contents.ts';
 import {
   type ClusterPartition,
   isStandalone,
@@ -23,7 +24,6 @@ import {
   partitionsByTrouble,
   troubleOf,
 } from './partition-health.ts';
-import { contentText } from './partition-contents.ts';
 
 const troubleTokens = {
   'without a leader': 'danger',

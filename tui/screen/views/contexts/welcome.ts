@@ -2,8 +2,8 @@
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError } from '../../../commands/verb.ts';
 import { type FoundBroker, findBroker } from '../../../commands/verbs.ts';
-import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
+import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import { listContexts } from '../../../operations/saved-contexts.ts';
 import type { CommandTarget } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';

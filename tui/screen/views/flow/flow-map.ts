@@ -21,8 +21,8 @@ import { type Line, paragraph, span } from '../../terminal/styled-line.ts';
 import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
 import { nounLabels, type ResourceNoun, showResource } from '../resource-page.ts';
-import { type CursorStop, type DrawnLane, MapRenderer, type MapScene } from './map-renderer.ts';
 import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
+import { readLaneClients } from './lane-clients.ts';
 import {
   byUrgency,
   chooseLanes,
@@ -35,7 +35,7 @@ import {
   urgencyOf,
 } from './map-lanes.ts';
 import { headingRowsFor, laneRowsFor, mapRowsFor, widthsAt } from './map-layout.ts';
-import { readLaneClients } from './lane-clients.ts';
+import { type CursorStop, type DrawnLane, MapRenderer, type MapScene } from './map-renderer.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;

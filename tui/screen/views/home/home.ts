@@ -33,8 +33,8 @@ import {
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
 import { announceIncidents, bellAction } from './alerts.ts';
-import { type Headline, homeAreas } from './home-layout.ts';
 import { HomeFocus } from './home-focus.ts';
+import { type Headline, homeAreas } from './home-layout.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';
 import { noIncidentsLine, overviewPane, welcomePane } from './overview-pane.ts';
 import { rowIdOf, type TreeRow, topicTree } from './topic-tree.ts';

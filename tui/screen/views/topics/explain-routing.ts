@@ -1,6 +1,6 @@
 import type { RouteExplanation } from '../../../client/client.ts';
-import { addConnectionFlags } from '../../../text/suggested-commands.ts';
 import { explanationLines } from '../../../text/routing-text.ts';
+import { addConnectionFlags } from '../../../text/suggested-commands.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { pageOf, type ScreenAction } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';

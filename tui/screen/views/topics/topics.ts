@@ -5,7 +5,6 @@ import { unsettledCount } from '../../../operations/group-description.ts';
 import { countsText, hiddenText } from '../../../text/hidden-count-text.ts';
 import { bytesText, durationText, thousandsText } from '../../../text/number-text.ts';
 import { topicPathField } from '../../dialogs/topic-path-field.ts';
-import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import {
   countCell,
   countColumn,
@@ -14,6 +13,7 @@ import {
   plainTable,
   rateColumn,
 } from '../../lists/columns.ts';
+import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed-page.ts';
 import { mqttReceivers } from '../../messages/message-history.ts';

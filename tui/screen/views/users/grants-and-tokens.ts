@@ -3,8 +3,8 @@ import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/htt
 import { timeLeftText } from '../../../text/number-text.ts';
 import { secretText } from '../../../text/token-text.ts';
 import { showSecret } from '../../dialogs/show-secret.ts';
-import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { type ListColumn, nameColumn } from '../../lists/columns.ts';
+import { fetchAllPages } from '../../lists/fetch-all-pages.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { pageOf, type ScreenAction } from '../../page.ts';
 import type { PollFetch, PollResult } from '../../polls.ts';

@@ -2,11 +2,11 @@
 // The first file. It loads no package before Node's version is known, because native modules
 // silently crash an old Node.
 const { isSupportedNodejs: isNewEnough, lacksIcuData } = await import(
-  './commands/shell/second-node.ts'
+  './commands/shell/nodejs-version.ts'
 );
 
 // Before the branch, because an old Node stays in the process list as the parent of the newer one.
-const { hidePasswordArguments } = await import('./commands/storage/without-password.ts');
+const { hidePasswordArguments } = await import('./commands/storage/redact-password.ts');
 hidePasswordArguments();
 
 const isService = process.argv[2] === 'serve';

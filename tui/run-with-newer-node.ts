@@ -9,7 +9,7 @@ import {
   probeEngine,
   withNodeSettings,
 } from './commands/serve/process-settings.ts';
-import { isSupportedNodejs, relaunchVariable } from './commands/shell/second-node.ts';
+import { isSupportedNodejs, relaunchVariable } from './commands/shell/nodejs-version.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 

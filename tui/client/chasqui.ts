@@ -24,11 +24,11 @@ import {
 import { JobRun } from './receive/job.ts';
 import { type HandleOptions, PayloadValidator } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';
-import { Grants, ServiceTokens } from './resources/access.ts';
+import { Grants, ServiceTokens } from './resources/grants-and-tokens.ts';
 import type { ConsumerContext } from './resources/group-client.ts';
 import { Messages } from './resources/messages.ts';
 import { MqttClients } from './resources/mqtt-clients.ts';
-import { explainMissingIncidents } from './resources/older-node.ts';
+import { explainMissingIncidents } from './resources/older-node-fallbacks.ts';
 import { QueueClient, type QueueDependencies } from './resources/queue-client.ts';
 import { Queues } from './resources/queues.ts';
 import { Schedules } from './resources/schedules.ts';

@@ -27,7 +27,7 @@ export {
   itemsOf,
   keyOf,
   kinds,
-} from './definitions/sections.ts';
+} from './definitions/definition-schema.ts';
 export { Fetcher } from './receive/fetcher.ts';
 export { abandonMs } from './receive/job.ts';
 export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
@@ -35,16 +35,16 @@ export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
 export { ackWithResult, nackBackoff, Reject } from './receive/worker.ts';
-export { retryDuringOutage } from './resources/ask-patiently.ts';
+export { retryDuringOutage } from './resources/retry-during-outage.ts';
 export { matchPages } from './resources/group-matches.ts';
 export type { GroupMessages } from './resources/group-messages.ts';
 export { Groups } from './resources/groups.ts';
-export { messageEndText } from './resources/results.ts';
+export { messageEndText } from './resources/job-results.ts';
 export { encodeMessage } from './send/outgoing-message.ts';
 export { backoffMs } from './transport/backoff.ts';
 export { isLoopback, isWildcard, parseNodeAddress } from './transport/node-address.ts';
 export type { LearnedNodes } from './transport/node-list.ts';
-export { retryIfResponseLost } from './transport/repeat-if-lost.ts';
+export { retryIfResponseLost } from './transport/retry-lost-response.ts';
 export { callAfter, sleep, unlessAborted } from './transport/timers.ts';
 
 /** Loads the functions that create clients, and with them undici. */

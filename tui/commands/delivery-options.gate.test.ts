@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../client/client.ts';
 import { withCommands } from './test/with-commands.ts';
-import { commandForms } from './verbs.ts';
+import { commandForms } from './command-forms.ts';
 
 const codeOf = (call: Promise<unknown>) =>
   call.then(

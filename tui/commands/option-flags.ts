@@ -32,7 +32,7 @@ import {
   size,
   text,
 } from './option.ts';
-import type { TableColumn } from './print/view.ts';
+import type { TableColumn } from './print/output-view.ts';
 
 type FlagKey<Name> = Name extends `${infer Key}Ms`
   ? Key

@@ -16,7 +16,7 @@ import {
   text,
 } from './option.ts';
 import { type CommandCatalog, parseArguments } from './parse-arguments.ts';
-import { plain } from './print/view.ts';
+import { plain } from './print/output-view.ts';
 
 const rest = { view: () => plain(String), run: async () => undefined, examples: [] };
 const send = defineCommand({

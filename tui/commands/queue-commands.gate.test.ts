@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { withLostResponses } from '../client/test/with-lost-answers.ts';
+import { withLostResponses } from '../client/test/with-lost-responses.ts';
 import type { MemoryShellOptions } from './test/memory-shell.ts';
 import {
   type CommandResult,

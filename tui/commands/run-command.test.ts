@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type AnyCommand, type CommandContext, defineCommand } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
-import { text } from './print/view.ts';
+import { text } from './print/output-view.ts';
 import { loadCommands } from './registry.ts';
 import { runCommand } from './run-command.ts';
 import { type MemoryShell, memoryShell } from './test/memory-shell.ts';

@@ -1,4 +1,4 @@
-import { isSimilarName } from './is-similar.ts';
+import { isSimilarName } from './similar-name.ts';
 
 /** Maps the verbs of other brokers and tools to ours. */
 const synonyms: Readonly<Record<string, string>> = {

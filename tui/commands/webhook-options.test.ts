@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { secret } from '../../broker/webhooks/test/with-target.ts';
 import { withCommands } from './test/with-commands.ts';
-import { commandForms } from './verbs.ts';
+import { commandForms } from './command-forms.ts';
 
 /** Starts the example target, on a port that the system chooses. */
 function startDocumentedTarget() {

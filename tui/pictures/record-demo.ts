@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Chasqui, connect } from '../client/client.ts';
-import { type ViewName, views } from '../commands/ui/views.ts';
+import { type ViewName, views } from '../commands/ui/view-names.ts';
 import { pollUntil } from '../commands/up/poll-until.ts';
 import { type TmuxTerminal, withTmuxTerminal } from './tmux-terminal.ts';
 

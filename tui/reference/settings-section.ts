@@ -1,6 +1,6 @@
 import { adminPasswordVariable } from '../../proto/node-settings.ts';
 import { describeOption, optionFlags } from '../commands/parse-arguments.ts';
-import { storeCaVariable } from '../commands/serve/authority-settings.ts';
+import { storeCaVariable } from '../commands/serve/ca-settings.ts';
 import { secretVariable } from '../commands/serve/cluster-options.ts';
 import { nodeOptions } from '../commands/serve/node-options.ts';
 import { variableName } from '../commands/serve/node-variables.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shownNames, views as viewNames } from '../commands/ui/views.ts';
+import { shownNames, views as viewNames } from '../commands/ui/view-names.ts';
 import { keysOf, keyTable, noEffectText } from './key-bindings.ts';
 import { pageActions } from './page-actions.ts';
 import { createShop } from './test/shop-fixture.ts';

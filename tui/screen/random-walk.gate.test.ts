@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../client/client.ts';
-import { seededRandom } from '../client/test/dice.ts';
+import { seededRandom } from '../client/test/seeded-random.ts';
 import { withNode } from '../client/test/with-node.ts';
 import type { DrawnPane } from './frame.ts';
 import { keysOf, keyTable } from './key-bindings.ts';

@@ -8,13 +8,13 @@ import {
   FieldError,
   type FormValues,
   type PreparedCommand,
-} from '../commands/verb.ts';
+} from '../commands/command-form.ts';
 import {
   type CommandFormName,
   commandForms,
   parseDuration,
   previewDeletion,
-} from '../commands/verbs.ts';
+} from '../commands/command-forms.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { optionName } from '../text/option-text.ts';
 import { addConnectionFlags } from '../text/suggested-commands.ts';

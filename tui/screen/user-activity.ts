@@ -1,4 +1,4 @@
-import type { FormValues } from '../commands/verb.ts';
+import type { FormValues } from '../commands/command-form.ts';
 import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 
 /** The sign and the style of each kind of status message. */

@@ -5,8 +5,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { exitWithLauncher, isSupportedNodejs } from '../commands/shell/second-node.ts';
-import type { ChildNode } from '../commands/up/start-child.ts';
+import { exitWithLauncher, isSupportedNodejs } from '../commands/shell/nodejs-version.ts';
+import type { ChildNode } from '../commands/up/start-child-node.ts';
 import { runWithNewerNode } from '../run-with-newer-node.ts';
 
 async function keepBroker(): Promise<void> {
@@ -14,7 +14,7 @@ async function keepBroker(): Promise<void> {
   // Unlike a service, this broker starts often.
   const { compileCache = '' } = await import('../compile-cache.ts');
   process.env.NODE_COMPILE_CACHE ??= compileCache;
-  const { startChildNode } = await import('../commands/up/start-child.ts');
+  const { startChildNode } = await import('../commands/up/start-child-node.ts');
   const stop = new AbortController();
   const input = createInterface(process.stdin).on('close', () => stop.abort());
   const restarts = input[Symbol.asyncIterator]();

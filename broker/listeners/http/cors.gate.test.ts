@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseOrigin } from '../../../tui/commands/serve/setting-rows.ts';
+import { parseOrigin } from '../../../tui/commands/serve/setting-flags.ts';
 import { withNode } from '../../test/rig/with-node.ts';
 
 const origin = 'https://app.example.com';

@@ -5,7 +5,7 @@ import type { BackupRecord } from '../../../deploy/provision/backups/last-backup
 import type { LoadChanges } from '../../../proto/diagnosis/changes.ts';
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
 import type { SavedContexts } from '../../../tui/client/contexts/context-store.ts';
-import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-note.ts';
+import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.ts';
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { stopMs } from '../../../tui/commands/up/start-child.ts';
+import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import type { NodeSettings } from '../../main.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { stopMs } from '../../../tui/commands/up/start-child.ts';
+import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/node-variables.ts';
-import { stopMs } from '../../../tui/commands/up/start-child.ts';
+import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { readEnvironmentFile, readUnit, valuesOf } from './read-unit.ts';

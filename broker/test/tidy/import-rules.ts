@@ -28,8 +28,8 @@ const belowCommands = ['tui/operations/', 'tui/payloads/', 'tui/text/', ...sdkEn
  * does.
  */
 const belowScreen = [
-  'tui/commands/verb.ts',
-  'tui/commands/verbs.ts',
+  'tui/commands/command-form.ts',
+  'tui/commands/command-forms.ts',
   'tui/commands/print/describe-error.ts',
   'tui/commands/command-error.ts',
   ...belowCommands,

@@ -29,7 +29,7 @@ import {
   nameOf,
   storedFilter,
   unsetValue,
-} from './sections.ts';
+} from './definition-schema.ts';
 
 export interface CheckedDefinitions {
   /** The valid part of the input. Durations are milliseconds, and sizes are bytes. */

@@ -1,4 +1,4 @@
-import { printRejection } from '../callbacks.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import {
   callOptions,
@@ -7,10 +7,10 @@ import {
   refuseUnknownOptions,
 } from '../known-options.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
-import { retryIfResponseLost } from '../transport/repeat-if-lost.ts';
+import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
-import { callsByKind, type DefinitionClients } from './kind-calls.ts';
+import { callsByKind, type DefinitionClients } from './calls-by-kind.ts';
 import {
   type BrokerState,
   type Change,
@@ -26,7 +26,7 @@ import {
   kinds,
   needsAdmin,
   withoutDefaults,
-} from './sections.ts';
+} from './definition-schema.ts';
 
 export interface PlanOptions extends CallOptions {
   /**

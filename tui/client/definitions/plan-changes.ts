@@ -18,8 +18,8 @@ import {
   needsAdmin,
   unsetValue,
   withoutDefaults,
-} from './sections.ts';
-import { fieldsToTakeOver } from './take-over.ts';
+} from './definition-schema.ts';
+import { fieldsToTakeOver } from './takeover-fields.ts';
 
 export interface FieldChange {
   readonly field: string;

@@ -6,7 +6,7 @@ import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { payloadBytes } from '../receive/payload-bytes.ts';
-import type { DefinitionItem } from './sections.ts';
+import type { DefinitionItem } from './definition-schema.ts';
 
 const json = 'application/json';
 const binary = 'application/octet-stream';

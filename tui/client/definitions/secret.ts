@@ -1,4 +1,4 @@
-import type { DefinitionItem } from './sections.ts';
+import type { DefinitionItem } from './definition-schema.ts';
 
 /** The value of a secret option. It shows as `(secret)` wherever a change is printed or logged. */
 export class Secret {

@@ -1,6 +1,6 @@
 import { ChasquiError } from '../chasqui-error.ts';
 import { callAfter } from '../transport/timers.ts';
-import { assignable } from './assignable.ts';
+import { assignable } from './assignable-getters.ts';
 import { CallerTracker } from './caller.ts';
 import type { ReceivedMessage } from './received-message.ts';
 

@@ -3,7 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import type { AbortSignalLike } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
-import { PendingHolds } from './own-holds.ts';
+import { PendingHolds } from './pending-holds.ts';
 import type { OwnerGuard } from './owner-guard.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement } from './settlement.ts';

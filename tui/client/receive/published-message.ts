@@ -3,7 +3,7 @@ import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.t
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { parseWithBigints } from '../../../proto/text/json-format.ts';
 import { knownOptions } from '../known-options.ts';
-import { makeAssignable } from './assignable.ts';
+import { makeAssignable } from './assignable-getters.ts';
 import { isRawPayload, payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */

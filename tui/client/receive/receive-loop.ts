@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { callAfter, eitherSignal, unlessAborted } from '../transport/timers.ts';
-import type { LeaseHeartbeat } from './heartbeat.ts';
+import type { LeaseHeartbeat } from './lease-heartbeat.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import type { ReceivedMessage } from './received-message.ts';
 

@@ -8,8 +8,8 @@ import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
-import { canContinueUnder, type DeliveredMessage } from './continues-as.ts';
-import { LeaseHeartbeat } from './heartbeat.ts';
+import { canContinueUnder, type DeliveredMessage } from './lease-continuation.ts';
+import { LeaseHeartbeat } from './lease-heartbeat.ts';
 import { cancellationError } from './job.ts';
 import type { Settlement } from './settlement.ts';
 

@@ -1,7 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type AdvanceClock, withClock } from '../test/with-clock.ts';
-import { type HighLatencyRig, roundTripMs, withHighLatencyQueue } from '../test/with-far-queue.ts';
+import {
+  type HighLatencyRig,
+  roundTripMs,
+  withHighLatencyQueue,
+} from '../test/with-high-latency-queue.ts';
 import type { ReceivedMessage } from './received-message.ts';
 import { PrefetchSizer } from './work-ahead.ts';
 import type { WorkOptions } from './work-options.ts';

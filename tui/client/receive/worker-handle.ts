@@ -1,4 +1,4 @@
-import { assignable } from './assignable.ts';
+import { assignable } from './assignable-getters.ts';
 
 /**
  * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:

@@ -2,7 +2,7 @@ import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
 import { releaseTimeoutMs } from '../resources/group-messages.ts';
-import type { AckOptions } from '../resources/results.ts';
+import type { AckOptions } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
 import { Aborter } from '../transport/aborter.ts';
@@ -17,7 +17,7 @@ import {
 } from '../transport/timers.ts';
 import { callbackGraceMs, RunningCallbacks } from './callback-runs.ts';
 import { failureText } from './failure-text.ts';
-import type { LeaseHeartbeat } from './heartbeat.ts';
+import type { LeaseHeartbeat } from './lease-heartbeat.ts';
 import { interruptionError, JobContext, type JobOutcome, JobRun } from './job.ts';
 import { startInOwnTick, startInThisTick } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';

@@ -6,8 +6,8 @@ import {
   type DefinitionKind,
   fieldsOf,
   unsetValue,
-} from '../definitions/sections.ts';
-import { fieldsToTakeOver } from '../definitions/take-over.ts';
+} from '../definitions/definition-schema.ts';
+import { fieldsToTakeOver } from '../definitions/takeover-fields.ts';
 import { callOptions, knownOptions } from '../known-options.ts';
 import { isOutcomeUnknown } from '../send/send-errors.ts';
 import type { CallOptions } from '../transport/transport.ts';

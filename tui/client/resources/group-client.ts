@@ -38,7 +38,7 @@ import {
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
 import { startWorker, type WorkerHandle } from '../receive/worker-handle.ts';
 import type { Backoff } from '../transport/backoff.ts';
-import { suggestsWrongAddress } from '../transport/foreign-answer.ts';
+import { suggestsWrongAddress } from '../transport/proxy-response.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';

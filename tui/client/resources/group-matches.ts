@@ -8,14 +8,14 @@ import type {
   RetryPostponedResult,
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
-import { printRejection } from '../callbacks.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { CallOptions, RestCall } from '../transport/call.ts';
+import type { CallOptions, RestCall } from '../transport/rest-call.ts';
 import { sleep } from '../transport/timers.ts';
-import { explainOlderNode } from './older-node.ts';
+import { explainOlderNode } from './older-node-fallbacks.ts';
 
 /** The ids of some matches, and the number of messages that were examined to find them. */
 export interface IdPage {

@@ -25,7 +25,7 @@ import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
-import { explainMissingIncidents, fetchDefinition } from './older-node.ts';
+import { explainMissingIncidents, fetchDefinition } from './older-node-fallbacks.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export interface WhyOptions extends CallOptions {

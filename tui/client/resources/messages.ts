@@ -19,7 +19,7 @@ import {
   refuseUnknownOptions,
 } from '../known-options.ts';
 import { encodeJson, isErrorOrRegExp } from '../send/encode-json.ts';
-import { ResultWaiter, type WaitOptions } from '../send/end-waiter.ts';
+import { ResultWaiter, type WaitOptions } from '../send/result-waiter.ts';
 import { type SendResponse, sendResponseOf, withoutOwnRetry } from '../send/send-body.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -27,7 +27,7 @@ import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
 import type { CallOptions, RestCall } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
-import { decodeEndedMessage, type EndedMessage } from './results.ts';
+import { decodeEndedMessage, type EndedMessage } from './job-results.ts';
 
 export interface SendOptions extends CallOptions {
   /**

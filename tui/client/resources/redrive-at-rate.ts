@@ -1,6 +1,6 @@
 import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
 import { sleep } from '../transport/timers.ts';
-import { type JobClock, retryDuringOutage, waitUntil } from './ask-patiently.ts';
+import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
 import type { Groups } from './groups.ts';
 

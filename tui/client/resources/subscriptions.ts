@@ -9,7 +9,7 @@ import type {
 } from '../../../proto/http/subscriptions.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { storedFilter } from '../definitions/sections.ts';
+import { storedFilter } from '../definitions/definition-schema.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';

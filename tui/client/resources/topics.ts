@@ -31,7 +31,7 @@ import {
   knownCreateOptions,
   lacksName,
 } from './create-if-not-exists.ts';
-import { fetchDefinition } from './older-node.ts';
+import { fetchDefinition } from './older-node-fallbacks.ts';
 import { previewUpdate } from './preview-update.ts';
 
 export const removeTopicOptions = { withSubscriptions: true, asOf: true } as const;

@@ -14,7 +14,7 @@ import { parseTime } from '../../../proto/text/parse-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, invalidFieldError } from './encode-json.ts';
-import { roundUpDelay } from './whole-delay.ts';
+import { roundUpDelay } from './round-up-delay.ts';
 
 /** A message to send. docs/commands.md#options explains its options. */
 export interface OutgoingMessage<Payload = unknown> extends MessageOptions {

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../client.ts';
-import { withLostResponses } from '../test/with-lost-answers.ts';
+import { withLostResponses } from '../test/with-lost-responses.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 const job = { payload: 1, dedupId: 'report-7' };

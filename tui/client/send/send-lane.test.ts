@@ -6,7 +6,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { seededRandom } from '../test/dice.ts';
+import { seededRandom } from '../test/seeded-random.ts';
 import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 import type { MessageCall, MessageResponse } from '../transport/message-call.ts';
 import { nextTick } from '../transport/timers.ts';

@@ -9,7 +9,7 @@
 // client prepares a batch, and the client idles while the node syncs. So two full requests may be
 // open. And with a slow disk or a distant node, each send would first wait for the response to the
 // one before. So while responses are slow, a further request opens every few milliseconds, up to
-// the node's limit (`lane-pace.ts`). If one overtakes another, the leader holds it back
+// the node's limit (`lane-throttle.ts`). If one overtakes another, the leader holds it back
 // (`request-order.ts`). After a failure, the requests are repeated one at a time, oldest first.
 // Older nodes always get one request at a time.
 //
@@ -50,8 +50,8 @@ import type { MessageResponse } from '../transport/message-call.ts';
 import { mayHaveHappened, mayWorkOnOtherNode } from '../transport/retry-rules.ts';
 import { atEndOfTick, sleep, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { LaneThrottle } from './lane-pace.ts';
-import { decidedBelow, findFirstSequences, type InflightRequest } from './open-request.ts';
+import { LaneThrottle } from './lane-throttle.ts';
+import { decidedBelow, findFirstSequences, type InflightRequest } from './inflight-request.ts';
 import {
   expandRuns,
   jsonBody,
@@ -79,7 +79,7 @@ import {
   type PendingMessage,
   partitionOf,
   type SendRoute,
-} from './unsent.ts';
+} from './pending-message.ts';
 
 export type LaneTransport = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 

@@ -6,7 +6,7 @@ import {
   SendLane,
   type SendLaneOptions,
 } from './send-lane.ts';
-import type { PendingMessage } from './unsent.ts';
+import type { PendingMessage } from './pending-message.ts';
 
 export interface SendLanesOptions extends SendLaneOptions {
   /** Whether no node responds to the client. */

@@ -1,9 +1,9 @@
 import type { Deliveries } from '../../../proto/http/messages.ts';
 import { missingNameSegment } from '../../../proto/http/paths.ts';
-import { printCallbackError } from '../callbacks.ts';
+import { printCallbackError } from '../safe-callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
-import type { CarriedCall, FirstTry } from './attempts.ts';
+import type { CarriedCall, FirstTry } from './attempt-runner.ts';
 import { isReceive, type MessageCall, type MessageResponse, restCallOf } from './message-call.ts';
 import { isExpiryInDoubt } from './retry-rules.ts';
 import type { TokenSource } from './token-source.ts';

@@ -1,6 +1,6 @@
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
-import type { NodeWatcher } from './attempts.ts';
+import type { NodeWatcher } from './attempt-runner.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import type { LearnedNodes } from './node-list.ts';

@@ -1,6 +1,6 @@
 import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
-import type { RestCall } from './call.ts';
+import type { RestCall } from './rest-call.ts';
 import { ExchangeError, exchangeHttp, type HttpResponse, userAgent } from './http-exchange.ts';
 import { isTrusted, type KnownBroker } from './known-broker.ts';
 import type { NodePool } from './message-call.ts';

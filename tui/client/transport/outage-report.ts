@@ -1,4 +1,4 @@
-import { callSafely } from '../callbacks.ts';
+import { callSafely } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 
 /** A period in which no node responds. */

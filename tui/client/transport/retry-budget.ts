@@ -1,7 +1,7 @@
-import { printRejection } from '../callbacks.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
-import { suggestsWrongAddress } from './foreign-answer.ts';
+import { suggestsWrongAddress } from './proxy-response.ts';
 import { sleep } from './timers.ts';
 
 export interface RetryBudgetOptions {

@@ -1,5 +1,5 @@
 import type { Tokens } from '../../../proto/http/users.ts';
-import { callSafely } from '../callbacks.ts';
+import { callSafely } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { CallResponse } from './transport.ts';
 

@@ -1,4 +1,4 @@
-// The retry loop of a call. `attempts.ts` makes each attempt, and `read-response.ts` reads it.
+// The retry loop of a call. `attempt-runner.ts` makes each attempt, and `read-response.ts` reads it.
 //
 // How the waits fit together. A program sets `timeoutMs` and `backoff`. The other times are
 // constants beside the code that uses them, and each belongs to one of these steps:
@@ -25,12 +25,12 @@
 // An overloaded node needs the opposite, because each new connection starts at the end of its line.
 // So a new client's retry may take 30 s. A slow TLS handshake, a socket's upgrade and a silent
 // socket each get 60 s, which outlasts the call and serves the next one. Meanwhile a lane sends
-// less (`lane-pace.ts`).
+// less (`lane-throttle.ts`).
 //
 // The remaining times are independent of these. They renew a token before it expires, refresh the
 // list of nodes, and end polls and sockets that are no longer needed.
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import { printCallbackError, printRejection } from '../callbacks.ts';
+import { printCallbackError, printRejection } from '../safe-callbacks.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { warnOnce } from '../known-options.ts';
 import {
@@ -40,9 +40,9 @@ import {
   type FirstTry,
   getOnce,
   type NodeWatcher,
-} from './attempts.ts';
+} from './attempt-runner.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
-import { type CallResponse, callFields, type RestCall } from './call.ts';
+import { type CallResponse, callFields, type RestCall } from './rest-call.ts';
 import { awaitProbes, needsProbes } from './choose-node.ts';
 import { ExchangeError } from './http-exchange.ts';
 import { KnownLeaders } from './leaders.ts';
@@ -53,7 +53,7 @@ import { isSuccess, parseBody } from './read-response.ts';
 import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-export type { CallOptions, CallResponse, RestCall } from './call.ts';
+export type { CallOptions, CallResponse, RestCall } from './rest-call.ts';
 
 /** A failed request, passed to `onRetry` before it is retried. */
 export interface Retry {

@@ -3,9 +3,9 @@ import { quoteWord } from '../../text/shell-quote.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
-import { details, text as textView } from '../print/view.ts';
+import { details, text as textView } from '../print/output-view.ts';
 import { hostOf } from '../serve/certificate-hosts.ts';
-import { type FollowUpCommands, followUpCommands } from './next-commands.ts';
+import { type FollowUpCommands, followUpCommands } from './follow-up-commands.ts';
 
 interface NodeFiles {
   readonly name: string;

@@ -13,7 +13,7 @@ import {
   replicaProgressText,
 } from '../../operations/move-progress.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
-import { details } from '../print/view.ts';
+import { details } from '../print/output-view.ts';
 import { drainText } from './drain-progress.ts';
 
 type Partition = Cluster['partitions'][number];

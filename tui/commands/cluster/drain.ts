@@ -2,7 +2,7 @@ import type { Cluster } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { drainObstacle, isLive, isRemovable, partitionsOn } from './drain-progress.ts';
 import { waitForCluster } from './wait-for-cluster.ts';
 

@@ -4,8 +4,8 @@ import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { type TableView, table, text, withCommandHints } from '../print/view.ts';
-import { retryUntilResponse } from './until-answered.ts';
+import { type TableView, table, text, withCommandHints } from '../print/output-view.ts';
+import { retryUntilResponse } from './retry-until-response.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];
 

@@ -1,6 +1,6 @@
 import { defineCommand } from '../command.ts';
 import { one, oneInteger } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 
 export const lead = defineCommand({
   name: 'cluster lead',

@@ -6,9 +6,9 @@ import { defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { duration, flag, repeated, text as textOption } from '../option.ts';
-import { details, text } from '../print/view.ts';
+import { details, text } from '../print/output-view.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { readClusterAccess, zooKeeperAccessOptions } from './cluster-access.ts';
+import { readClusterAccess, zooKeeperAccessOptions } from './zookeeper-access.ts';
 
 const waitMs = 20_000;
 /** The most names that the text lists in one line. The JSON has all. */

@@ -2,7 +2,7 @@ import type { KeyReplacement } from '../../client/client.ts';
 import { countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { confirmFlag } from '../confirm.ts';
-import { text, withCommandHints } from '../print/view.ts';
+import { text, withCommandHints } from '../print/output-view.ts';
 
 export const replaceKey = defineCommand({
   name: 'cluster replace-key',

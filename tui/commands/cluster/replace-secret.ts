@@ -1,10 +1,10 @@
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { one } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { readSecret } from '../serve/cluster-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { readClusterAccess, zooKeeperAccessOptions } from './cluster-access.ts';
+import { readClusterAccess, zooKeeperAccessOptions } from './zookeeper-access.ts';
 
 export const replaceSecret = defineCommand({
   name: 'cluster replace-secret',

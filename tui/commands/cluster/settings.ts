@@ -12,7 +12,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag, requirePermission } from '../confirm.ts';
 import { choice, duration, integer, size } from '../option.ts';
-import { details, text, withCommandHints } from '../print/view.ts';
+import { details, text, withCommandHints } from '../print/output-view.ts';
 import { canAsk } from '../shell/shell.ts';
 
 const yesOrNo = (describe: string) => choice('yes|no', ['no', 'yes'], describe);

@@ -2,7 +2,7 @@ import { type ClusterReport, fetchClusterReport } from '../../operations/cluster
 import { movesOf, replicaProgressText } from '../../operations/move-progress.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { text, withCommandHints } from '../print/view.ts';
+import { text, withCommandHints } from '../print/output-view.ts';
 import { clusterStatusText, shouldListPartition } from './cluster-text.ts';
 import { drainingNodes, waitForCluster, watchCluster } from './wait-for-cluster.ts';
 

@@ -21,7 +21,7 @@ import {
   isLive,
   nodesAwaitedByDrain,
 } from './drain-progress.ts';
-import { retryUntilResponse } from './until-answered.ts';
+import { retryUntilResponse } from './retry-until-response.ts';
 
 const againMs = 1_000;
 /** The remaining bytes change all the time, so a wait prints them only once in so many polls. */

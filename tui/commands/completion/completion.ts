@@ -1,7 +1,7 @@
 import { type AnyCommand, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { choice, optionalChoice, resourceNameKinds, text } from '../option.ts';
-import { plain } from '../print/view.ts';
+import { plain } from '../print/output-view.ts';
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 const zshUnderstandsBash =
@@ -39,7 +39,7 @@ export const completionCommand = (
     view: () => plain((script: string) => script),
     async run({ args: { shell }, options: { names, prefix = '' }, context }) {
       if (names !== undefined) {
-        const { fetchResourceNames } = await import('./live-names.ts');
+        const { fetchResourceNames } = await import('./resource-names.ts');
         return (await fetchResourceNames(names, prefix, context))
           .map((name) => `${name}\n`)
           .join('');

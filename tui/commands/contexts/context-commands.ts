@@ -5,8 +5,8 @@ import { defineCommand } from '../command.ts';
 import { type CommandErrorCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many, one, text } from '../option.ts';
-import { table, text as textView } from '../print/view.ts';
-import { findContext, markContext, newContext } from './contexts.ts';
+import { table, text as textView } from '../print/output-view.ts';
+import { findContext, markContext, newContext } from './manage-contexts.ts';
 
 export const ls = defineCommand({
   name: 'context ls',

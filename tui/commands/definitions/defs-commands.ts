@@ -4,7 +4,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
 import { describeError } from '../print/describe-error.ts';
-import { plain, text, withCommandHints } from '../print/view.ts';
+import { plain, text, withCommandHints } from '../print/output-view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
 import { type ChangeRow, changeCountsText, changeRowText, withUnits } from './definitions-text.ts';
 

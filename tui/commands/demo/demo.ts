@@ -5,7 +5,7 @@ import { runDemoTraffic } from '../../operations/demo/demo-traffic.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { duration, flag, text as textOption } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 
 export const demo = defineCommand({
   name: 'demo',

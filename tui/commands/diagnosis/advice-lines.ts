@@ -11,7 +11,7 @@ import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
-import { connectionTargetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/connection-target.ts';
 
 /** Advice as a command prints it in JSON. */
 export interface PrintedAdvice {

@@ -6,7 +6,7 @@ import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
-import { commandForms } from '../verbs.ts';
+import { commandForms } from '../command-forms.ts';
 
 const smtp = causeIdOf('smtp 421 try later, id 1');
 const hour = 3_600_000;

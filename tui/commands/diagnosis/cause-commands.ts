@@ -11,10 +11,10 @@ import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
-import { dedupIdsWarning } from '../groups/taken-ids.ts';
+import { dedupIdsWarning } from '../groups/dedup-id-warnings.ts';
 import { one, optional } from '../option.ts';
 import type { RefusedItem } from '../print/report-error.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { commandLine } from './advice-lines.ts';
 import { findCause } from './why.ts';
 

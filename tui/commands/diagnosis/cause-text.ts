@@ -25,7 +25,7 @@ import {
   type PrintedAdvice,
   printedAdvice,
 } from './advice-lines.ts';
-import { warnSlowComparison } from './more-time.ts';
+import { warnSlowComparison } from './timeout-advice.ts';
 
 /** The most verdicts that are asked for at once, and the most that need a new comparison. */
 const examinedMax = 10;

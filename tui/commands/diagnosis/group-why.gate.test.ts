@@ -7,7 +7,7 @@ import { type Chasqui, connect } from '../../client/client.ts';
 import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
 import { runCommandLine, withCommands } from '../test/with-commands.ts';
-import { timeoutAdviceText } from './more-time.ts';
+import { timeoutAdviceText } from './timeout-advice.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 const ownProcess = `${hostname()}:${process.pid}`;

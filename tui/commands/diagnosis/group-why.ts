@@ -6,10 +6,10 @@ import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';
 import { defineCommand, isHumanReadable } from '../command.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { fetchReaderPermissions } from './advice-lines.ts';
 import { type AdvisedReason, declareNormalLines, reasonText, withAdvice } from './cause-advice.ts';
-import { warnSlowComparison } from './more-time.ts';
+import { warnSlowComparison } from './timeout-advice.ts';
 import { pastFlag, pastIncidentText } from './past-incidents.ts';
 
 export const why = (kind: GroupKind) =>

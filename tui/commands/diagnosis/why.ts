@@ -12,11 +12,11 @@ import { commaCountText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand, isHumanReadable } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flag, integer, optional } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { commandLine } from './advice-lines.ts';
 import { type AdvisedCause, causeText, withFindings } from './cause-text.ts';
 import { incidentTexts } from './incident-text.ts';
-import { timeoutAdviceText } from './more-time.ts';
+import { timeoutAdviceText } from './timeout-advice.ts';
 import { brokerIncidents, pastFlag, pastIncidentText } from './past-incidents.ts';
 
 export const why = defineCommand({

@@ -4,7 +4,7 @@ import { explanationLines } from '../../text/routing-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { one, text as textOption } from '../option.ts';
-import { text, withCommandHints } from '../print/view.ts';
+import { text, withCommandHints } from '../print/output-view.ts';
 
 export const explain = defineCommand({
   name: 'route explain',

@@ -6,7 +6,7 @@ import { CommandError } from '../command-error.ts';
 import type { GroupKind } from '../groups/group-kind.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { type Argument, duration, integer } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { feedLine } from '../queues/message-view.ts';
 
 interface Tail {

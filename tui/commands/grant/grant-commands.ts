@@ -14,7 +14,7 @@ import { paginate } from '../../operations/paginate.ts';
 import { defineCommand, type RequiredPermission } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
-import { table, text as textView, withCommandHints } from '../print/view.ts';
+import { table, text as textView, withCommandHints } from '../print/output-view.ts';
 
 /** The flags for the permissions of a grant or a token. */
 export const permissionOptions = {

@@ -2,7 +2,7 @@ import type { Consumer, WorkerInfo } from '../../client/client.ts';
 import { ageText, durationText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { type TableColumn, table } from '../print/view.ts';
+import { type TableColumn, table } from '../print/output-view.ts';
 import type { GroupKind } from './group-kind.ts';
 
 type Row = Partial<Consumer & WorkerInfo>;

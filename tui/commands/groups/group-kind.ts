@@ -13,7 +13,7 @@ import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
 import { placementRows } from '../print/placement-rows.ts';
-import { details, type TableColumn, table } from '../print/view.ts';
+import { details, type TableColumn, table } from '../print/output-view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
 /**

@@ -8,7 +8,7 @@ import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, flag } from '../option.ts';
 import type { RefusedItem } from '../print/report-error.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { requiredSearchOption } from './count-matches.ts';
 import {
@@ -20,9 +20,9 @@ import {
   selectionOf,
 } from './delete-matches.ts';
 import type { GroupKind } from './group-kind.ts';
-import { listedByName, withIneffectiveTerms } from './idle-terms.ts';
-import { reportOtherMatches } from './other-matches.ts';
-import { warnRetainedPayloads } from './remains.ts';
+import { listedByName, withIneffectiveTerms } from './ineffective-terms.ts';
+import { reportOtherMatches } from './other-state-matches.ts';
+import { warnRetainedPayloads } from './retained-payload-warning.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
 

@@ -16,16 +16,16 @@ import { formatCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { connectionTargetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/connection-target.ts';
 import { duration, flag, integer, type Option, repeated } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { countEachSearch, requiredSearch, requiredSearchOption } from './count-matches.ts';
 import { expiryWarnings } from './expiry-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
-import { withIneffectiveTerms } from './idle-terms.ts';
+import { withIneffectiveTerms } from './ineffective-terms.ts';
 
 const rate: Option<string | undefined> = {
   describe: 'Matches run at most at this rate, such as 5/s or 30/m',

@@ -13,7 +13,7 @@ import { countText, durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
-import { FifoPipes, type Pipe } from './real-pipes.ts';
+import { FifoPipes, type Pipe } from './fifo-pipes.ts';
 
 interface RunnerOptions {
   /** Most messages to process. */

@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { duration, flag, integer, text } from '../option.ts';
-import { type OutputView, plain, text as textView } from '../print/view.ts';
+import { type OutputView, plain, text as textView } from '../print/output-view.ts';
 import { deliveryText } from '../queues/message-view.ts';
 import type { GroupKind } from './group-kind.ts';
 import { OutputAcker } from './output-acker.ts';

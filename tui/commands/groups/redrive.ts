@@ -9,11 +9,11 @@ import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
-import { warnIneffectiveTerms, withIneffectiveTerms } from './idle-terms.ts';
-import { dedupIdsWarning, warnOfTakenIds } from './taken-ids.ts';
+import { warnIneffectiveTerms, withIneffectiveTerms } from './ineffective-terms.ts';
+import { dedupIdsWarning, warnOfTakenIds } from './dedup-id-warnings.ts';
 
 const rate: Option<number | undefined> = {
   describe:

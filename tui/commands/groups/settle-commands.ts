@@ -8,7 +8,7 @@ import { CommandError, usageError } from '../command-error.ts';
 import { duration, flag, many, type OptionSet, text, type ValuesOf } from '../option.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayloadLines } from '../parse/read-payload.ts';
-import { type TextView, text as textView } from '../print/view.ts';
+import { type TextView, text as textView } from '../print/output-view.ts';
 import type { GroupKind } from './group-kind.ts';
 
 interface SettleVerb<O extends OptionSet> {

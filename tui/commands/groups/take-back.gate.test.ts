@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { connect, type Handler } from '../../client/client.ts';
 import { withCommands } from '../test/with-commands.ts';
-import { commandForms } from '../verbs.ts';
+import { commandForms } from '../command-forms.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 

@@ -6,7 +6,7 @@ import { CommandError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
 import { many } from '../option.ts';
 import type { RefusedItem } from '../print/report-error.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { canAsk } from '../shell/shell.ts';
 import type { GroupKind } from './group-kind.ts';

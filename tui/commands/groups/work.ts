@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import { nackBackoff } from '../../client/internal.ts';
 import { defineCommand } from '../command.ts';
 import { duration, flag, integer, many, text } from '../option.ts';
-import { text as textView } from '../print/view.ts';
+import { text as textView } from '../print/output-view.ts';
 import type { GroupKind } from './group-kind.ts';
 import { ProgramRunner } from './program-runner.ts';
 

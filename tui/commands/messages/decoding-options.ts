@@ -5,7 +5,7 @@ import { ProtoSchema } from '../../payloads/proto-schema.ts';
 import type { Payload } from '../../text/payload-text.ts';
 import { usageError } from '../command-error.ts';
 import { choice, type OptionSet, repeated, text, type ValuesOf } from '../option.ts';
-import type { TableColumn } from '../print/view.ts';
+import type { TableColumn } from '../print/output-view.ts';
 
 /** Options of every command that shows payloads. */
 export const decodingOptions = {

@@ -14,7 +14,7 @@ import {
   outgoingPayload,
 } from '../parse/outgoing-payload.ts';
 import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
-import { type TextView, text as textView } from '../print/view.ts';
+import { type TextView, text as textView } from '../print/output-view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
 import type { sendOptions } from './send-options.ts';
 import { sendSaved } from './send-saved.ts';

@@ -7,7 +7,7 @@ import type { ResultFields } from '../../text/payload-text.ts';
 import { stateWord } from '../../text/postponement-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
-import { details, text } from '../print/view.ts';
+import { details, text } from '../print/output-view.ts';
 import { messageDetails } from '../queues/message-view.ts';
 import { decodingOf, decodingOptions } from './decoding-options.ts';
 

@@ -18,7 +18,7 @@ import { confirmFlag } from '../confirm.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { parseDuration } from '../parse/duration.ts';
 import { withHiddenCount } from '../print/hidden-rows.ts';
-import { details, table, text } from '../print/view.ts';
+import { details, table, text } from '../print/output-view.ts';
 
 const clientArguments = { client: one('The client id') };
 const userOption = {

@@ -9,7 +9,7 @@ import { defaultUrl } from '../../../proto/node-settings.ts';
 import { issuesText } from '../../../proto/text/pattern-descriptions.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
-import { connectionProblemOf } from './connection-faults.ts';
+import { connectionProblemOf } from './connection-problems.ts';
 
 /** An error as a command reports it. */
 export interface ErrorReport {

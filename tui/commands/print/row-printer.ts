@@ -1,7 +1,7 @@
 import { safeLines } from '../../text/safe-text.ts';
 import { jsonLine } from './json-line.ts';
-import type { TableFormatter } from './table-text.ts';
-import type { OutputView, PlainView, TableView, TextView } from './view.ts';
+import type { TableFormatter } from './table-formatter.ts';
+import type { OutputView, PlainView, TableView, TextView } from './output-view.ts';
 
 /**
  * Prints a command's results, one item (row) at a time. `write` resolves when the item is written.
@@ -75,7 +75,7 @@ function tablePrinter<Row>(view: TableView<Row>, target: PrintTarget): RowPrinte
   let waiting: Row[] = [];
   const flush = async (): Promise<void> => {
     // The module that measures text loads slowly, and most commands print no table.
-    const { TableFormatter } = await import('./table-text.ts');
+    const { TableFormatter } = await import('./table-formatter.ts');
     const columns = target.terminal ? target.columns : Infinity;
     lines ??= new TableFormatter(view.columns, { ...target, columns, heading: !target.quiet });
     const rows = waiting;

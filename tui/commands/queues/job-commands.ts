@@ -4,9 +4,9 @@ import { stateWord } from '../../text/postponement-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
-import { warnRetainedPayloads } from '../groups/remains.ts';
+import { warnRetainedPayloads } from '../groups/retained-payload-warning.ts';
 import { one, optional, text as textOption } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 
 const jobArguments = {
   name: one('Name of the queue', 'queue'),

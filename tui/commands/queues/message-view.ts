@@ -13,7 +13,7 @@ import { optionDetails } from '../../text/option-text.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { unwrapPayload } from '../../text/unwrap-payload.ts';
-import { details } from '../print/view.ts';
+import { details } from '../print/output-view.ts';
 
 type ShownMessage = Delivery | BrowsedMessage | MessageStatus;
 

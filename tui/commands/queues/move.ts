@@ -4,7 +4,7 @@ import { countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { integer, one } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { MessageCopier } from './message-copier.ts';
 
 interface Moved {

@@ -14,7 +14,7 @@ import { receiptText, receiptView, sendPayloads } from '../messages/send-payload
 import { resultView, waitForOutcomes } from '../messages/wait.ts';
 import { type Argument, flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
-import type { OutputView } from '../print/view.ts';
+import type { OutputView } from '../print/output-view.ts';
 import type { CreatableKind } from '../resource-commands.ts';
 
 const queueArgument: Argument<string> = one('Name of the queue', 'queue');

@@ -23,7 +23,7 @@ import {
 } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { withHiddenCount } from '../print/hidden-rows.ts';
-import { details, table, text } from '../print/view.ts';
+import { details, table, text } from '../print/output-view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 
 const named = { name: one('Name of the schedule', 'schedule') };

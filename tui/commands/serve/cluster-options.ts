@@ -5,7 +5,7 @@ import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto
 import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
 import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';
-import { settingFlags } from './setting-rows.ts';
+import { settingFlags } from './setting-flags.ts';
 
 /** The options of a node in a cluster. */
 export const clusterOptions = settingFlags(clusterSettingTable);

@@ -14,9 +14,9 @@ import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
-import { parsePemOption, storeCaVariable, withStoreCa } from './authority-settings.ts';
+import { parsePemOption, storeCaVariable, withStoreCa } from './ca-settings.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
-import { refuseIfLegacyStore, type StoreLocation } from './forgotten-store.ts';
+import { refuseIfLegacyStore, type StoreLocation } from './legacy-store-check.ts';
 import {
   type ConfigFile,
   type Env,
@@ -26,7 +26,7 @@ import {
   variableName,
 } from './node-variables.ts';
 import { withStartErrors } from './run-node.ts';
-import { settingFlags, toFields } from './setting-rows.ts';
+import { settingFlags, toFields } from './setting-flags.ts';
 
 /** Options that say where a node keeps its data. */
 export const storeOptions = settingFlags(storeSettingTable);

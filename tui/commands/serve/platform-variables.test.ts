@@ -11,7 +11,7 @@ import { parseDatabaseAddress } from '../../../storage-adapters/dialects/server-
 import { connect } from '../../client/client.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';
-import { serveArguments, serveEnvironment } from '../up/serve-command.ts';
+import { serveArguments, serveEnvironment } from '../up/serve-arguments.ts';
 import { defaultStoreWarning } from './node-options.ts';
 
 type Env = Record<string, string>;

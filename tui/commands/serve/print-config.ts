@@ -1,7 +1,7 @@
 import { withoutPemText } from '../../../proto/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
-import { withoutPassword } from '../storage/without-password.ts';
-import { serveOptions } from '../up/serve-command.ts';
+import { withoutPassword } from '../storage/redact-password.ts';
+import { serveOptions } from '../up/serve-arguments.ts';
 import { standaloneUrl } from './cluster-options.ts';
 import {
   configFile,

@@ -1,13 +1,13 @@
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { advertiseWarning } from './certificate-hosts.ts';
-import { watchParent } from './follow-parent.ts';
+import { watchParent } from './parent-process.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
-import { announceOwnNode } from './serving-text.ts';
-import { withAllSettings } from './setting-rows.ts';
+import { announceOwnNode } from './startup-text.ts';
+import { withAllSettings } from './setting-flags.ts';
 
 export const serve = defineCommand({
   name: 'serve',

@@ -4,7 +4,7 @@ import { durationText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { type Argument, choice } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
 /**

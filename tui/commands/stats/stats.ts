@@ -3,7 +3,7 @@ import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { bytesText, rateText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { any, flag, integer } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 
 const waitMs = 20_000;
 

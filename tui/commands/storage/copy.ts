@@ -6,10 +6,10 @@ import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { text as textOption } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { anyStoreOptions, nodeOptions, prepareStore } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { withoutPassword } from './without-password.ts';
+import { withoutPassword } from './redact-password.ts';
 
 type Copied = CopiedStore & { readonly from: string; readonly to: string };
 

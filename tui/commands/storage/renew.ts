@@ -1,9 +1,9 @@
 import type { RenewedStore } from '../../../broker/offline/stopped-store.ts';
 import { defineCommand } from '../command.ts';
-import { details, text } from '../print/view.ts';
+import { details, text } from '../print/output-view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { withoutPassword } from './without-password.ts';
+import { withoutPassword } from './redact-password.ts';
 
 type Renewed = RenewedStore & { readonly store: string };
 

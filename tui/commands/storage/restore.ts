@@ -3,11 +3,11 @@ import { bytesText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { details, text } from '../print/view.ts';
+import { details, text } from '../print/output-view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';
-import { withoutPassword } from './without-password.ts';
+import { withoutPassword } from './redact-password.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
 

@@ -1,9 +1,9 @@
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
-import { withoutPassword } from './without-password.ts';
+import { withoutPassword } from './redact-password.ts';
 
 export const setAside = defineCommand({
   name: 'storage set-aside',

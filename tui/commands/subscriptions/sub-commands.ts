@@ -19,8 +19,8 @@ import {
 import { normalizeAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from '../option-loss.ts';
-import { text } from '../print/view.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from '../data-loss-warning.ts';
+import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';
 

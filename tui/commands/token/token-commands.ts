@@ -9,7 +9,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { flaggedPermissions, permissionOptions, toPermissions } from '../grant/grant-commands.ts';
 import { duration, flag, one, optional, text } from '../option.ts';
-import { type OutputView, plain, table, text as textView } from '../print/view.ts';
+import { type OutputView, plain, table, text as textView } from '../print/output-view.ts';
 
 /** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {

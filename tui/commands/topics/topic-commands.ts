@@ -18,7 +18,7 @@ import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
-import { warnRetainedPayloads } from '../groups/remains.ts';
+import { warnRetainedPayloads } from '../groups/retained-payload-warning.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import {
   normalizeAddress,
@@ -31,10 +31,10 @@ import {
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
-import { parseTimestamp, parseUnixTime } from '../parse/instant.ts';
+import { parseTimestamp, parseUnixTime } from '../parse/timestamp.ts';
 import { placementRows } from '../print/placement-rows.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { details, table, text } from '../print/view.ts';
+import { details, table, text } from '../print/output-view.ts';
 import { type CreatableKind, needsPermission, type ResourceKind } from '../resource-commands.ts';
 import { planDeletion } from './deletion-plan.ts';
 

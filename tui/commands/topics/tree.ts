@@ -13,7 +13,7 @@ import { nameSearchOption } from '../common-options.ts';
 import { decodingOf, decodingOptions } from '../messages/decoding-options.ts';
 import { normalizeAddress } from '../messages/send-options.ts';
 import { integer, optional } from '../option.ts';
-import { table } from '../print/view.ts';
+import { table } from '../print/output-view.ts';
 
 const plainText = (value: Payload): string => payloadText({ ...value, contentType: 'binary data' });
 

@@ -2,9 +2,9 @@ import { markOfContext } from '../../operations/saved-contexts.ts';
 import type { ProtoSchema } from '../../payloads/proto-schema.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { connectionTargetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/connection-target.ts';
 import type { Option } from '../option.ts';
-import type { ViewName } from './views.ts';
+import type { ViewName } from './view-names.ts';
 
 /** Most columns or rows of a text screenshot of the terminal UI. No terminal has more. */
 const sideMax = 1_000;

@@ -3,12 +3,12 @@ import { ContextStore } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { chooseLoginContext, hasNodeAddress } from '../connection/context-of.ts';
+import { chooseLoginContext, hasNodeAddress } from '../connection/login-context.ts';
 import { openAnonymousClient, openClient } from '../connection/open-client.ts';
-import { connectionTargetOf } from '../connection/target-of.ts';
+import { connectionTargetOf } from '../connection/connection-target.ts';
 import { decodingOptions, schemaOf } from '../messages/decoding-options.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
-import { plain } from '../print/view.ts';
+import { plain } from '../print/output-view.ts';
 import { nodeOptions } from '../serve/node-options.ts';
 import { canOpenScreen } from '../shell/shell.ts';
 import { isRunning, localContext, ownerLoginOf } from '../up/local-context.ts';
@@ -16,7 +16,7 @@ import { type NodePlan, planNode } from '../up/plan-node.ts';
 import { upOnScreen } from '../up/up-on-screen.ts';
 import { noMouse, openScreen, type ScreenFlags } from './open-screen.ts';
 import { sizeOption, snapshot } from './snapshot.ts';
-import { shownNames, type ViewName, views } from './views.ts';
+import { shownNames, type ViewName, views } from './view-names.ts';
 
 const viewNames = [...views, 'flow', ...Object.keys(shownNames)];
 

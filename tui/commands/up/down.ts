@@ -1,9 +1,9 @@
 import { isProcessAlive } from '../../client/internal.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { nodeVariables, storeLocationOf, storeOptions } from '../serve/node-options.ts';
-import { readLiveClusterFile } from './cluster/cluster-note.ts';
+import { readLiveClusterFile } from './cluster/cluster-file.ts';
 import { type LocalNode, readNodeFile } from './local-node.ts';
 import { isAddressFree } from './plan-node.ts';
 import { pollUntil } from './poll-until.ts';

@@ -6,7 +6,7 @@ import { hasErrorCode } from '../../operations/has-error-code.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { hasNodeAddress, unusedContextName } from '../connection/context-of.ts';
+import { hasNodeAddress, unusedContextName } from '../connection/login-context.ts';
 import { isReady, type LocalNode, readNodeFile, throwIfAccessDenied } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 

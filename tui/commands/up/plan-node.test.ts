@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import { type NodeOptions, nodeOptions } from '../serve/node-options.ts';
 import { localMqttAddress, planNode } from './plan-node.ts';
-import { serveArguments } from './serve-command.ts';
+import { serveArguments } from './serve-arguments.ts';
 
 const none = Object.fromEntries(
   Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent]),

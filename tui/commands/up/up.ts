@@ -1,6 +1,6 @@
 import { type CommandContext, defineCommand } from '../command.ts';
 import { flag, integer } from '../option.ts';
-import { text } from '../print/view.ts';
+import { text } from '../print/output-view.ts';
 import { advertiseWarning } from '../serve/certificate-hosts.ts';
 import { usesSqlite } from '../serve/cluster-stores.ts';
 import {
@@ -12,8 +12,8 @@ import {
 } from '../serve/node-options.ts';
 import { type Env, variableName } from '../serve/node-variables.ts';
 import { runNode, type ServingNode } from '../serve/run-node.ts';
-import { announceOwnNode, logStartupText, startupText } from '../serve/serving-text.ts';
-import { withAllSettings } from '../serve/setting-rows.ts';
+import { announceOwnNode, logStartupText, startupText } from '../serve/startup-text.ts';
+import { withAllSettings } from '../serve/setting-flags.ts';
 import { canOpenScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';

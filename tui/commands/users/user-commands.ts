@@ -12,7 +12,7 @@ import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { flag, integer, one, optional } from '../option.ts';
 import { flagsForUpdate, readFlags, typedValues } from '../option-flags.ts';
-import { details, type TableView, table, text, withCommandHints } from '../print/view.ts';
+import { details, type TableView, table, text, withCommandHints } from '../print/output-view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
 const permissionsText = ({ admin, disabled, deleted }: User) =>

@@ -6,7 +6,7 @@ import type { AdvisedCommand } from '../../../proto/diagnosis/cause-definition.t
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { isWaitReason } from '../../../proto/diagnosis/missing-comparison.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';
-import type { FormValues } from '../../commands/verb.ts';
+import type { FormValues } from '../../commands/command-form.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import { postponeAction } from '../messages/postpone-actions.ts';
 import type { ScreenAction } from '../page.ts';

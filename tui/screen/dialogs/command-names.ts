@@ -1,5 +1,5 @@
 // The names by which `:` finds the CLI's commands.
-import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
+import { type CommandFormName, commandForms } from '../../commands/command-forms.ts';
 import { keysOf, type keyTable } from '../key-bindings.ts';
 import type { ScreenAction } from '../page.ts';
 import type { Screen } from '../screen.ts';

@@ -1,4 +1,4 @@
-import { type CommandField, FieldError, type FormValues } from '../../commands/verb.ts';
+import { type CommandField, FieldError, type FormValues } from '../../commands/command-form.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { isJson } from '../../text/payload-text.ts';
 import { addConnectionFlags } from '../../text/suggested-commands.ts';

@@ -1,5 +1,5 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
-import { type CommandFormName, commandForms } from '../../commands/verbs.ts';
+import { type CommandFormName, commandForms } from '../../commands/command-forms.ts';
 import { keysOf, keyTable, noEffectText } from '../key-bindings.ts';
 import { type ListColumn, tableLines } from '../lists/columns.ts';
 import { addToHistory, compileSearch } from '../lists/search.ts';

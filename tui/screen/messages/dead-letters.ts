@@ -1,6 +1,6 @@
 import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
-import { listedByName } from '../../commands/verbs.ts';
+import { listedByName } from '../../commands/command-forms.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import type { Page, PlacedPane, ScreenAction } from '../page.ts';

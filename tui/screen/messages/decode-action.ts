@@ -1,5 +1,5 @@
 // The key and the form with which the user chooses the format of binary payloads.
-import { FieldError, type FormValues } from '../../commands/verb.ts';
+import { FieldError, type FormValues } from '../../commands/command-form.ts';
 import { binaryFormats, declaredMessageType, formatNames } from '../../payloads/declared-format.ts';
 import { type DecodingChoice, decodingText } from '../../payloads/decode-payload.ts';
 import { ProtoSchema } from '../../payloads/proto-schema.ts';

@@ -1,7 +1,7 @@
 // The actions that redrive, resend and delete messages.
 
-import type { FormValues } from '../../commands/verb.ts';
-import { commandForms, messageValues, publishTimeName } from '../../commands/verbs.ts';
+import type { FormValues } from '../../commands/command-form.ts';
+import { commandForms, messageValues, publishTimeName } from '../../commands/command-forms.ts';
 import { ineffectiveTermsText } from '../../operations/idle-terms.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { hiddenReceiversText } from '../../text/routing-text.ts';

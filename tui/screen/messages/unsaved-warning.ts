@@ -2,7 +2,7 @@
 // messages that the last saved file lacks.
 import { basename } from 'node:path';
 import type { Matches } from '../../client/client.ts';
-import type { FormValues } from '../../commands/verb.ts';
+import type { FormValues } from '../../commands/command-form.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { Screen } from '../screen.ts';
 import { groupClient } from './message.ts';

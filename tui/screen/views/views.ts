@@ -11,7 +11,7 @@ import { usersView } from './users/users.ts';
 
 /**
  * The tabs. A view's position is its key. `--view` has its own list of their names, in
- * tui/commands/ui/views.ts.
+ * tui/commands/ui/view-names.ts.
  */
 export const views: readonly ScreenView[] = [
   homeView,

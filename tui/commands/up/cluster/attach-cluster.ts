@@ -10,7 +10,7 @@ import {
   claimCluster,
   readLiveClusterFile,
   type ServingCluster,
-} from './cluster-note.ts';
+} from './cluster-file.ts';
 
 /** How long to wait for another `chasqui up` process to start its cluster. */
 const startingMs = 60_000;

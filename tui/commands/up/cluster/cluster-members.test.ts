@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ServeSettings } from '../../serve/node-options.ts';
-import type { ChildNode } from '../start-child.ts';
+import type { ChildNode } from '../start-child-node.ts';
 import { ClusterMembers } from './cluster-members.ts';
 
 /** A node that ends when it is told to. */

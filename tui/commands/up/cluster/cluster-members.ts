@@ -5,9 +5,9 @@ import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
-import { withoutPassword } from '../../storage/without-password.ts';
-import { serveArguments } from '../serve-command.ts';
-import { type ChildNode, startChildNode } from '../start-child.ts';
+import { withoutPassword } from '../../storage/redact-password.ts';
+import { serveArguments } from '../serve-arguments.ts';
+import { type ChildNode, startChildNode } from '../start-child-node.ts';
 import type { ClusterSecret } from './plan-cluster.ts';
 
 export interface ClusterMember {

@@ -9,7 +9,7 @@ import { connect } from '../../../client/client.ts';
 import { withTmuxTerminal } from '../../../pictures/tmux-terminal.ts';
 import { main, wide } from '../../../test/with-up-command.ts';
 import { runCommandLine } from '../../test/with-commands.ts';
-import { readClusterFile } from './cluster-note.ts';
+import { readClusterFile } from './cluster-file.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 

@@ -1,5 +1,5 @@
-import { details } from '../../print/view.ts';
-import type { ClusterNodeInfo, ServingCluster } from './cluster-note.ts';
+import { details } from '../../print/output-view.ts';
+import type { ClusterNodeInfo, ServingCluster } from './cluster-file.ts';
 
 /** The output of `up` for a running cluster. */
 export interface ClusterRow extends ServingCluster {

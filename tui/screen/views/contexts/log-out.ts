@@ -1,4 +1,4 @@
-import type { CommandOutcome } from '../../../commands/verb.ts';
+import type { CommandOutcome } from '../../../commands/command-form.ts';
 import { formatCommand } from '../../../text/suggested-commands.ts';
 import { errorText } from '../../broker-connection.ts';
 import { askQuestion, cancelChoice } from '../../dialogs/question.ts';

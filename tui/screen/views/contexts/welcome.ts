@@ -1,7 +1,7 @@
 // The way into a broker: its address, its CA if one is needed, and the login.
 import { ContextStore } from '../../../client/internal.ts';
-import { FieldError } from '../../../commands/verb.ts';
-import { type FoundBroker, findBroker } from '../../../commands/verbs.ts';
+import { FieldError } from '../../../commands/command-form.ts';
+import { type FoundBroker, findBroker } from '../../../commands/command-forms.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { omitUndefined } from '../../../operations/omit-undefined.ts';
 import { listContexts } from '../../../operations/saved-contexts.ts';

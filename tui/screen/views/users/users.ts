@@ -1,6 +1,6 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
-import type { CommandFormName } from '../../../commands/verbs.ts';
+import type { CommandFormName } from '../../../commands/command-forms.ts';
 import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
 import { isQuotaFull, quotaBreakdownLines, quotaUsageText } from '../../../text/quota-text.ts';
 import { type ListColumn, nameColumn, plainTable } from '../../lists/columns.ts';

@@ -5,7 +5,7 @@ import { withTemporaryDirectory } from '../../../../../broker/test/rig/temporary
 import { slowly, waitUntil } from '../../../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../../../client/client.ts';
 import { type Spawned, spawnChasqui } from '../../../test/spawn-chasqui.ts';
-import type { ClusterFile } from '../cluster-note.ts';
+import type { ClusterFile } from '../cluster-file.ts';
 import type { ClusterRow } from '../local-cluster-text.ts';
 
 /** `up --nodes` without a terminal, all in one directory of its own. */

@@ -1,0 +1,418 @@
+import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { encodeUtf8 } from '../../../proto/bytes.ts';
+import type { Settled, SettleRefused } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
+import type { GroupMessages } from '../resources/group-messages.ts';
+import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
+import { Aborter } from '../transport/aborter.ts';
+import { callAfter } from '../transport/timers.ts';
+import { canContinueUnder } from './lease-continuation.ts';
+import { cancellationError, type Interruption, JobRun, lostLeaseError } from './job.ts';
+import { activeHeartbeats, isSelfSettled } from './own-ends.ts';
+import { ReceivedMessage } from './received-message.ts';
+
+/** A lease in the heartbeat. Its times are in `performance.now()` ms, not by the node's clock. */
+interface Tracked {
+  readonly message: ReceivedMessage;
+  /** The length of each extension. Undefined if the program extends the lease itself. */
+  readonly leaseMs: number | undefined;
+  onLost: ((reason: Interruption) => void) | undefined;
+  until: number;
+  dueAt: number;
+  confirmedAt?: number;
+  /** The unsent progress, as JSON. */
+  progress?: string | undefined;
+  isInFlight?: boolean;
+  /** Whether `until` was moved since the last extension, because this process was blocked. */
+  hadLastChance?: boolean;
+  /** The error of the last heartbeat. */
+  failure?: unknown;
+}
+
+type Extension = { lease: string; leaseMs?: number; progress?: unknown };
+
+/** A timer that fires this late shows that the process was blocked. */
+const blockedMs = 100;
+/** How long a lease that ended while the process was blocked may wait for a late extension. */
+const lastChanceMs = 1_000;
+/** The longest timeout of a request with an optional part. */
+const optionalTimeoutMs = 2_000;
+/** The timeout for asking an older node whether a message was deleted. */
+const lookUpMs = 1_000;
+/** The backoff after a node has refused an optional part, because it is old or lacks memory. */
+const refusedBackoffMs = 60_000;
+
+/**
+ * Sends one periodic request for the messages that a consumer has. The request extends their leases
+ * and carries their progress. The response says which leases are lost or cancelled. A message that
+ * is settled before it is due causes no request.
+ */
+export class LeaseHeartbeat {
+  readonly #group: string;
+  readonly #messages: Pick<GroupMessages, 'settle' | 'stateOf'>;
+  /** The held leases by the id of their message, and the other leases by their message. */
+  readonly #leases = new HighChurnMap<string | ReceivedMessage, Tracked>();
+  /** The end of the backoff for each optional part of a request. A check has only the lease. */
+  readonly #pausedUntil = { checks: 0, progress: 0 };
+  #timer: { readonly at: number; readonly cancel: () => void } | undefined;
+  #aborter = new Aborter();
+  #hasWarned = false;
+
+  constructor(group: string, messages: Pick<GroupMessages, 'settle' | 'stateOf'>) {
+    this.#group = group;
+    this.#messages = messages;
+  }
+
+  /**
+   * Extends a message's lease until `drop`. Calls `onLost` once if the lease ends anyway. Without
+   * `onLost`, the message counts as not started, and is released as soon as it is cancelled.
+   */
+  hold(message: ReceivedMessage, leaseMs: number, onLost?: Tracked['onLost']): void {
+    const known = this.#leases.get(message.id);
+    if (known?.message === message) {
+      known.onLost = onLost;
+      return;
+    }
+
+    if (known !== undefined) {
+      void this.#lose(known, lostLeaseError());
+    }
+    this.#add(message, leaseMs, onLost);
+  }
+
+  /**
+   * Gives the lease of a new delivery to the held message that it repeats. A node that crashed has
+   * forgotten its leases, and may deliver a job to the worker that still runs it. Returns false if
+   * there is no such message.
+   */
+  adopt(again: ReceivedMessage): boolean {
+    const { message, leaseMs, onLost } = this.#leases.get(again.id) ?? {};
+    if (message === undefined || message.settled || !canContinueUnder(message, again)) {
+      return false;
+    }
+
+    ReceivedMessage.takeLease(message, again);
+    this.#add(message, leaseMs, onLost);
+    return true;
+  }
+
+  /** Whether the lease is held, and believed to be valid. */
+  holds(message: ReceivedMessage): boolean {
+    return this.#leases.get(message.id)?.message === message;
+  }
+
+  /** The messages that have a lease in this heartbeat, if they are of this group. */
+  messagesOf(group: string): ReceivedMessage[] {
+    return group === this.#group ? [...this.#leases.values()].map(({ message }) => message) : [];
+  }
+
+  /** Stops extending a lease. Returns whether it was still held. */
+  drop(message: ReceivedMessage): boolean {
+    return this.holds(message) && this.#remove(message.id);
+  }
+
+  /** Checks a message's lease until `unwatch`, without extending it. */
+  watch(message: ReceivedMessage): void {
+    this.#track(message);
+  }
+
+  unwatch(message: ReceivedMessage): void {
+    this.#remove(message);
+  }
+
+  /** Takes a message's newest progress. Invalid values are dropped, with one warning for all. */
+  report(message: ReceivedMessage, value: unknown): void {
+    try {
+      const progress = encodeProgress(value);
+      const lease = this.#track(message);
+      lease.progress = progress;
+      lease.dueAt = Math.min(lease.dueAt, performance.now() + limits.progressEveryMs);
+      this.#beatBy(lease.dueAt);
+    } catch (error) {
+      if (!this.#hasWarned) {
+        const reason = (error as Error)?.message;
+        console.warn(`chasqui: ${this.#group}: a progress was dropped. ${reason}`);
+      }
+      this.#hasWarned = true;
+    }
+  }
+
+  /** Forgets all leases, and aborts the open requests. */
+  stop(): void {
+    for (const key of [...this.#leases.keys()]) {
+      this.#remove(key);
+    }
+    this.#aborter.abort(noResponse());
+    this.#aborter = new Aborter();
+  }
+
+  #track(message: ReceivedMessage): Tracked {
+    const known = this.#leases.get(this.holds(message) ? message.id : message);
+    return known ?? this.#add(message, undefined, () => {});
+  }
+
+  #add(message: ReceivedMessage, leaseMs: number | undefined, onLost: Tracked['onLost']): Tracked {
+    const now = performance.now();
+    const until = now + (leaseMs ?? Number.POSITIVE_INFINITY);
+    const lease = { message, leaseMs, onLost, until, dueAt: now + intervalOf(leaseMs) };
+
+    this.#leases.set(keyOf(lease), lease);
+    activeHeartbeats.add(this);
+    this.#beatBy(lease.dueAt);
+    return lease;
+  }
+
+  #remove(key: string | ReceivedMessage): boolean {
+    const wasKnown = this.#leases.delete(key);
+    if (this.#leases.size === 0) {
+      activeHeartbeats.delete(this);
+      this.#timer?.cancel();
+      this.#timer = undefined;
+    }
+    return wasKnown;
+  }
+
+  /** Whether a lease is still wanted: it was not dropped, replaced or settled. */
+  #isOpen(lease: Tracked): boolean {
+    return this.#leases.get(keyOf(lease)) === lease && !lease.message.settled;
+  }
+
+  #beatBy(at: number): void {
+    if (at < (this.#timer?.at ?? Number.POSITIVE_INFINITY)) {
+      this.#timer?.cancel();
+      this.#timer = {
+        at,
+        cancel: callAfter(Math.ceil(at - performance.now()), () => this.#beat(at)),
+      };
+    }
+  }
+
+  /** Drops the expired leases, and sends the leases that are due. */
+  #beat(plannedAt: number): void {
+    const now = performance.now();
+    this.#timer = undefined;
+    this.#dropExpired(now, now - plannedAt > blockedMs);
+
+    const open = [...this.#leases.values()].filter(({ message }) => !message.settled);
+    if (open.some(({ dueAt }) => dueAt <= now)) {
+      // Leases that are nearly due share the request.
+      const due = open.filter(({ dueAt, leaseMs }) => dueAt <= now + intervalOf(leaseMs) / 4);
+      for (const lease of due) {
+        lease.dueAt = now + intervalOf(lease.leaseMs);
+      }
+      void this.#sendAll(due.filter(({ isInFlight }) => !isInFlight));
+    }
+
+    this.#beatBy(open.reduce((next, { until, dueAt }) => Math.min(next, until, dueAt), Infinity));
+  }
+
+  #dropExpired(now: number, wasBlocked: boolean): void {
+    for (const lease of [...this.#leases.values()].filter(({ until }) => until <= now)) {
+      if (wasBlocked && !lease.hadLastChance) {
+        lease.hadLastChance = true;
+        lease.until = now + lastChanceMs;
+      } else {
+        void this.#lose(lease, lostLeaseError(lease.failure ?? noResponse()));
+      }
+    }
+  }
+
+  async #sendAll(leases: Tracked[]): Promise<void> {
+    for (const lease of leases) {
+      lease.isInFlight = true;
+    }
+
+    while (leases.length > 0) {
+      const batch = leases.splice(0, limits.settleMax);
+      const sentAt = performance.now();
+      await this.#send(batch);
+
+      for (const lease of batch) {
+        lease.isInFlight = false;
+        if (lease.leaseMs === undefined) {
+          this.#reviewWatch(lease, sentAt);
+        }
+      }
+    }
+  }
+
+  /** Stops checking a lease that nobody listens to, or that has expired without a response. */
+  #reviewWatch(lease: Tracked, sentAt: number): void {
+    const { message, progress, confirmedAt = 0, failure } = lease;
+    if (progress === undefined && !ReceivedMessage.hasSignal(message)) {
+      this.unwatch(message);
+    } else if (confirmedAt < sentAt && message.leaseUntil.getTime() < Date.now()) {
+      void this.#lose(lease, lostLeaseError(failure));
+    }
+  }
+
+  /** Sends one request. With `late`, it resumes expired leases if the node allows that. */
+  async #send(batch: readonly Tracked[], late = false): Promise<void> {
+    const askedAt = performance.now();
+    const asked = batch
+      .filter((lease) => this.#isOpen(lease))
+      .map((lease) => ({ lease, extension: this.#takeExtension(lease, askedAt) }))
+      .filter(({ extension }) => !isCheck(extension) || askedAt >= this.#pausedUntil.checks);
+    if (asked.length === 0) {
+      return;
+    }
+
+    const leases = asked.map(({ lease }) => lease);
+    const extend = asked.map(({ extension }) => extension);
+    const request = { extend, ...(late && { late }) };
+    const optional = optionalPartOf(extend);
+    const thirds = leases.map(({ leaseMs = Infinity }) => Math.ceil(leaseMs / 3));
+    const timeoutMs = optional && Math.min(optionalTimeoutMs, ...thirds);
+    const options = { signal: this.#aborter.signal, timeoutMs };
+
+    try {
+      const { results } = await this.#messages.settle(this.#group, request, options);
+      const expired = leases.filter((lease, at) => this.#read(results[at]!, lease, askedAt, late));
+      await this.#send(expired, true);
+    } catch (error) {
+      for (const lease of leases) {
+        this.#failed(lease, error, late);
+      }
+
+      // An optional part must not cost a lease, so the request is repeated without it.
+      if (optional !== undefined) {
+        const isRefused = isFromOlderNode(error) || hasCode(error, 'too_many_requests');
+        const delayMs = isRefused ? refusedBackoffMs : limits.progressEveryMs;
+        this.#pausedUntil[optional] = performance.now() + delayMs;
+        const held = leases.filter(({ leaseMs }) => leaseMs !== undefined);
+        await this.#send(held, late);
+      }
+    }
+  }
+
+  /** Builds a lease's part of a request. Its progress is sent once, even if the request fails. */
+  #takeExtension(lease: Tracked, now: number): Extension {
+    const { message, leaseMs, progress } = lease;
+    const extension: Extension = { lease: message.lease };
+
+    if (leaseMs !== undefined) {
+      const ownMs = Math.ceil(ReceivedMessage.extendedUntil(message) - now);
+      extension.leaseMs = Math.min(Math.max(leaseMs, ownMs), limits.leaseMsMax);
+    }
+    if (progress !== undefined && now >= this.#pausedUntil.progress) {
+      extension.progress = JSON.parse(progress);
+    }
+    lease.progress = undefined;
+    return extension;
+  }
+
+  /** Applies the node's result for a lease. Returns whether a late extension should follow. */
+  #read(result: Settled | SettleRefused, lease: Tracked, askedAt: number, late: boolean): boolean {
+    if (!('error' in result)) {
+      const ownEnd = ReceivedMessage.extendedUntil(lease.message);
+      lease.until = Math.max(ownEnd, askedAt + (lease.leaseMs ?? Number.POSITIVE_INFINITY));
+      lease.confirmedAt = askedAt;
+      lease.hadLastChance = false;
+      ReceivedMessage.extended(lease.message, result.leaseUntil);
+      return false;
+    }
+    if (result.error.code !== 'stale_lease') {
+      this.#failed(lease, errorOfItem(result.error), late);
+      return false;
+    }
+
+    // After the lease's end, the ack may have been that of another worker.
+    if (result.acked && isUnexpired(lease)) {
+      void this.#lose(lease, lostLeaseError(), true);
+      return false;
+    }
+
+    const mayResume = !late && !result.cancelled && lease.leaseMs !== undefined;
+    if (!mayResume) {
+      void this.#lose(lease, this.#reasonOf(lease, result));
+    }
+    return mayResume;
+  }
+
+  /** Handles a failure that is no `stale_lease`. Usually the next heartbeat just tries again. */
+  #failed(lease: Tracked, error: unknown, late: boolean): void {
+    lease.failure = error;
+    if (hasCode(error, 'queue_not_found', 'subscription_not_found')) {
+      void this.#lose(lease, cancellationError());
+    } else if (late && isFromOlderNode(error)) {
+      void this.#lose(lease, this.#reasonOf(lease, {}));
+    }
+  }
+
+  /** The reason for a refused lease. Nodes before 0.7.0 give none, but show the message's state. */
+  async #reasonOf(lease: Tracked, { cancelled }: Partial<SettleRefused>): Promise<Interruption> {
+    if (cancelled === undefined && this.#isOpen(lease)) {
+      const state = this.#messages.stateOf(this.#group, lease.message.id, { timeoutMs: lookUpMs });
+      cancelled = (await state.catch(() => undefined)) === 'dropped';
+    }
+    return cancelled ? cancellationError() : lostLeaseError();
+  }
+
+  /** Ends a lease, and aborts its job unless the job has ended its own message. */
+  async #lose(
+    lease: Tracked,
+    pendingReason: Interruption | Promise<Interruption>,
+    isOwnAck = false,
+  ): Promise<void> {
+    if (!this.#isOpen(lease)) {
+      return;
+    }
+    this.#remove(keyOf(lease));
+
+    const { message } = lease;
+    const reason = await pendingReason;
+    ReceivedMessage.lose(message, reason);
+    if (isOwnAck || (await isSelfSettled(message, reason))) {
+      return;
+    }
+
+    // The timer may stem from another job's handler. The listeners must not count as that handler.
+    JobRun.outside(() => {
+      ReceivedMessage.abort(message);
+      lease.onLost?.(reason);
+    });
+    if (lease.onLost === undefined) {
+      await ReceivedMessage.releaseIfCancelled(message);
+    }
+  }
+}
+
+const keyOf = ({ message, leaseMs }: Tracked) => (leaseMs === undefined ? message : message.id);
+
+/** The time between two heartbeats of a lease. A short lease gets three. */
+const intervalOf = (leaseMs = Number.POSITIVE_INFINITY) =>
+  Math.min(leaseMs / 3, limits.workerHeartbeatMs);
+
+/** Whether the time of a lease is not over. */
+function isUnexpired({ message, leaseMs, until, hadLastChance }: Tracked): boolean {
+  if (leaseMs === undefined) {
+    return Date.now() < message.leaseUntil.getTime();
+  }
+  return !hadLastChance && performance.now() < until;
+}
+
+const hasProgress = ({ progress }: Extension) => progress !== undefined;
+const isCheck = (one: Extension) => one.leaseMs === undefined && !hasProgress(one);
+
+function optionalPartOf(extend: readonly Extension[]): 'checks' | 'progress' | undefined {
+  if (extend.some(isCheck)) {
+    return 'checks';
+  }
+  return extend.some(hasProgress) ? 'progress' : undefined;
+}
+
+const hasCode = (error: unknown, ...codes: ChasquiError['code'][]) =>
+  error instanceof ChasquiError && codes.includes(error.code);
+const isFromOlderNode = (error: unknown) => hasCode(error, 'invalid_request', 'upgrade_needed');
+
+const noResponse = () =>
+  new ChasquiError('timed_out', { detail: 'No node responded before the lease expired.' });
+
+function encodeProgress(value: unknown): string {
+  const json = encodeJson(value, '/progress');
+  if (encodeUtf8(json).length > limits.progressBytesMax) {
+    throw invalidFieldError('/progress', `has more than ${limits.progressBytesMax} bytes as JSON`);
+  }
+  return json;
+}

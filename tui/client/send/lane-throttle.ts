@@ -1,0 +1,151 @@
+// How a lane adapts its requests to the responses that it gets.
+//
+// Slow responses. With a slow disk or a distant node, a few messages get a request beside the open
+// ones, instead of waiting for their responses. Behind a stalled request that would do harm: only
+// waiting messages can move to another lane, or be cancelled for sure.
+//
+// Late responses. An overloaded node must read each request, also one that it then refuses. So it
+// gets one at a time. That one fits the socket, because a larger one would need a new connection.
+// Each response in time then doubles the size.
+//
+// Timeouts. If a program keeps sending more than the node takes, the oldest waiting messages are
+// always about to time out. Their request would be given up at once, with an unknown outcome, and
+// the next one would follow it. The node would get ever more requests, and confirm none in time. So
+// once a request has run out of time, such messages fail unsent, until the lane has caught up.
+import { limits } from '../../../proto/limits.ts';
+import { sumOf } from '../../../proto/sum.ts';
+import { callAfter } from '../transport/timers.ts';
+import type { InflightRequest } from './inflight-request.ts';
+import { countThatFits, msLeft, type PendingMessage } from './pending-message.ts';
+
+/**
+ * The open requests under a flood. While the node stores one, the client prepares the next. More
+ * only make batches smaller.
+ */
+const openMax = 2;
+/**
+ * Under a flood, a request beside an open one needs this many messages or bytes, to be worth its
+ * cost.
+ */
+const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
+/**
+ * Responses that take longer count as slow. Further requests then follow each other at this
+ * distance.
+ */
+const gapMs = 4;
+/** A request has stalled when it takes this many times as long as the last one. */
+const stallFactor = 3;
+/** A response that takes this much longer than the fastest one has waited for the node's time. */
+const queuedMs = 50;
+/** Responses that take longer count as late. */
+const lateMs = 1_000;
+
+/** Decides when a lane opens its next request, and with how many messages. */
+export class LaneThrottle {
+  readonly #timeoutMs: number;
+  readonly #onDue: () => void;
+  /** The time that the last request took, of those that succeeded at once. */
+  #latencyMs = 0;
+  #fastestMs = Number.POSITIVE_INFINITY;
+  /** The size of the only open request, while the lane recovers from a late response. */
+  #bytesMax: number | undefined;
+  /** Whether messages have been waiting ever since a request ran out of time. */
+  #isBehind = false;
+  #isPlanned = false;
+
+  /** `timeoutMs` is that of a send. `onDue` is called when `isNextDue` may have become true. */
+  constructor(timeoutMs: number, onDue: () => void) {
+    this.#timeoutMs = timeoutMs;
+    this.#onDue = onDue;
+  }
+
+  /** Whether a batch has too little time left to be worth sending. */
+  isHopeless(batch: readonly PendingMessage[]): boolean {
+    return this.#isBehind && msLeft(batch) < this.#timeoutMs / 2;
+  }
+
+  ended({ openedAt, isSmooth }: InflightRequest): void {
+    const tookMs = performance.now() - openedAt;
+    this.#bytesMax = tookMs > lateMs ? limits.socketMessageBytesMax : doubled(this.#bytesMax);
+
+    if (isSmooth) {
+      this.#latencyMs = tookMs;
+      this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+    }
+  }
+
+  ranOutOfTime(): void {
+    this.#isBehind = true;
+  }
+
+  caughtUp(): void {
+    this.#isBehind = false;
+  }
+
+  /**
+   * Whether a further request may open now. `open` has at least one request, and the oldest comes
+   * first.
+   */
+  isNextDue(open: readonly InflightRequest[], waiting: readonly PendingMessage[]): boolean {
+    if (this.#bytesMax !== undefined) {
+      return false;
+    }
+    if (isWorthSharing(waiting, waiting.length)) {
+      return open.length < openMax;
+    }
+    return this.#isSmallOneDue(open);
+  }
+
+  /** The number of messages that the next request should take. */
+  nextSize(open: readonly InflightRequest[], waiting: readonly PendingMessage[]): number {
+    if (this.#bytesMax !== undefined) {
+      return countThatFits(waiting, this.#bytesMax);
+    }
+
+    // A program that waits for its sends has no further messages. So they are spread over the free
+    // requests.
+    const freeRequests = Math.max(1, openMax - open.length);
+    const share = waiting.length / freeRequests;
+    return isWorthSharing(waiting, share) ? share : waiting.length;
+  }
+
+  #isSmallOneDue(open: readonly InflightRequest[]): boolean {
+    const now = performance.now();
+    const hasStalled = now - open[0]!.openedAt > stallFactor * this.#latencyMs;
+    const wasQueued = this.#latencyMs > this.#fastestMs + queuedMs;
+    if (this.#latencyMs <= gapMs || hasStalled || wasQueued) {
+      return false;
+    }
+
+    const leftMs = open.at(-1)!.openedAt + gapMs - now;
+    if (leftMs <= 0) {
+      return true;
+    }
+    if (!this.#isPlanned) {
+      this.#plan(leftMs);
+    }
+    return false;
+  }
+
+  #plan(ms: number): void {
+    this.#isPlanned = true;
+    callAfter(ms, () => {
+      this.#isPlanned = false;
+      this.#onDue();
+    });
+  }
+}
+
+/** Twice a limit of bytes. Undefined if every batch would keep it. */
+function doubled(bytesMax = Number.POSITIVE_INFINITY): number | undefined {
+  return 2 * bytesMax < limits.batchBytesMax ? 2 * bytesMax : undefined;
+}
+
+/** Whether the first `count` waiting messages are worth a request beside another. */
+function isWorthSharing(waiting: readonly PendingMessage[], count: number): boolean {
+  if (count >= sharedBatchMin.messages) {
+    return true;
+  }
+  const bytes = sumOf(waiting.slice(0, count), (item) => item.bytes);
+  return bytes >= sharedBatchMin.bytes;
+}

@@ -4,8 +4,8 @@ import { CommandError } from './commands/command-error.ts';
 import type { ParsedCommandLine } from './commands/parse-arguments.ts';
 import { reportError } from './commands/print/report-error.ts';
 import { commandNames, loadCommands, loadCommandsForHelp, nouns } from './commands/registry.ts';
-import { processShell } from './commands/shell/process-shell.ts';
 import { exitWithLauncher } from './commands/shell/nodejs-version.ts';
+import { processShell } from './commands/shell/process-shell.ts';
 import { ClosedPipe, canOpenScreen, type Shell } from './commands/shell/shell.ts';
 import { safeLines } from './text/safe-text.ts';
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CommandRig, withCommands } from '../../tui/commands/test/with-commands.ts';
 import { commandForms } from '../../tui/commands/command-forms.ts';
+import { type CommandRig, withCommands } from '../../tui/commands/test/with-commands.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
 

@@ -4,10 +4,10 @@ import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../client/client.ts';
 import { payloadBytes } from '../client/receive/payload-bytes.ts';
 import { fetchListWindow, fetchTotals } from '../operations/lists-and-totals.ts';
-import { messageValues } from './groups/resend.ts';
-import { password, startCommandLine, withCommands } from './test/with-commands.ts';
 import type { FieldError, FormValues } from './command-form.ts';
 import { type CommandFormName, commandForms } from './command-forms.ts';
+import { messageValues } from './groups/resend.ts';
+import { password, startCommandLine, withCommands } from './test/with-commands.ts';
 
 /** Opens a command's form on `values`, types `changes`, and runs it. */
 async function submit(

@@ -2,6 +2,7 @@ import { drain } from './cluster/drain.ts';
 import { lead } from './cluster/lead.ts';
 import { settings } from './cluster/settings.ts';
 import type { AnyCommand } from './command.ts';
+import { CommandForm } from './command-form.ts';
 import * as context from './contexts/context-commands.ts';
 import { type FoundBroker, findBroker } from './contexts/find-broker.ts';
 import * as cause from './diagnosis/cause-commands.ts';
@@ -27,7 +28,6 @@ import * as token from './token/token-commands.ts';
 import { previewDeletion } from './topics/deletion-plan.ts';
 import * as topic from './topics/topic-commands.ts';
 import * as user from './users/user-commands.ts';
-import { CommandForm } from './command-form.ts';
 
 // These read and write the values of single commands, for the screen's forms.
 export {

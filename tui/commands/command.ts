@@ -2,8 +2,8 @@ import type { AccessAction } from '../../proto/access-table.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { type CommonValues, commonOptions, outputOptions } from './common-options.ts';
 import type { ArgumentSet, ArgumentsOf, OptionSet, ValuesOf } from './option.ts';
-import type { RefusedItem } from './print/report-error.ts';
 import type { OutputView } from './print/output-view.ts';
+import type { RefusedItem } from './print/report-error.ts';
 import type { Shell } from './shell/shell.ts';
 
 /** The input of a command's `run`. */

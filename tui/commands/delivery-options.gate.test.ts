@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../client/client.ts';
-import { withCommands } from './test/with-commands.ts';
 import { commandForms } from './command-forms.ts';
+import { withCommands } from './test/with-commands.ts';
 
 const codeOf = (call: Promise<unknown>) =>
   call.then(

@@ -14,6 +14,7 @@ import { type CommandContext, defineCommand, type RequiredPermission } from './c
 import { usageError } from './command-error.ts';
 import { nameSearchOption, namesOptions } from './common-options.ts';
 import { confirmFlag, planOnce } from './confirm.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from './data-loss-warning.ts';
 import { warnRetainedPayloads } from './groups/retained-payload-warning.ts';
 import {
   type Argument,
@@ -25,10 +26,9 @@ import {
   text as textOption,
 } from './option.ts';
 import { flagsForUpdate, flagsOf, readFlags, typedValues } from './option-flags.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from './data-loss-warning.ts';
 import { withHiddenCount } from './print/hidden-rows.ts';
-import { withClusterStatus } from './print/placement-rows.ts';
 import { type TableView, text } from './print/output-view.ts';
+import { withClusterStatus } from './print/placement-rows.ts';
 
 interface Resource {
   readonly name: string;

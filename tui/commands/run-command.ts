@@ -3,17 +3,17 @@ import { safeText } from '../text/safe-text.ts';
 import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
+import { connectionTargetOf } from './connection/connection-target.ts';
 import { openClient } from './connection/open-client.ts';
 import { suggestOtherContext } from './connection/suggest-context.ts';
-import { connectionTargetOf } from './connection/connection-target.ts';
 import { notFoundHint } from './not-found-hint.ts';
 import type { ParsedCommand } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
 import { endOutput } from './print/hidden-rows.ts';
+import { withConnectionFlags } from './print/output-view.ts';
 import { isRefused, type RefusedItem, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
 import { warnUnusedDecoding } from './print/unused-decoding-warning.ts';
-import { withConnectionFlags } from './print/output-view.ts';
 import { ClosedPipe, type Shell } from './shell/shell.ts';
 
 /** Time for cleanup after the second interrupt, such as killing child programs. */

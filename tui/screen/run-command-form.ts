@@ -1,6 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { capitalized } from '../../proto/diagnosis/format-text.ts';
-import { describeError } from '../commands/print/describe-error.ts';
 import {
   type CommandField,
   type CommandOutcome,
@@ -15,6 +14,7 @@ import {
   parseDuration,
   previewDeletion,
 } from '../commands/command-forms.ts';
+import { describeError } from '../commands/print/describe-error.ts';
 import { omitUndefined } from '../operations/omit-undefined.ts';
 import { optionName } from '../text/option-text.ts';
 import { addConnectionFlags } from '../text/suggested-commands.ts';

@@ -9,8 +9,8 @@ import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { parseStartPosition } from '../../../proto/text/parse-start-position.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { Grants } from '../resources/grants-and-tokens.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
+import type { Grants } from '../resources/grants-and-tokens.ts';
 import type { Queues } from '../resources/queues.ts';
 import type { NewSchedule, Schedules } from '../resources/schedules.ts';
 import type { Subscriptions } from '../resources/subscriptions.ts';
@@ -18,9 +18,9 @@ import type { Topics } from '../resources/topics.ts';
 import type { Users } from '../resources/users.ts';
 import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import type { DefinitionItem, DefinitionKind } from './definition-schema.ts';
 import type { ExistingDefinition } from './plan-changes.ts';
 import { canonicalMessage, outgoingMessage } from './schedule-message.ts';
-import type { DefinitionItem, DefinitionKind } from './definition-schema.ts';
 
 /** The parts of a client that definitions use. */
 export interface DefinitionClients {

@@ -13,7 +13,6 @@ import { parseStartPosition, startRule } from '../../../proto/text/parse-start-p
 import { parseDurationMs } from '../../../proto/text/parse-time.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
-import { canonicalMessage, isExactJson } from './schedule-message.ts';
 import {
   type DefinitionField,
   type DefinitionFields,
@@ -30,6 +29,7 @@ import {
   storedFilter,
   unsetValue,
 } from './definition-schema.ts';
+import { canonicalMessage, isExactJson } from './schedule-message.ts';
 
 export interface CheckedDefinitions {
   /** The valid part of the input. Durations are milliseconds, and sizes are bytes. */

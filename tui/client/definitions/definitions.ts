@@ -1,4 +1,3 @@
-import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import {
   callOptions,
@@ -7,18 +6,11 @@ import {
   refuseUnknownOptions,
 } from '../known-options.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { retryIfResponseLost } from '../transport/retry-lost-response.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { checkDefinitions } from './check-definitions.ts';
 import { callsByKind, type DefinitionClients } from './calls-by-kind.ts';
-import {
-  type BrokerState,
-  type Change,
-  type ExistingDefinition,
-  planChanges,
-  referencedKeys,
-} from './plan-changes.ts';
-import { Secret } from './secret.ts';
+import { checkDefinitions } from './check-definitions.ts';
 import {
   type DefinitionSet,
   isSameUser,
@@ -27,6 +19,14 @@ import {
   needsAdmin,
   withoutDefaults,
 } from './definition-schema.ts';
+import {
+  type BrokerState,
+  type Change,
+  type ExistingDefinition,
+  planChanges,
+  referencedKeys,
+} from './plan-changes.ts';
+import { Secret } from './secret.ts';
 
 export interface PlanOptions extends CallOptions {
   /**

@@ -3,7 +3,6 @@
 import { deadChainOf, withImpliedOptions } from '../../../proto/options.ts';
 import { everyUser, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/text/mqtt-names.ts';
-import { isSecretSent, Secret } from './secret.ts';
 import {
   type DefinitionItem,
   type DefinitionKind,
@@ -19,6 +18,7 @@ import {
   unsetValue,
   withoutDefaults,
 } from './definition-schema.ts';
+import { isSecretSent, Secret } from './secret.ts';
 import { fieldsToTakeOver } from './takeover-fields.ts';
 
 export interface FieldChange {

@@ -1,9 +1,9 @@
 import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/http/feeds.ts';
 import { feedPaths, isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import type { MethodUsage } from '../known-options.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { type AuthorizedCalls, renewable } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { sleep } from '../transport/timers.ts';

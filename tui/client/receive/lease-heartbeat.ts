@@ -7,8 +7,8 @@ import type { GroupMessages } from '../resources/group-messages.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { callAfter } from '../transport/timers.ts';
-import { canContinueUnder } from './lease-continuation.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from './job.ts';
+import { canContinueUnder } from './lease-continuation.ts';
 import { activeHeartbeats, isSelfSettled } from './own-ends.ts';
 import { ReceivedMessage } from './received-message.ts';
 

@@ -8,9 +8,9 @@ import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
+import { cancellationError } from './job.ts';
 import { canContinueUnder, type DeliveredMessage } from './lease-continuation.ts';
 import { LeaseHeartbeat } from './lease-heartbeat.ts';
-import { cancellationError } from './job.ts';
 import type { Settlement } from './settlement.ts';
 
 interface Pending {

@@ -17,8 +17,8 @@ import {
 } from '../transport/timers.ts';
 import { callbackGraceMs, RunningCallbacks } from './callback-runs.ts';
 import { failureText } from './failure-text.ts';
-import type { LeaseHeartbeat } from './lease-heartbeat.ts';
 import { interruptionError, JobContext, type JobOutcome, JobRun } from './job.ts';
+import type { LeaseHeartbeat } from './lease-heartbeat.ts';
 import { startInOwnTick, startInThisTick } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import { ReceivedMessage, requireIntegerInRange } from './received-message.ts';

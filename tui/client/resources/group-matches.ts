@@ -8,9 +8,9 @@ import type {
   RetryPostponedResult,
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
-import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions, RestCall } from '../transport/rest-call.ts';

@@ -22,7 +22,6 @@ import {
   queuePaths,
 } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import {
   callOptions,
@@ -32,10 +31,11 @@ import {
 } from '../known-options.ts';
 import { recordAcks } from '../receive/own-ends.ts';
 import { processName } from '../receive/process-name.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { CallOptions, InternalCallOptions, RestCall } from '../transport/rest-call.ts';
 import type { MessageCall } from '../transport/message-call.ts';
+import type { CallOptions, InternalCallOptions, RestCall } from '../transport/rest-call.ts';
 import {
   GroupMatches,
   type IdPage,
@@ -43,8 +43,8 @@ import {
   matchPages,
   type PageRequest,
 } from './group-matches.ts';
-import { settleWithHolds } from './settle-with-holds.ts';
 import { explainOlderNode } from './older-node-fallbacks.ts';
+import { settleWithHolds } from './settle-with-holds.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */

@@ -22,8 +22,8 @@ import {
   lacksName,
 } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
-import { explainMissingRoute } from './older-node-fallbacks.ts';
 import { decodeEndedMessage } from './job-results.ts';
+import { explainMissingRoute } from './older-node-fallbacks.ts';
 
 /** The state of a job that was found by its dedup id. */
 export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultBase64'> {

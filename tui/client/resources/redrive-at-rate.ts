@@ -1,8 +1,8 @@
 import { callOptions, knownOptions, type MethodUsage } from '../known-options.ts';
 import { sleep } from '../transport/timers.ts';
-import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 import { type IdPage, matchPages, type PageRequest } from './group-matches.ts';
 import type { Groups } from './groups.ts';
+import { type JobClock, retryDuringOutage, waitUntil } from './retry-during-outage.ts';
 
 /** A redrive with a rate sizes its batches for about this many calls per second. */
 const callsPerSecond = 10;

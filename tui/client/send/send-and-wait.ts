@@ -1,15 +1,15 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { callSafely } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { Messages } from '../resources/messages.ts';
 import { type EndedMessage, messageEndText } from '../resources/job-results.ts';
+import type { Messages } from '../resources/messages.ts';
+import { callSafely } from '../safe-callbacks.ts';
 import { onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { DigestWaitOptions, WaitOptions } from './result-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
-import type { SendOne } from './send-call.ts';
 import { digests } from './pending-message.ts';
+import type { DigestWaitOptions, WaitOptions } from './result-waiter.ts';
+import type { SendOne } from './send-call.ts';
 
 export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onProgress'> {
   /** Waits until the message is acked, dead, expired or dropped. */

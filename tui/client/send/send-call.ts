@@ -4,8 +4,8 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { PayloadValidator, SchemaRefusals } from '../receive/payload-schema.ts';
 import type { SendTurn } from './dedup-id-order.ts';
-import type { PendingSendCall, SendCallOptions } from './pending-send-calls.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
+import type { PendingSendCall, SendCallOptions } from './pending-send-calls.ts';
 import { waitedTooLongError } from './send-errors.ts';
 import type { Sender } from './sender.ts';
 

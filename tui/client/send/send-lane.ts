@@ -50,8 +50,17 @@ import type { MessageResponse } from '../transport/message-call.ts';
 import { mayHaveHappened, mayWorkOnOtherNode } from '../transport/retry-rules.ts';
 import { atEndOfTick, sleep, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { LaneThrottle } from './lane-throttle.ts';
 import { decidedBelow, findFirstSequences, type InflightRequest } from './inflight-request.ts';
+import { LaneThrottle } from './lane-throttle.ts';
+import {
+  batchSize,
+  digests,
+  forgetPartitions,
+  msLeft,
+  type PendingMessage,
+  partitionOf,
+  type SendRoute,
+} from './pending-message.ts';
 import {
   expandRuns,
   jsonBody,
@@ -71,15 +80,6 @@ import {
   unknownOutcomeError,
   waitedTooLongError,
 } from './send-errors.ts';
-import {
-  batchSize,
-  digests,
-  forgetPartitions,
-  msLeft,
-  type PendingMessage,
-  partitionOf,
-  type SendRoute,
-} from './pending-message.ts';
 
 export type LaneTransport = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 

@@ -1,4 +1,5 @@
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
+import type { PendingMessage } from './pending-message.ts';
 import { notConfirmedError } from './send-errors.ts';
 import {
   type ClusterFacts,
@@ -6,7 +7,6 @@ import {
   SendLane,
   type SendLaneOptions,
 } from './send-lane.ts';
-import type { PendingMessage } from './pending-message.ts';
 
 export interface SendLanesOptions extends SendLaneOptions {
   /** Whether no node responds to the client. */

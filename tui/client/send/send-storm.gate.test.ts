@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Chasqui } from '../chasqui.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
-import { seededRandom } from '../test/seeded-random.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
 import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
+import { seededRandom } from '../test/seeded-random.ts';
 import { withClient } from '../test/with-client.ts';
 
 const refusedEach = (

@@ -9,21 +9,21 @@ import { callAfter, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { behindCancel, DedupIdOrder, type SendTurn } from './dedup-id-order.ts';
 import {
-  type PendingSendCall,
-  PendingSendCalls,
-  type SendCallOptions,
-} from './pending-send-calls.ts';
-import {
   type EncodedMessage,
   encodeMessage,
   encodePath,
   type OutgoingMessage,
 } from './outgoing-message.ts';
+import type { PendingMessage, SendRoute } from './pending-message.ts';
+import {
+  type PendingSendCall,
+  PendingSendCalls,
+  type SendCallOptions,
+} from './pending-send-calls.ts';
 import { type PendingCancel, PrefixCancelOrder } from './prefix-cancel-order.ts';
 import { waitedTooLongError } from './send-errors.ts';
 import type { LaneTransport } from './send-lane.ts';
 import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
-import type { PendingMessage, SendRoute } from './pending-message.ts';
 import { msUntil } from './wait-for-earlier-calls.ts';
 
 export interface SenderOptions extends Omit<SendLanesOptions, 'onDone'> {

@@ -1,8 +1,5 @@
 import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { RestCall } from './rest-call.ts';
-import { exchangeOnSocket } from './socket-exchange.ts';
-import { exchangeLongPoll } from './long-poll-exchange.ts';
 import {
   ExchangeError,
   exchangeHttp,
@@ -10,11 +7,14 @@ import {
   type HttpResponse,
   userAgent,
 } from './http-exchange.ts';
+import { exchangeLongPoll } from './long-poll-exchange.ts';
 import type { MessageCall, MessageResponse, SocketTry } from './message-call.ts';
 import type { RemoteNode } from './node.ts';
 import type { NodeList } from './node-list.ts';
 import { type AttemptResult, readResponse } from './read-response.ts';
+import type { RestCall } from './rest-call.ts';
 import { type AttemptFailure, lostResponseRule } from './retry-rules.ts';
+import { exchangeOnSocket } from './socket-exchange.ts';
 
 /** Observes successes and failures of nodes. */
 export interface NodeWatcher {

@@ -1,8 +1,8 @@
 import type { Deliveries } from '../../../proto/http/messages.ts';
 import { missingNameSegment } from '../../../proto/http/paths.ts';
-import { printCallbackError } from '../safe-callbacks.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
+import { printCallbackError } from '../safe-callbacks.ts';
 import type { CarriedCall, FirstTry } from './attempt-runner.ts';
 import { isReceive, type MessageCall, type MessageResponse, restCallOf } from './message-call.ts';
 import { isExpiryInDoubt } from './retry-rules.ts';

@@ -7,8 +7,8 @@ import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/cal
 import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
 import { withClock } from '../test/with-clock.ts';
 import { CallSocket } from './call-socket.ts';
-import { exchangeOnSocket } from './socket-exchange.ts';
 import type { MessageCall, NodePool, SocketTry } from './message-call.ts';
+import { exchangeOnSocket } from './socket-exchange.ts';
 import { nextTick } from './timers.ts';
 
 const { Receiver } = createRequire(import.meta.url)('ws');

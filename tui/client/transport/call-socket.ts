@@ -8,8 +8,8 @@ import {
 } from '../../../proto/calls/call-socket.ts';
 import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
-import { abortGraceMs } from './long-poll-exchange.ts';
 import { ExchangeError } from './http-exchange.ts';
+import { abortGraceMs } from './long-poll-exchange.ts';
 import { isReceive, type MessageCall, type SocketTry } from './message-call.ts';
 import { callAfter, onAbort } from './timers.ts';
 

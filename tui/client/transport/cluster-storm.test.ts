@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Chasqui } from '../chasqui.ts';
-import { seededRandom } from '../test/seeded-random.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
 import { problem, type ScriptedRequest, type ScriptedResponse } from '../test/scripted-node.ts';
+import { seededRandom } from '../test/seeded-random.ts';
 import { type ClusterRig, type MemberNode, withCluster } from '../test/with-cluster.ts';
 
 type Roll = (below: number) => number;

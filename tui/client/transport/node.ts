@@ -1,12 +1,12 @@
 import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
-import type { RestCall } from './rest-call.ts';
 import { ExchangeError, exchangeHttp, type HttpResponse, userAgent } from './http-exchange.ts';
 import { isTrusted, type KnownBroker } from './known-broker.ts';
 import type { NodePool } from './message-call.ts';
 import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
 import { NodeHealth } from './node-health.ts';
 import type { OpenPool } from './pool.ts';
+import type { RestCall } from './rest-call.ts';
 import { withTimeout } from './timers.ts';
 
 const probeTimeoutMs = 2_000;

@@ -1,5 +1,5 @@
-import { callSafely } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { callSafely } from '../safe-callbacks.ts';
 
 /** A period in which no node responds. */
 export interface Outage {

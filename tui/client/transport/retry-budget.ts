@@ -1,5 +1,5 @@
-import { printRejection } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { printRejection } from '../safe-callbacks.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import { suggestsWrongAddress } from './proxy-response.ts';
 import { sleep } from './timers.ts';

@@ -1,6 +1,6 @@
 import type { Tokens } from '../../../proto/http/users.ts';
-import { callSafely } from '../safe-callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { callSafely } from '../safe-callbacks.ts';
 import type { CallResponse } from './transport.ts';
 
 /** Supplies the access token for each call. */

@@ -30,9 +30,9 @@
 // The remaining times are independent of these. They renew a token before it expires, refresh the
 // list of nodes, and end polls and sockets that are no longer needed.
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import { printCallbackError, printRejection } from '../safe-callbacks.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { warnOnce } from '../known-options.ts';
+import { printCallbackError, printRejection } from '../safe-callbacks.ts';
 import {
   AttemptRunner,
   type CarriedCall,
@@ -42,7 +42,6 @@ import {
   type NodeWatcher,
 } from './attempt-runner.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
-import { type CallResponse, callFields, type RestCall } from './rest-call.ts';
 import { awaitProbes, needsProbes } from './choose-node.ts';
 import { ExchangeError } from './http-exchange.ts';
 import { KnownLeaders } from './leaders.ts';
@@ -50,6 +49,7 @@ import type { MessageCall, MessageResponse } from './message-call.ts';
 import type { RemoteNode } from './node.ts';
 import { type KnownNodes, type LearnedNodes, NodeList } from './node-list.ts';
 import { isSuccess, parseBody } from './read-response.ts';
+import { type CallResponse, callFields, type RestCall } from './rest-call.ts';
 import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 

@@ -10,9 +10,9 @@ import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { signCertificate } from '../../../broker/offline/sign-certificate.ts';
 import type { CommandTarget } from '../../text/suggested-commands.ts';
+import type { FieldError } from '../command-form.ts';
 import { closedUrl, password, runUntilError } from '../test/with-commands.ts';
 import { withTlsCommands } from '../test/with-tls-commands.ts';
-import type { FieldError } from '../command-form.ts';
 import { findBroker } from './find-broker.ts';
 
 const dayMs = 86_400_000;

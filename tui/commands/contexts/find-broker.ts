@@ -4,12 +4,12 @@ import { fileURLToPath } from 'node:url';
 import { ContextStore, readCaCertificates, type SavedContexts } from '../../client/internal.ts';
 import type { CommandTarget } from '../../text/suggested-commands.ts';
 import { usageError } from '../command-error.ts';
+import { FieldError } from '../command-form.ts';
 import { hasNodeAddress, unusedContextName } from '../connection/login-context.ts';
 import { connectionProblemOf } from '../print/connection-problems.ts';
-import { FieldError } from '../command-form.ts';
 import { checkContextName } from './manage-contexts.ts';
-import { probeNode } from './probe-node.ts';
 import { parseTypedAddresses } from './parse-addresses.ts';
+import { probeNode } from './probe-node.ts';
 
 /** A broker that a user can log in to. */
 export interface FoundBroker {

@@ -10,8 +10,8 @@ import {
 import type { PermissionsQuery } from '../../../proto/http/users.ts';
 import { advisedCommand } from '../../text/suggested-commands.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
-import { openClient } from '../connection/open-client.ts';
 import { connectionTargetOf } from '../connection/connection-target.ts';
+import { openClient } from '../connection/open-client.ts';
 
 /** Advice as a command prints it in JSON. */
 export interface PrintedAdvice {

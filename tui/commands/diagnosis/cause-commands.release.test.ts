@@ -5,8 +5,8 @@ import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { type CommandRig, withCommands } from '../test/with-commands.ts';
 import { commandForms } from '../command-forms.ts';
+import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const smtp = causeIdOf('smtp 421 try later, id 1');
 const hour = 3_600_000;

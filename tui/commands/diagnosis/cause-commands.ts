@@ -13,8 +13,8 @@ import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag, planOnce } from '../confirm.ts';
 import { dedupIdsWarning } from '../groups/dedup-id-warnings.ts';
 import { one, optional } from '../option.ts';
-import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/output-view.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { commandLine } from './advice-lines.ts';
 import { findCause } from './why.ts';
 

@@ -9,8 +9,8 @@ import type { GroupKind } from '../groups/group-kind.ts';
 import { text } from '../print/output-view.ts';
 import { fetchReaderPermissions } from './advice-lines.ts';
 import { type AdvisedReason, declareNormalLines, reasonText, withAdvice } from './cause-advice.ts';
-import { warnSlowComparison } from './timeout-advice.ts';
 import { pastFlag, pastIncidentText } from './past-incidents.ts';
+import { warnSlowComparison } from './timeout-advice.ts';
 
 export const why = (kind: GroupKind) =>
   defineCommand({

@@ -16,8 +16,8 @@ import { text } from '../print/output-view.ts';
 import { commandLine } from './advice-lines.ts';
 import { type AdvisedCause, causeText, withFindings } from './cause-text.ts';
 import { incidentTexts } from './incident-text.ts';
-import { timeoutAdviceText } from './timeout-advice.ts';
 import { brokerIncidents, pastFlag, pastIncidentText } from './past-incidents.ts';
+import { timeoutAdviceText } from './timeout-advice.ts';
 
 export const why = defineCommand({
   name: 'why',

@@ -8,8 +8,8 @@ import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
 import { decodingOptions, payloadColumn } from '../messages/decoding-options.ts';
 import { choice, integer } from '../option.ts';
-import { searchWithProgress } from '../print/search-progress.ts';
 import { type TableColumn, table } from '../print/output-view.ts';
+import { searchWithProgress } from '../print/search-progress.ts';
 import type { GroupKind } from './group-kind.ts';
 import { reportOtherMatches } from './other-state-matches.ts';
 

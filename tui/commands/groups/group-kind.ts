@@ -12,8 +12,8 @@ import { ruleText } from '../../text/postponement-text.ts';
 import type { CommandContext } from '../command.ts';
 import { flag } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
-import { placementRows } from '../print/placement-rows.ts';
 import { details, type TableColumn, table } from '../print/output-view.ts';
+import { placementRows } from '../print/placement-rows.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
 /**

@@ -7,8 +7,8 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { any, choice, flag } from '../option.ts';
-import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/output-view.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { requiredSearchOption } from './count-matches.ts';
 import {

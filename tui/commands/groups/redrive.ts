@@ -7,13 +7,13 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
+import { text } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { printNoMatchAdvice } from '../print/search-progress.ts';
-import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
+import { dedupIdsWarning, warnOfTakenIds } from './dedup-id-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
 import { warnIneffectiveTerms, withIneffectiveTerms } from './ineffective-terms.ts';
-import { dedupIdsWarning, warnOfTakenIds } from './dedup-id-warnings.ts';
 
 const rate: Option<number | undefined> = {
   describe:

@@ -18,12 +18,12 @@ import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
 import { describeError } from '../print/describe-error.ts';
-import type { RefusedItem } from '../print/report-error.ts';
 import { text } from '../print/output-view.ts';
+import type { RefusedItem } from '../print/report-error.ts';
 import { needsPermission } from '../resource-commands.ts';
+import { dedupIdWarning } from './dedup-id-warnings.ts';
 import type { GroupKind } from './group-kind.ts';
 import { fetchDeadLetter } from './manage-commands.ts';
-import { warnRetainedPayloads } from './retained-payload-warning.ts';
 import {
   fetchWaitingMessage,
   keptDueTime,
@@ -35,7 +35,7 @@ import {
   replacingFields,
   requireCapacity,
 } from './replace-waiting.ts';
-import { dedupIdWarning } from './dedup-id-warnings.ts';
+import { warnRetainedPayloads } from './retained-payload-warning.ts';
 
 type OriginalMessage = Omit<MessageStatus, 'groups'>;
 /** The message to replace. `queued` is set if it is a waiting message, and not a dead letter. */

@@ -3,8 +3,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { connect, type Handler } from '../../client/client.ts';
-import { withCommands } from '../test/with-commands.ts';
 import { commandForms } from '../command-forms.ts';
+import { withCommands } from '../test/with-commands.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 

@@ -6,8 +6,8 @@ import { progressText } from '../../text/message-event-text.ts';
 import { utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { duration, many } from '../option.ts';
-import { isRefused, type RefusedItem } from '../print/report-error.ts';
 import { plain } from '../print/output-view.ts';
+import { isRefused, type RefusedItem } from '../print/report-error.ts';
 
 /** Prints only the result of each message. A text or JSON result ends with a line break. */
 export const resultView = () =>

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { rowPrinter } from './row-printer.ts';
 import { details, type OutputView, plain, table, text } from './output-view.ts';
+import { rowPrinter } from './row-printer.ts';
 
 interface Row {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { safeLines } from '../../text/safe-text.ts';
 import { jsonLine } from './json-line.ts';
-import type { TableFormatter } from './table-formatter.ts';
 import type { OutputView, PlainView, TableView, TextView } from './output-view.ts';
+import type { TableFormatter } from './table-formatter.ts';
 
 /**
  * Prints a command's results, one item (row) at a time. `write` resolves when the item is written.

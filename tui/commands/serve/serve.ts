@@ -2,12 +2,12 @@ import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/output-view.ts';
 import { advertiseWarning } from './certificate-hosts.ts';
-import { watchParent } from './parent-process.ts';
 import { defaultStoreWarning, nodeSettings, nodeVariables } from './node-options.ts';
+import { watchParent } from './parent-process.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
-import { announceOwnNode } from './startup-text.ts';
 import { withAllSettings } from './setting-flags.ts';
+import { announceOwnNode } from './startup-text.ts';
 
 export const serve = defineCommand({
   name: 'serve',

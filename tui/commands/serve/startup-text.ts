@@ -1,7 +1,7 @@
 import { formatCommand } from '../../text/suggested-commands.ts';
 import type { CommandContext } from '../command.ts';
-import { rowPrinter } from '../print/row-printer.ts';
 import { details, text } from '../print/output-view.ts';
+import { rowPrinter } from '../print/row-printer.ts';
 import type { ServingNode } from './run-node.ts';
 
 const howToGetAdmin =

@@ -2,8 +2,8 @@ import type { RestoredStore, RestoreStep } from '../../../broker/offline/restore
 import { bytesText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
-import { ProgressLine } from '../print/progress-line.ts';
 import { details, text } from '../print/output-view.ts';
+import { ProgressLine } from '../print/progress-line.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';

@@ -2,9 +2,9 @@ import type { VerifiedPartition } from '../../../broker/offline/verify-store.ts'
 import { bytesText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { optional } from '../option.ts';
+import { table, withCommandHints } from '../print/output-view.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import type { RefusedItem } from '../print/report-error.ts';
-import { table, withCommandHints } from '../print/output-view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { withStartErrors } from '../serve/run-node.ts';
 import { backupFile } from './backup-file.ts';

@@ -8,6 +8,7 @@ import { quoteWord } from '../../text/shell-quote.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
+import { lossAnswer, lossQuestion, warnOfLoss } from '../data-loss-warning.ts';
 import {
   type GroupKind,
   groupContentText,
@@ -19,7 +20,6 @@ import {
 import { normalizeAddress } from '../messages/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
-import { lossAnswer, lossQuestion, warnOfLoss } from '../data-loss-warning.ts';
 import { text } from '../print/output-view.ts';
 import { needsPermission } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';

@@ -32,9 +32,9 @@ import { receiptText, receiptView, sendPayloads } from '../messages/send-payload
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
 import { parseTimestamp, parseUnixTime } from '../parse/timestamp.ts';
+import { details, table, text } from '../print/output-view.ts';
 import { placementRows } from '../print/placement-rows.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { details, table, text } from '../print/output-view.ts';
 import { type CreatableKind, needsPermission, type ResourceKind } from '../resource-commands.ts';
 import { planDeletion } from './deletion-plan.ts';
 

@@ -4,11 +4,11 @@ import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { type OpenScreenOptions, openScreen, type ScreenFlags } from '../ui/open-screen.ts';
-import { superviseProcess } from './supervise-process.ts';
 import { contextForUp, saveLocalContext, shellContextHint } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
 import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
 import { type ChildNode, startChildNode } from './start-child-node.ts';
+import { superviseProcess } from './supervise-process.ts';
 
 /**
  * Opens the terminal UI on the node of this data directory. Starts one if there is none, and stops

@@ -12,8 +12,8 @@ import {
 } from '../serve/node-options.ts';
 import { type Env, variableName } from '../serve/node-variables.ts';
 import { runNode, type ServingNode } from '../serve/run-node.ts';
-import { announceOwnNode, logStartupText, startupText } from '../serve/startup-text.ts';
 import { withAllSettings } from '../serve/setting-flags.ts';
+import { announceOwnNode, logStartupText, startupText } from '../serve/startup-text.ts';
 import { canOpenScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';

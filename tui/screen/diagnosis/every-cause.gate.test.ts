@@ -19,8 +19,8 @@ import {
   shortSentenceOf,
 } from '../../../proto/diagnosis/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
 import { commandForms } from '../../commands/command-forms.ts';
+import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import { detailsOf, TestScreen } from '../test/with-screen.ts';
 import { adviceText } from './advice-text.ts';

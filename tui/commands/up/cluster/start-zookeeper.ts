@@ -3,11 +3,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { CommandError } from '../../command-error.ts';
-import { superviseProcess } from '../supervise-process.ts';
 import { NodeLog } from '../node-log.ts';
 import { pollUntil } from '../poll-until.ts';
-import type { ZooKeeperProgram } from './find-zookeeper.ts';
+import { superviseProcess } from '../supervise-process.ts';
 import { type DependentProcess, spawnDependentProcess } from './dependent-process.ts';
+import type { ZooKeeperProgram } from './find-zookeeper.ts';
 
 /** A ZooKeeper server for a local cluster. */
 export interface LocalZooKeeper extends DependentProcess {

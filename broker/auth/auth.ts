@@ -1,7 +1,7 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Affected, Handover, HandoverCounts, RemovedUser } from '../../proto/http/users.ts';
 import type { QuotaSettings } from '../../proto/quotas.ts';
-import type { Actor } from '../core/catalog/may.ts';
+import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { AccessKeys } from './access-keys.ts';
 import type { UserChange } from './accounts.ts';

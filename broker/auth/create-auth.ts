@@ -4,10 +4,10 @@ import type { Handover, HandoverCounts, RemovedUser } from '../../proto/http/use
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { may, patternMatchesName, requireAllowed } from '../core/catalog/may.ts';
+import type { Actor } from '../core/catalog/access/authorize.ts';
+import { may, patternMatchesName, requireAllowed } from '../core/catalog/access/authorize.ts';
 import { userView as viewOf } from '../core/catalog/quotas.ts';
-import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
+import { ownerAsSetter } from '../core/catalog/access/webhook-permissions.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-by-name.ts';
 import { type After, systemAfter } from '../runtime/time/clock.ts';

@@ -11,8 +11,8 @@ import {
 import { BrokerError } from '../core/broker-error.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { existingOrAutoTopic } from '../core/catalog/creation.ts';
-import { explainAccess } from '../core/catalog/explain-access.ts';
+import { existingOrAutoTopic } from '../core/catalog/access/creation-rules.ts';
+import { explainAccess } from '../core/catalog/access/explain-access.ts';
 import {
   type AccessGrant,
   type Actor,
@@ -20,8 +20,8 @@ import {
   may,
   type Permission,
   patternMatchesName,
-} from '../core/catalog/may.ts';
-import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
+} from '../core/catalog/access/authorize.ts';
+import { mayShare, mayShareAll } from '../core/catalog/access/resource-access.ts';
 import { revocationOf } from '../core/catalog/validate-entry.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-by-name.ts';

@@ -7,7 +7,7 @@ import {
 import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
-import { type AccessGrant, requireAllowed } from '../core/catalog/may.ts';
+import { type AccessGrant, requireAllowed } from '../core/catalog/access/authorize.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';

@@ -4,7 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
-import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
+import { tokensOfPolicies } from '../core/catalog/access/dead-letter-permissions.ts';
 import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';

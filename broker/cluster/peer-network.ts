@@ -1,5 +1,5 @@
 import type { IEntry } from '../../proto/log/log-messages.ts';
-import type { Actor } from '../core/catalog/may.ts';
+import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { Heartbeat } from '../core/node-health/outage-detector.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';

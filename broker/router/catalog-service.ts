@@ -10,15 +10,15 @@ import type {
   TopicRecord,
 } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { requireMayUseName } from '../core/catalog/creation.ts';
-import { type AccessAction, type Actor, may } from '../core/catalog/may.ts';
+import { requireMayUseName } from '../core/catalog/access/creation-rules.ts';
+import { type AccessAction, type Actor, may } from '../core/catalog/access/authorize.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import {
   authorized,
   isVisibleTo,
   requireMayCreate,
   withTopicPrivacy,
-} from '../core/catalog/resource-access.ts';
+} from '../core/catalog/access/resource-access.ts';
 import { memoryGrowthOf } from '../core/memory/catalog-bytes.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';

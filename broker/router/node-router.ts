@@ -7,8 +7,8 @@ import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/log/feat
 import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type QueueRecord, versionBumpEntry } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { may, requireAllowed } from '../core/catalog/may.ts';
+import type { Actor } from '../core/catalog/access/authorize.ts';
+import { may, requireAllowed } from '../core/catalog/access/authorize.ts';
 import { warningsOf } from '../runtime/events/event-detector.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { outageText } from '../runtime/store/disk-space-monitor.ts';

@@ -5,7 +5,7 @@ import type { CancelResult } from '../../proto/http/jobs.ts';
 import type { CopyRequest } from '../../proto/http/messages.ts';
 import type { UpdatePreview } from '../../proto/http/update-preview.ts';
 import type { GroupOptions } from '../../proto/options.ts';
-import type { Actor } from '../core/catalog/may.ts';
+import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { AdmissionQueues } from '../runtime/admission-queue.ts';
 import type { ClusterContact } from '../runtime/membership/connectivity.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';

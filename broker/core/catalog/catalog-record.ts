@@ -6,7 +6,7 @@ import { type DefinitionIdentity, identityOf } from '../groups/group-definition.
 import { decodeGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import { type ClientRecord, clientRecordOf, clientState } from '../mqtt/client-record.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';
-import { type AccessGrant, isPermission } from './may.ts';
+import { type AccessGrant, isPermission } from './access/authorize.ts';
 
 /** The definition of a queue or subscription. */
 export interface GroupRecord extends DefinitionIdentity {

@@ -12,7 +12,7 @@ import {
   topicRecordOf,
 } from './catalog-record.ts';
 import type { CatalogState } from './catalog-state.ts';
-import { markOlderPolicies } from './dead-to-rights.ts';
+import { markOlderPolicies } from './access/dead-letter-permissions.ts';
 
 /**
  * Validates a catalog change. Returns a refusal, or further entries to append with it, such as

@@ -1,5 +1,5 @@
 import { matchesMqttFilter } from '../../../proto/text/mqtt-names.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type ApplicationMessage, MqttError } from './packets/packet.ts';
 import { Publication } from './publication.ts';
 

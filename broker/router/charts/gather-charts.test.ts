@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { MessageToSend } from '../messages/message-types.ts';

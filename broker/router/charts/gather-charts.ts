@@ -4,8 +4,8 @@ import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
 import type { History } from '../../../proto/http/history.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
-import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import { timesByStep } from '../../runtime/charts/chart-times.ts';
 import {
   type ChartPart,

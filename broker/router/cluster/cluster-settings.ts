@@ -2,8 +2,8 @@ import { tooFewNodesText } from '../../../proto/copies.ts';
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { type Actor, requireAllowed } from '../../core/catalog/may.ts';
-import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.ts';
+import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 

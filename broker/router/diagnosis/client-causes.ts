@@ -14,8 +14,8 @@ import { causeIdOfName } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { topicOfName } from '../../../proto/text/mqtt-names.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
-import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
+import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CauseSubject } from './cause-list.ts';
 import type { JudgedGroup } from './explain-group.ts';
 

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';

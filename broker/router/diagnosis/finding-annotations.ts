@@ -12,8 +12,8 @@ import {
 } from '../../../proto/diagnosis/verdict.ts';
 import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { isAllowed } from '../../core/catalog/resource-access.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import { apparentStart, gapMsMax } from '../../core/diagnosis/effect-starts.ts';
 import {
   culpritText,

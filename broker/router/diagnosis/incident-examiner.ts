@@ -33,7 +33,7 @@ import { failuresQuietMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { metricOf } from '../../core/diagnosis/group-trouble.ts';
 import {
   cleanupChangesOf,

@@ -8,8 +8,8 @@ import {
   parseShare,
   topicOfMqttFilter,
 } from '../../../proto/text/mqtt-names.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
-import { storedActor } from '../../core/catalog/resource-access.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
+import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ClientCalls } from '../mqtt/client-types.ts';
 import type { MqttTopics } from '../mqtt/mqtt-topics.ts';

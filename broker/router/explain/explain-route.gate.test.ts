@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import type { RouteExplanation } from '../../../proto/http/explain-route.ts';
 import { addressOfName } from '../../../proto/text/mqtt-names.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { admin, type MqttNode, testsOnOneNode } from '../../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { formatCursor } from '../lists/cursor.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { plainActor } from '../partition-ports.ts';
 import type { FeedQuery, FeedView } from './feed-types.ts';

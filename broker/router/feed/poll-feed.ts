@@ -1,9 +1,13 @@
 import { limits } from '../../../proto/limits.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Actor, may, type Resource } from '../../core/catalog/may.ts';
-import { privateNamesOf, requireReadableParts, toMqttFilter } from '../../core/catalog/readers.ts';
-import { authorized, isAllowed } from '../../core/catalog/resource-access.ts';
+import { type Actor, may, type Resource } from '../../core/catalog/access/authorize.ts';
+import {
+  privateNamesOf,
+  requireReadableParts,
+  toMqttFilter,
+} from '../../core/catalog/access/reader-permissions.ts';
+import { authorized, isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {
   evenPrivate,
   formatLevels,

@@ -9,7 +9,7 @@ import { jobOriginsFeatureLevel, termNonceFeatureLevel } from '../../../proto/lo
 import { Entry, type IMovedLetter } from '../../../proto/log/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
-import { deadTargetOf } from '../../core/catalog/dead-to-rights.ts';
+import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
 import { jobOriginOf } from '../../core/dedup/moved-job-ids.ts';
 import { moveKeyPrefix, mustMoveAgain, needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

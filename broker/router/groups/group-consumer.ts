@@ -3,7 +3,7 @@ import type { Logger } from 'pino';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { backoffMs } from '../../core/backoff.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
 import { type After, sleep, systemAfter } from '../../runtime/time/clock.ts';
 import type {

@@ -21,8 +21,8 @@ import {
   type GroupRecord,
   groupRecordOf,
 } from '../../core/catalog/catalog-record.ts';
-import { deadTargetOf } from '../../core/catalog/dead-to-rights.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import {
   decodeGroupOptions,
   defaultGroupOptions,

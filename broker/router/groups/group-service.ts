@@ -23,8 +23,8 @@ import {
   type GroupRecord,
   versionBumpEntry,
 } from '../../core/catalog/catalog-record.ts';
-import type { AccessAction, Actor } from '../../core/catalog/may.ts';
-import { isAllowed } from '../../core/catalog/resource-access.ts';
+import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
 import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';

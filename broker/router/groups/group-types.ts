@@ -1,6 +1,6 @@
 import type { RedriveResult, RetryRequest } from '../../../proto/http/messages.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { TakeBackOutcome } from '../../core/partition/partition-input.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
 import type { ListPage, ListRequest, SearchedPage } from '../lists/list-types.ts';

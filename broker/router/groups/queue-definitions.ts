@@ -4,9 +4,9 @@ import {
   isDeadToOutdated,
   isDeadToStopped,
   sqsIgnoresMaxAttempts,
-} from '../../core/catalog/dead-to-rights.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { isVisibleTo } from '../../core/catalog/resource-access.ts';
+} from '../../core/catalog/access/dead-letter-permissions.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
 import { pageByName } from '../lists/page-by-name.ts';

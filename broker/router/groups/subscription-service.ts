@@ -6,8 +6,12 @@ import type {
   SubscriptionRecord,
 } from '../../core/catalog/catalog-record.ts';
 import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
-import { isVisibleTo, privateTopicOf, requireReadAll } from '../../core/catalog/resource-access.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
+import {
+  isVisibleTo,
+  privateTopicOf,
+  requireReadAll,
+} from '../../core/catalog/access/resource-access.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -12,11 +12,11 @@ import {
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { isDeadToOutdated } from '../../core/catalog/dead-to-rights.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { authorized } from '../../core/catalog/resource-access.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/standing-orders.ts';
-import { maySetWebhook, webhookStopReason } from '../../core/catalog/webhook-rights.ts';
+import { isDeadToOutdated } from '../../core/catalog/access/dead-letter-permissions.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { authorized } from '../../core/catalog/access/resource-access.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/access/delegations.ts';
+import { maySetWebhook, webhookStopReason } from '../../core/catalog/access/webhook-permissions.ts';
 import { concurrencyOf, type Webhook } from '../../core/groups/group-options.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { AddressGuard } from '../../webhook-security/address-guard.ts';

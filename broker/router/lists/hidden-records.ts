@@ -2,8 +2,8 @@
 // depends on a searched name or owner, because repeated searches would then reveal those.
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
-import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
+import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import { topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { CatalogService, RecordOf, ResourceKind } from '../catalog-service.ts';
 import type { TopicView } from './view-types.ts';

@@ -10,7 +10,7 @@ import type {
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { ListSort } from '../../../proto/text/list-search.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';
 

@@ -3,8 +3,8 @@ import {
   type PartitionContents,
   type PartitionContentsQuery,
 } from '../../../proto/http/partition-contents.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { isVisibleTo } from '../../core/catalog/resource-access.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { invalidField } from '../input-checks.ts';
 

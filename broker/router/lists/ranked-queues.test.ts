@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { rankQueues } from '../../runtime/lists/rank-queues.ts';
 import type { RankPosition } from '../../runtime/queries/partition-query.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';

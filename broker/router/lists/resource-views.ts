@@ -13,8 +13,8 @@ import {
   payerOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { isAllowed, isVisibleTo } from '../../core/catalog/resource-access.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import { recalledChanges } from '../../core/diagnosis/recalled-figures.ts';
 import { detectChanges, type PartitionWork } from '../../core/diagnosis/what-changed.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';

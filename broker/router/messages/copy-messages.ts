@@ -11,7 +11,7 @@ import { hashText } from '../../../proto/log/partition-hash.ts';
 import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { asUncorrected, copyKeyPrefix, jobOriginOf } from '../../core/dedup/moved-job-ids.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';

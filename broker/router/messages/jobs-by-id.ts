@@ -3,7 +3,7 @@
 import type { CancelResult } from '../../../proto/http/jobs.ts';
 import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type AccessAction, type Actor, may } from '../../core/catalog/may.ts';
+import { type AccessAction, type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';

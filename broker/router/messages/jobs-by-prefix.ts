@@ -8,8 +8,8 @@ import {
 import { groupOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
-import { authorized } from '../../core/catalog/resource-access.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
+import { authorized } from '../../core/catalog/access/resource-access.ts';
 import { notUnique } from '../../core/partition/cancelling.ts';
 import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
 import type { CatalogService } from '../catalog-service.ts';

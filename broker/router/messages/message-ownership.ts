@@ -3,7 +3,7 @@
 import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { allowedSkewMs } from '../../runtime/time/compare-clocks.ts';
 import type { CatalogService } from '../catalog-service.ts';

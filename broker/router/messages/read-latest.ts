@@ -1,7 +1,7 @@
 import { latestFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { FeedMessage, LatestQuery } from '../feed/feed-types.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';

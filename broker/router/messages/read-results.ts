@@ -1,7 +1,7 @@
 import { EndsRequest } from '../../../proto/http/message-results.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
+import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -6,8 +6,8 @@ import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { explainRefusal, may } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { explainRefusal, may } from '../../core/catalog/access/authorize.ts';
 import type {
   ProducerIdentity,
   PublishMessage,

@@ -1,5 +1,5 @@
 import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ListNames, ListPage } from '../lists/list-types.ts';
 
 /** The state of one MQTT connection. It is plain data, because it travels between nodes. */

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { topicOptions, withDefaults } from '../../../proto/options.ts';
-import { mayShare } from '../../core/catalog/resource-access.ts';
+import { mayShare } from '../../core/catalog/access/resource-access.ts';
 import { maintenance } from '../../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';

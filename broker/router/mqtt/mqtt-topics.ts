@@ -9,14 +9,19 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may, publicTopics, type Resource } from '../../core/catalog/may.ts';
+import {
+  type Actor,
+  may,
+  publicTopics,
+  type Resource,
+} from '../../core/catalog/access/authorize.ts';
 import {
   type ReadablePart,
   readableParts,
   readerRoutesOf,
   requireReadableParts,
-} from '../../core/catalog/readers.ts';
-import { storedActor } from '../../core/catalog/resource-access.ts';
+} from '../../core/catalog/access/reader-permissions.ts';
+import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
 import {

@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { storedActor } from '../../core/catalog/resource-access.ts';
+import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import { type ClientRecord, filterOf } from '../../core/mqtt/client-record.ts';
 import type { ConnectionRecorder } from './connection-recorder.ts';
 import type { MqttTopics } from './mqtt-topics.ts';

@@ -4,9 +4,13 @@ import { groupOptions } from '../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type SubscriptionRecord, versionBumpEntry } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { storedActor } from '../../core/catalog/resource-access.ts';
-import { readableRoutes, storedFilterOf, widenedRoutes } from '../../core/catalog/share-routes.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { storedActor } from '../../core/catalog/access/resource-access.ts';
+import {
+  readableRoutes,
+  storedFilterOf,
+  widenedRoutes,
+} from '../../core/catalog/access/shared-subscription-routes.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ShareFields, SubscriptionService } from '../groups/subscription-service.ts';

@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { isAllowed, storedActor } from '../../core/catalog/resource-access.ts';
-import { storedFilterOf } from '../../core/catalog/share-routes.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
+import { storedFilterOf } from '../../core/catalog/access/shared-subscription-routes.ts';
 import { shareOwner } from '../../core/groups/group-definition.ts';
 import { canonicalFiltersOf, topicOfFilter } from '../../core/routing/topic-filter.ts';
 

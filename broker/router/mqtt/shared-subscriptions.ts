@@ -14,7 +14,7 @@
 //              #, a/#, b/#         Bob: not a/#            this topic, now
 //
 // 1. **Collecting.** The subscription has *routes*: its filter for the public topics, and further
-//    filters for the private topics of its members (`share-routes.ts`). A member adds its routes
+//    filters for the private topics of its members (`shared-subscription-routes.ts`). A member adds its routes
 //    when it subscribes. A route goes when no member that three checks in a row have found may read
 //    it. One check could miss a member of another node between two polls (`share-groups.ts`).
 // 2. **Leasing.** Each receive names the routes that its member may not read. The leader skips the
@@ -38,9 +38,12 @@ import {
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { isAllowed } from '../../core/catalog/resource-access.ts';
-import { coversRoute, privateRoutesOf } from '../../core/catalog/share-routes.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed } from '../../core/catalog/access/resource-access.ts';
+import {
+  coversRoute,
+  privateRoutesOf,
+} from '../../core/catalog/access/shared-subscription-routes.ts';
 import { parseLease } from '../../core/dispatch/lease-token.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-filter.ts';

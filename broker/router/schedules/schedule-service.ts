@@ -2,10 +2,10 @@ import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { requireMayUseName } from '../../core/catalog/creation.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { requireMayCreate } from '../../core/catalog/resource-access.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/standing-orders.ts';
+import { requireMayUseName } from '../../core/catalog/access/creation-rules.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { requireMayCreate } from '../../core/catalog/access/resource-access.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/access/delegations.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import {
   destinationOf,

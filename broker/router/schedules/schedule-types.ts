@@ -2,7 +2,7 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import type { ListSchedulesQuery } from '../../../proto/http/schedules.ts';
 import type { DeliveryOptions, OptionPatch, OptionValues } from '../../../proto/options.ts';
 import type { scheduleOptions } from '../../../proto/schedule-options.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ListNames, ListPage } from '../lists/list-types.ts';
 import type { ResourceView } from '../lists/view-types.ts';
 import type { MessageContent } from '../messages/message-types.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { RuntimeRig } from '../../runtime/test/with-runtime.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { StoredMessage } from '../messages/message-types.ts';

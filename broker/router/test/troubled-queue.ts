@@ -1,5 +1,5 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { queueStats } from '../../runtime/figures/queue-figures.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 

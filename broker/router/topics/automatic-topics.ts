@@ -5,8 +5,8 @@ import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/op
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { existingOrAutoTopic } from '../../core/catalog/creation.ts';
-import { type Actor, may, type Resource } from '../../core/catalog/may.ts';
+import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';
+import { type Actor, may, type Resource } from '../../core/catalog/access/authorize.ts';
 import type { CatalogService } from '../catalog-service.ts';
 
 const options = withDefaults(topicOptions, {

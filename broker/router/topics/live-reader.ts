@@ -7,8 +7,8 @@ import {
   reservedTopic,
   topicOfMqttFilter,
 } from '../../../proto/text/mqtt-names.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import type { ReadablePart } from '../../core/catalog/readers.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { ReadablePart } from '../../core/catalog/access/reader-permissions.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';

@@ -5,7 +5,7 @@ import type {
   TopicDeletion,
 } from '../../../proto/http/topics.ts';
 import type { TopicOptions } from '../../../proto/options.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from '../lists/list-types.ts';
 import type { TopicView } from '../lists/view-types.ts';
 import type { StoredMessage } from '../messages/message-types.ts';

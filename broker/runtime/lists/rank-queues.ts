@@ -3,7 +3,7 @@ import { type GroupHealth, healthOf } from '../../../proto/diagnosis/health.ts';
 import { severityScore, troubleScore } from '../../../proto/diagnosis/verdict.ts';
 import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';
 import { nameMatcher } from '../../../proto/text/name-matcher.ts';
-import { may } from '../../core/catalog/may.ts';
+import { may } from '../../core/catalog/access/authorize.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupDefinition } from '../../core/groups/group-definition.ts';
 import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';

@@ -1,5 +1,5 @@
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
-import { may } from '../../core/catalog/may.ts';
+import { may } from '../../core/catalog/access/authorize.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -3,7 +3,7 @@ import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { PartitionRule } from '../../../proto/postponement.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import type { GroupSort } from '../../../proto/text/list-search.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { WorkerReport } from '../../core/diagnosis/attempt-record.ts';
 import type { EffectStart } from '../../core/diagnosis/effect-starts.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
 import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../router/node-router.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ClientSession } from '../../router/mqtt/client-session.ts';
 import type { SessionSettings } from '../../router/mqtt/client-sessions.ts';
 import { nodeGoneMs } from '../../router/mqtt/session-sweeper.ts';

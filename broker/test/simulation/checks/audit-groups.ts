@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import type { Actor } from '../../../core/catalog/may.ts';
+import type { Actor } from '../../../core/catalog/access/authorize.ts';
 import type { GroupView } from '../../../router/lists/view-types.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';

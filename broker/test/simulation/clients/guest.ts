@@ -1,5 +1,5 @@
 import { AuthenticatedUser } from '../../../auth/authenticated-user.ts';
-import type { Actor } from '../../../core/catalog/may.ts';
+import type { Actor } from '../../../core/catalog/access/authorize.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import type { NaivePermissions } from '../naive-permissions.ts';

@@ -1,12 +1,12 @@
-import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { arnLabel, deadChainOf } from '../../../proto/options.ts';
-import { type GroupRecord, type QueueRecord, versionBumpEntry } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
-import { type Actor, may } from './may.ts';
+import { sqsRulesFeatureLevel } from '../../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import { arnLabel, deadChainOf } from '../../../../proto/options.ts';
+import { type GroupRecord, type QueueRecord, versionBumpEntry } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
+import { type Actor, may } from './authorize.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './standing-orders.ts';
-import { maySetWebhook } from './webhook-rights.ts';
+import { delegationOf, hasTokenEnded, replacesToken, setterProblem } from './delegations.ts';
+import { maySetWebhook } from './webhook-permissions.ts';
 
 /**
  * Whether the actor may move dead letters to `target`. That passes messages on, so it needs the

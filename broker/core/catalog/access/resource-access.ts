@@ -1,10 +1,10 @@
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { BrokerError } from '../broker-error.ts';
-import type { LeaseHolder } from '../dispatch/lease.ts';
-import { shareOwner } from '../groups/group-definition.ts';
-import { topicOfFilter } from '../routing/topic-filter.ts';
-import type { GroupRecord, TopicRecord } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
+import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
+import { BrokerError } from '../../broker-error.ts';
+import type { LeaseHolder } from '../../dispatch/lease.ts';
+import { shareOwner } from '../../groups/group-definition.ts';
+import { topicOfFilter } from '../../routing/topic-filter.ts';
+import type { GroupRecord, TopicRecord } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
 import {
   type AccessAction,
   type Actor,
@@ -14,7 +14,7 @@ import {
   publicTopics,
   type Resource,
   requireAllowed,
-} from './may.ts';
+} from './authorize.ts';
 
 type Catalog = Pick<CatalogState, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;

@@ -1,9 +1,9 @@
 // A delegation is work that the broker does by itself, with the permissions of the user or token
 // that set it up.
 
-import type { DefinitionRecord } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
-import type { Actor } from './may.ts';
+import type { DefinitionRecord } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
+import type { Actor } from './authorize.ts';
 import { storedActor } from './resource-access.ts';
 
 export type DelegationKind = 'webhook' | 'schedule' | 'dead_to';

@@ -1,12 +1,12 @@
 // The rules for creating names on an open or closed broker, and for automatic topics.
 
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { accessDeniedText } from '../../../proto/text/access-denied-text.ts';
-import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
-import { BrokerError } from '../broker-error.ts';
-import type { TopicRecord } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
-import { type Actor, may, type Resource } from './may.ts';
+import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
+import { accessDeniedText } from '../../../../proto/text/access-denied-text.ts';
+import { reservedTopic } from '../../../../proto/text/mqtt-names.ts';
+import { BrokerError } from '../../broker-error.ts';
+import type { TopicRecord } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
+import { type Actor, may, type Resource } from './authorize.ts';
 
 /**
  * Whether the actor's user is an admin, or has a grant with the `admin` permission to this name.

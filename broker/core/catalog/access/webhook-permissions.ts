@@ -1,13 +1,13 @@
 // A webhook lives on the permissions of its owner and of the user or token that set its URL.
 
-import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
-import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { type GroupRecord, versionBumpEntry } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
-import type { AccessAction, Actor } from './may.ts';
+import type { WebhookStop } from '../../../../proto/diagnosis/health.ts';
+import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../../proto/log/log-messages.ts';
+import { type GroupRecord, versionBumpEntry } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
+import type { AccessAction, Actor } from './authorize.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { delegationOf, setterProblem } from './standing-orders.ts';
+import { delegationOf, setterProblem } from './delegations.ts';
 
 function mayAll(
   catalog: CatalogState,

@@ -1,15 +1,15 @@
 // The permissions of a single reader: an MQTT client, a feed, or a call that reads a topic. Its
 // filter may be wider than its permissions, and then it gets the part that they allow. A
 // subscription is shared, so its whole filter must be allowed.
-import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { sharesFeatureLevel, teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import {
   addressOfName,
   firstLevel,
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../proto/text/mqtt-names.ts';
-import { BrokerError } from '../broker-error.ts';
+} from '../../../../proto/text/mqtt-names.ts';
+import { BrokerError } from '../../broker-error.ts';
 import {
   anyLevels,
   canonicalFiltersOf,
@@ -17,10 +17,10 @@ import {
   formatLevels,
   type Levels,
   oneLevel,
-} from '../routing/topic-filter.ts';
+} from '../../routing/topic-filter.ts';
 import { intersectFilter, patternLevels } from './address-grants.ts';
-import type { TopicRecord } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
+import type { TopicRecord } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
 import {
   type Actor,
   forbiddenError,
@@ -30,7 +30,7 @@ import {
   patternMatchesName,
   publicTopics,
   type Resource,
-} from './may.ts';
+} from './authorize.ts';
 
 export type ReadAction = 'browse' | 'watch';
 

@@ -1,9 +1,9 @@
 // The routes of a `$share` group whose filter begins with a wildcard. They say which private topics
 // the group takes.
 
-import { limits } from '../../../proto/limits.ts';
-import { mixedSharesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { firstLevel } from '../../../proto/text/mqtt-names.ts';
+import { limits } from '../../../../proto/limits.ts';
+import { mixedSharesFeatureLevel } from '../../../../proto/log/feature-level.ts';
+import { firstLevel } from '../../../../proto/text/mqtt-names.ts';
 import {
   anyLevels,
   canonicalFiltersOf,
@@ -11,10 +11,10 @@ import {
   formatLevels,
   oneLevel,
   parseFilter,
-} from '../routing/topic-filter.ts';
-import type { CatalogState } from './catalog-state.ts';
-import { type Actor, may, type Resource } from './may.ts';
-import { privateTopicsByOwner, readerRoutesOf } from './readers.ts';
+} from '../../routing/topic-filter.ts';
+import type { CatalogState } from '../catalog-state.ts';
+import { type Actor, may, type Resource } from './authorize.ts';
+import { privateTopicsByOwner, readerRoutesOf } from './reader-permissions.ts';
 
 /**
  * The one canonical filter of a group. For a leading `+`, a `#` also covers the names below the

@@ -5,22 +5,26 @@ import {
   accessTable,
   type Permission,
   permissionsText,
-} from '../../../proto/access-table.ts';
-import type { AccessDecision, AccessExplanation, AccessQuery } from '../../../proto/http/access.ts';
-import { isAddressPattern } from '../../../proto/text/address-pattern.ts';
+} from '../../../../proto/access-table.ts';
+import type {
+  AccessDecision,
+  AccessExplanation,
+  AccessQuery,
+} from '../../../../proto/http/access.ts';
+import { isAddressPattern } from '../../../../proto/text/address-pattern.ts';
 import {
   addressOfName,
   firstLevel,
   nameOfAddress,
   reservedTopic,
-} from '../../../proto/text/mqtt-names.ts';
-import { BrokerError } from '../broker-error.ts';
-import { canonicalFiltersOf } from '../routing/topic-filter.ts';
-import type { GroupRecord, TopicRecord } from './catalog-record.ts';
-import type { CatalogState } from './catalog-state.ts';
-import { existingOrAutoTopic, requireMayUseName } from './creation.ts';
-import { type Actor, forbiddenError, may, type Resource, ruleFor } from './may.ts';
-import { readableParts } from './readers.ts';
+} from '../../../../proto/text/mqtt-names.ts';
+import { BrokerError } from '../../broker-error.ts';
+import { canonicalFiltersOf } from '../../routing/topic-filter.ts';
+import type { GroupRecord, TopicRecord } from '../catalog-record.ts';
+import type { CatalogState } from '../catalog-state.ts';
+import { existingOrAutoTopic, requireMayUseName } from './creation-rules.ts';
+import { type Actor, forbiddenError, may, type Resource, ruleFor } from './authorize.ts';
+import { readableParts } from './reader-permissions.ts';
 import { authorized, requireMayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
 /** The action that a question about a permission stands for. */

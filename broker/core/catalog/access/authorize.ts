@@ -4,14 +4,14 @@ import {
   accessTable,
   type Permission,
   permissions,
-} from '../../../proto/access-table.ts';
-import { accessDeniedText, noTokenText } from '../../../proto/text/access-denied-text.ts';
-import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
-import { BrokerError } from '../broker-error.ts';
-import type { Levels } from '../routing/topic-filter.ts';
+} from '../../../../proto/access-table.ts';
+import { accessDeniedText, noTokenText } from '../../../../proto/text/access-denied-text.ts';
+import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
+import { BrokerError } from '../../broker-error.ts';
+import type { Levels } from '../../routing/topic-filter.ts';
 import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';
 
-export type { AccessAction, Permission } from '../../../proto/access-table.ts';
+export type { AccessAction, Permission } from '../../../../proto/access-table.ts';
 
 export const isPermission = (text: string): text is Permission =>
   (permissions as readonly string[]).includes(text);

@@ -1,6 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type AccessAction, type AccessGrant, type Actor, may, type Permission } from './may.ts';
+import {
+  type AccessAction,
+  type AccessGrant,
+  type Actor,
+  may,
+  type Permission,
+} from './authorize.ts';
 
 const open = { name: 'orders.eu', owner: 'ada', options: { private: false } };
 const hidden = { ...open, options: { private: true } };

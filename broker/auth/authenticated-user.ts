@@ -1,5 +1,5 @@
-import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import type { AccessGrant, Actor } from '../core/catalog/access/authorize.ts';
+import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced } from './access-tokens.ts';
 import type { CatalogWriter } from './auth-environment.ts';
 import type { UncountedCall } from './heartbeat-rate-limit.ts';

@@ -1,8 +1,8 @@
 import type { Affected } from '../../proto/http/users.ts';
-import type { DefinitionRecord } from '../core/catalog/catalog-record.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { type Delegation, delegationsOf } from '../core/catalog/access/delegations.ts';
 import { webhookStopReason } from '../core/catalog/access/webhook-permissions.ts';
+import type { DefinitionRecord } from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { destinationOf } from '../core/schedules/schedule-permissions.ts';
 
 /**

@@ -9,10 +9,6 @@ import {
   topicOfPattern,
 } from '../../proto/text/address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { existingOrAutoTopic } from '../core/catalog/access/creation-rules.ts';
-import { explainAccess } from '../core/catalog/access/explain-access.ts';
 import {
   type AccessGrant,
   type Actor,
@@ -21,7 +17,11 @@ import {
   type Permission,
   patternMatchesName,
 } from '../core/catalog/access/authorize.ts';
+import { existingOrAutoTopic } from '../core/catalog/access/creation-rules.ts';
+import { explainAccess } from '../core/catalog/access/explain-access.ts';
 import { mayShare, mayShareAll } from '../core/catalog/access/resource-access.ts';
+import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
 import { revocationOf } from '../core/catalog/validate-entry.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageByName } from '../router/lists/page-by-name.ts';

@@ -1,7 +1,7 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
-import { endsWithKey, type SessionRecord } from '../core/catalog/catalog-record.ts';
-import { tokensOfPolicies } from '../core/catalog/access/dead-letter-permissions.ts';
 import { requireAllowed } from '../core/catalog/access/authorize.ts';
+import { tokensOfPolicies } from '../core/catalog/access/dead-letter-permissions.ts';
+import { endsWithKey, type SessionRecord } from '../core/catalog/catalog-record.ts';
 import { createSigningKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './authenticated-user.ts';

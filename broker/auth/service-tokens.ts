@@ -6,8 +6,8 @@ import {
 } from '../../proto/log/feature-level.ts';
 import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessGrant, requireAllowed } from '../core/catalog/access/authorize.ts';
+import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';

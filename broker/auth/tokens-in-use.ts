@@ -1,6 +1,6 @@
+import { delegationsOf } from '../core/catalog/access/delegations.ts';
 import type { DefinitionRecord, SessionRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { delegationsOf } from '../core/catalog/access/delegations.ts';
 import type { ExpiringToken } from '../runtime/time/credential-expiry-monitor.ts';
 
 const dayMs = 24 * 3_600_000;

@@ -4,21 +4,21 @@ import type { IEntry } from '../../proto/log/log-messages.ts';
 import { sumOf } from '../../proto/sum.ts';
 import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type {
-  QueueRecord,
-  SubscriptionRecord,
-  TopicRecord,
-} from '../core/catalog/catalog-record.ts';
-import type { CatalogState } from '../core/catalog/catalog-state.ts';
-import { requireMayUseName } from '../core/catalog/access/creation-rules.ts';
 import { type AccessAction, type Actor, may } from '../core/catalog/access/authorize.ts';
-import type { NamedRecords } from '../core/catalog/named-records.ts';
+import { requireMayUseName } from '../core/catalog/access/creation-rules.ts';
 import {
   authorized,
   isVisibleTo,
   requireMayCreate,
   withTopicPrivacy,
 } from '../core/catalog/access/resource-access.ts';
+import type {
+  QueueRecord,
+  SubscriptionRecord,
+  TopicRecord,
+} from '../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../core/catalog/catalog-state.ts';
+import type { NamedRecords } from '../core/catalog/named-records.ts';
 import { memoryGrowthOf } from '../core/memory/catalog-bytes.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';

@@ -6,8 +6,8 @@ import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.
 import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import { deletingOptionsIn } from '../../proto/options.ts';
-import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
+import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import { tighteningOf } from '../core/groups/retention-options.ts';
 import { exactRange, mergeRanges } from '../runtime/messages/count-deletions.ts';
 import type { DeletionCounts } from '../runtime/queries/partition-query.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
-import { CatalogState } from '../core/catalog/catalog-state.ts';
 import type { Actor, Permission } from '../core/catalog/access/authorize.ts';
+import { CatalogState } from '../core/catalog/catalog-state.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import type { MessageToSend } from './messages/message-types.ts';

@@ -1,8 +1,8 @@
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import type { PeerCall, PeerResponse } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
+import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { hostingPartitionsOf } from '../core/routing/hosting-partitions.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';

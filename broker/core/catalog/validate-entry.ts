@@ -2,6 +2,7 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RefusedOutcome } from '../partition/partition-input.ts';
+import { markOlderPolicies } from './access/dead-letter-permissions.ts';
 import {
   type GrantRecord,
   type GroupRecord,
@@ -12,7 +13,6 @@ import {
   topicRecordOf,
 } from './catalog-record.ts';
 import type { CatalogState } from './catalog-state.ts';
-import { markOlderPolicies } from './access/dead-letter-permissions.ts';
 
 /**
  * Validates a catalog change. Returns a refusal, or further entries to append with it, such as

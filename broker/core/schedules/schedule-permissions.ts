@@ -1,9 +1,9 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { accessDeniedText } from '../../../proto/text/access-denied-text.ts';
-import type { CatalogState } from '../catalog/catalog-state.ts';
 import { type Actor, may } from '../catalog/access/authorize.ts';
-import { storedActor } from '../catalog/access/resource-access.ts';
 import { delegationOf, setterProblem } from '../catalog/access/delegations.ts';
+import { storedActor } from '../catalog/access/resource-access.ts';
+import type { CatalogState } from '../catalog/catalog-state.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 
 /** The actions on a schedule. `pause` includes resuming it and running it now. */

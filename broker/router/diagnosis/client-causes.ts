@@ -13,9 +13,9 @@ import {
 import { causeIdOfName } from '../../../proto/diagnosis/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/verdict.ts';
 import { topicOfName } from '../../../proto/text/mqtt-names.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { CauseSubject } from './cause-list.ts';
 import type { JudgedGroup } from './explain-group.ts';
 

@@ -6,9 +6,9 @@ import {
 } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareFailures } from '../../core/diagnosis/compare-failures.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import { mergeWorkerReports } from '../../core/diagnosis/merge-workers.ts';

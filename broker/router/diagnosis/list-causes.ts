@@ -21,9 +21,9 @@ import type {
 import { limits } from '../../../proto/limits.ts';
 import { runAllSteps } from '../../../proto/steps.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';

@@ -6,9 +6,9 @@ import type {
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import {
   isExpired,
   mustBeErased,

@@ -13,9 +13,9 @@ import {
   refusalsMin,
 } from '../../../proto/diagnosis/client-causes.ts';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
-import type { RefusedUser } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
+import type { RefusedUser } from '../../core/catalog/catalog-record.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import type { MessageToSend, SendResult } from '../messages/message-types.ts';
 import { addressOf } from '../messages/send-messages.ts';

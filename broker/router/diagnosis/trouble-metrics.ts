@@ -1,6 +1,7 @@
 // The metrics of the open trouble. They come from memory, so a busy node has them too.
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { incidentOf } from '../../core/diagnosis/group-trouble.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import {

@@ -16,13 +16,13 @@ import {
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
 import {
   type GroupKind,
   type GroupRecord,
   groupRecordOf,
 } from '../../core/catalog/catalog-record.ts';
-import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
 import {
   decodeGroupOptions,
   defaultGroupOptions,

@@ -18,13 +18,13 @@ import {
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {
   type GroupKind,
   type GroupRecord,
   versionBumpEntry,
 } from '../../core/catalog/catalog-record.ts';
-import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
-import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
 import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';

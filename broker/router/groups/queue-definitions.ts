@@ -1,12 +1,12 @@
 import { groupOptions } from '../../../proto/options.ts';
-import type { GroupKind, GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import {
   isDeadToOutdated,
   isDeadToStopped,
   sqsIgnoresMaxAttempts,
 } from '../../core/catalog/access/dead-letter-permissions.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import type { GroupKind, GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ListNames, Page } from '../lists/list-types.ts';
 import { pageByName } from '../lists/page-by-name.ts';

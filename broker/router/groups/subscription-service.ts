@@ -1,17 +1,17 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type {
-  SubscriptionStart as LoggedStart,
-  SubscriptionRecord,
-} from '../../core/catalog/catalog-record.ts';
-import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import {
   isVisibleTo,
   privateTopicOf,
   requireReadAll,
 } from '../../core/catalog/access/resource-access.ts';
+import type {
+  SubscriptionStart as LoggedStart,
+  SubscriptionRecord,
+} from '../../core/catalog/catalog-record.ts';
+import { backfillStartOf } from '../../core/catalog/definition-changes.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -6,17 +6,17 @@ import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isDeadToOutdated } from '../../core/catalog/access/dead-letter-permissions.ts';
+import { delegationOf, replacesToken } from '../../core/catalog/access/delegations.ts';
+import { authorized } from '../../core/catalog/access/resource-access.ts';
+import { maySetWebhook, webhookStopReason } from '../../core/catalog/access/webhook-permissions.ts';
 import {
   type GroupRecord,
   groupRecordOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { isDeadToOutdated } from '../../core/catalog/access/dead-letter-permissions.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { authorized } from '../../core/catalog/access/resource-access.ts';
-import { delegationOf, replacesToken } from '../../core/catalog/access/delegations.ts';
-import { maySetWebhook, webhookStopReason } from '../../core/catalog/access/webhook-permissions.ts';
 import { concurrencyOf, type Webhook } from '../../core/groups/group-options.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { AddressGuard } from '../../webhook-security/address-guard.ts';

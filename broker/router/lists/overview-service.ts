@@ -5,11 +5,11 @@ import type { PartitionContentsQuery } from '../../../proto/http/partition-conte
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { mayUseName } from '../../core/catalog/access/creation-rules.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
+import { mayUseName } from '../../core/catalog/access/creation-rules.ts';
 import { isAllowed, mayShare } from '../../core/catalog/access/resource-access.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { incidentView } from '../../core/diagnosis/incident-view.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';

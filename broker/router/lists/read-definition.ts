@@ -1,5 +1,5 @@
-import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { definitionSeenBy } from '../groups/webhook-options.ts';

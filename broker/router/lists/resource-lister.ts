@@ -8,9 +8,9 @@ import {
   parseListSearch,
 } from '../../../proto/text/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
+import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { rankAround } from '../../runtime/lists/rank-queues.ts';
 import type {
   GroupPart,

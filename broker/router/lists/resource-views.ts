@@ -7,14 +7,14 @@ import { type Reason, verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import {
   type GroupRecord,
   type SubscriptionStart as LoggedStart,
   payerOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import { recalledChanges } from '../../core/diagnosis/recalled-figures.ts';
 import { detectChanges, type PartitionWork } from '../../core/diagnosis/what-changed.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';

@@ -1,8 +1,8 @@
 import { fullQuotaText } from '../../../proto/diagnosis/format-text.ts';
 import { fillerText } from '../../../proto/quotas.ts';
-import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';

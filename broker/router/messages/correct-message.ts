@@ -3,8 +3,8 @@
 import { repairsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';

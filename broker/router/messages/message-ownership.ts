@@ -1,9 +1,9 @@
 // Decides who the sender of a message is. A message stores only a name, and a freed name can have a
 // new user.
 import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { allowedSkewMs } from '../../runtime/time/compare-clocks.ts';
 import type { CatalogService } from '../catalog-service.ts';

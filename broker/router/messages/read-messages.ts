@@ -4,11 +4,11 @@ import { Entry, type IEntry, type IMessage } from '../../../proto/log/log-messag
 import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import { narrowedFilter } from '../../core/catalog/access/reader-permissions.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { jobOwnerOf } from '../../core/dedup/unique-ids.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isMoveKey } from '../../core/groups/dead-letter-moves.ts';

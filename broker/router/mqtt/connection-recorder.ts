@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
 import { type ClientRecord, clientName, clientRecordOf } from '../../core/mqtt/client-record.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';

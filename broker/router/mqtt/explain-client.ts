@@ -7,10 +7,10 @@ import {
   parseShare,
   topicOfMqttFilter,
 } from '../../../proto/text/mqtt-names.ts';
-import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { readableParts } from '../../core/catalog/access/reader-permissions.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type CatalogService, RoutingTarget } from '../catalog-service.ts';
 import { groupViews } from '../lists/resource-views.ts';
 import { readTopic } from '../messages/read-messages.ts';

@@ -8,7 +8,6 @@ import {
   topicOfName,
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import {
   type Actor,
   may,
@@ -22,6 +21,7 @@ import {
   requireReadableParts,
 } from '../../core/catalog/access/reader-permissions.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
+import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
 import {

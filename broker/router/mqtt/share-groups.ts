@@ -3,7 +3,6 @@ import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/
 import { groupOptions } from '../../../proto/options.ts';
 import { parseShare, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type SubscriptionRecord, versionBumpEntry } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import {
@@ -11,6 +10,7 @@ import {
   storedFilterOf,
   widenedRoutes,
 } from '../../core/catalog/access/shared-subscription-routes.ts';
+import { type SubscriptionRecord, versionBumpEntry } from '../../core/catalog/catalog-record.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { ShareFields, SubscriptionService } from '../groups/subscription-service.ts';

@@ -1,11 +1,11 @@
 // Finds the subscription behind an MQTT `$share` filter, and the clients that are its members.
 import { createHash } from 'node:crypto';
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
-import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import { storedFilterOf } from '../../core/catalog/access/shared-subscription-routes.ts';
+import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { shareOwner } from '../../core/groups/group-definition.ts';
 import { canonicalFiltersOf, topicOfFilter } from '../../core/routing/topic-filter.ts';
 

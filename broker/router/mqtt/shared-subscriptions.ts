@@ -37,13 +37,13 @@ import {
   topicOfMqttFilter,
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
 import {
   coversRoute,
   privateRoutesOf,
 } from '../../core/catalog/access/shared-subscription-routes.ts';
+import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { parseLease } from '../../core/dispatch/lease-token.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-filter.ts';

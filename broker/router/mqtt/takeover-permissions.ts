@@ -1,9 +1,9 @@
 // Decides whether a token may take over an MQTT session of its user.
 import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import { patternCovers, patternLevels } from '../../core/catalog/access/address-grants.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, hasPermission, may } from '../../core/catalog/access/authorize.ts';
 import { toMqttFilter } from '../../core/catalog/access/reader-permissions.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { canonicalFiltersOf, evenPrivate } from '../../core/routing/topic-filter.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 

@@ -1,7 +1,7 @@
 import { type Filler, fillerText, type StoredKind, storedKinds } from '../../../proto/quotas.ts';
+import { withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { quotaRefusal } from '../../core/catalog/quotas.ts';
-import { withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { ClientRecord } from '../../core/mqtt/client-record.ts';
 import type { RefusedOutcome } from '../../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';

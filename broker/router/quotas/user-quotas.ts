@@ -2,9 +2,9 @@ import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/featur
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { payerOf, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { quotaRefusal, type UserSummary, userView } from '../../core/catalog/quotas.ts';
 import type { Payer } from '../../core/partition/over-quota.ts';
 import type { RefusedOutcome } from '../../core/partition/partition-input.ts';

@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { requireMayUseName } from '../../core/catalog/access/creation-rules.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { requireMayCreate } from '../../core/catalog/access/resource-access.ts';
+import { requireMayUseName } from '../../core/catalog/access/creation-rules.ts';
 import { delegationOf, replacesToken } from '../../core/catalog/access/delegations.ts';
+import { requireMayCreate } from '../../core/catalog/access/resource-access.ts';
+import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import {
   destinationOf,

@@ -4,13 +4,13 @@ import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/htt
 import { limits } from '../../../proto/limits.ts';
 import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
-import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import {
   readableParts,
   requireReadableParts,
   toMqttFilter,
 } from '../../core/catalog/access/reader-permissions.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';

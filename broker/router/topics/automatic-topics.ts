@@ -4,9 +4,9 @@ import type { IEntry, ITopicDefined } from '../../../proto/log/log-messages.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';
 import { type Actor, may, type Resource } from '../../core/catalog/access/authorize.ts';
+import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogService } from '../catalog-service.ts';
 
 const options = withDefaults(topicOptions, {

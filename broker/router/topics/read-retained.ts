@@ -1,13 +1,13 @@
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/access/authorize.ts';
 import {
   narrowedFilter,
   requireReadableParts,
   toMqttFilter,
 } from '../../core/catalog/access/reader-permissions.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import {
   formatLevels,

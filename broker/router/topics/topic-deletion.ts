@@ -5,10 +5,10 @@ import {
   teamsFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo, ownerMayRead } from '../../core/catalog/access/resource-access.ts';
+import type { SubscriptionRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { type CatalogService, isInternalUser } from '../catalog-service.ts';
 import { groupViews } from '../lists/resource-views.ts';
 import { ignoreRefusal } from './retry.ts';

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { sumOf } from '../../../proto/sum.ts';
 import { nameMatcher } from '../../../proto/text/name-matcher.ts';
-import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';

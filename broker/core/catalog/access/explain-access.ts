@@ -22,8 +22,8 @@ import { BrokerError } from '../../broker-error.ts';
 import { canonicalFiltersOf } from '../../routing/topic-filter.ts';
 import type { GroupRecord, TopicRecord } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
-import { existingOrAutoTopic, requireMayUseName } from './creation-rules.ts';
 import { type Actor, forbiddenError, may, type Resource, ruleFor } from './authorize.ts';
+import { existingOrAutoTopic, requireMayUseName } from './creation-rules.ts';
 import { readableParts } from './reader-permissions.ts';
 import { authorized, requireMayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 

@@ -18,9 +18,9 @@ import {
   type Levels,
   oneLevel,
 } from '../../routing/topic-filter.ts';
-import { intersectFilter, patternLevels } from './address-grants.ts';
 import type { TopicRecord } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
+import { intersectFilter, patternLevels } from './address-grants.ts';
 import {
   type Actor,
   forbiddenError,

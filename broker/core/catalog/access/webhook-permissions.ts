@@ -6,8 +6,8 @@ import type { IEntry } from '../../../../proto/log/log-messages.ts';
 import { type GroupRecord, versionBumpEntry } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';
 import type { AccessAction, Actor } from './authorize.ts';
-import { isAllowed, storedActor } from './resource-access.ts';
 import { delegationOf, setterProblem } from './delegations.ts';
+import { isAllowed, storedActor } from './resource-access.ts';
 
 function mayAll(
   catalog: CatalogState,

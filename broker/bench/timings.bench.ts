@@ -1,7 +1,7 @@
 // The share of a node's CPU time that goes to measuring waits and run times. Two builds differ by
 // more than that from run to run, so the measuring is timed alone, and set against the node's time
 // for whole jobs.
-import { PartitionTimings } from '../core/diagnosis/timings.ts';
+import { PartitionTimings } from '../core/diagnosis/trends/group-timings.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import type { Benchmark, Finding, Scale } from './benchmark.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';

@@ -1,7 +1,7 @@
 import type { RecentLoss } from '../../../proto/diagnosis/health.ts';
 import { lossRememberedMs } from '../../../proto/diagnosis/lost-messages.ts';
 import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
-import { FailureRatio } from '../diagnosis/failure-share.ts';
+import { FailureRatio } from '../diagnosis/attempts/failure-ratio.ts';
 import { AckLatencyHistogram } from '../dispatch/ack-latency.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';

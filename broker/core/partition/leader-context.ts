@@ -9,9 +9,9 @@ import {
   type ISettled,
   Outcome,
 } from '../../../proto/log/log-messages.ts';
-import { AttemptHistory } from '../diagnosis/attempt-record.ts';
-import { HeldJobs } from '../diagnosis/held-jobs.ts';
-import { PartitionTimings } from '../diagnosis/timings.ts';
+import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
+import { HeldJobs } from '../diagnosis/attempts/held-jobs.ts';
+import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';
 import type { LeaseSlot } from '../dispatch/cancelled-leases.ts';
 import { DeadlineBuckets } from '../dispatch/deadline-buckets.ts';
 import type { DispatchContext } from '../dispatch/dispatch-context.ts';

@@ -1,6 +1,6 @@
 // A leader's report on the limits and the held jobs of a group, for the diagnosis.
 import type { DeliveryLimit } from '../../../proto/diagnosis/limits-reached.ts';
-import { type HeldJob, probeMs } from '../diagnosis/held-jobs.ts';
+import { type HeldJob, probeMs } from '../diagnosis/attempts/held-jobs.ts';
 import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/lease-table.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';

@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { lacksDiskSpace, limits } from '../../../proto/limits.ts';
 import { earlyTrimsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { AttemptHistory, WorkerReport } from '../diagnosis/attempt-record.ts';
+import type { AttemptHistory, WorkerReport } from '../diagnosis/attempts/attempt-history.ts';
 import { backlogOf, type GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import type { RateLimits } from '../dispatch/rate-limits.ts';

@@ -16,10 +16,16 @@ import {
   findingsIn,
   knowsLessOfCause,
   knowsLessOfWait,
-} from '../../core/diagnosis/known-findings.ts';
-import { forgottenStats } from '../../core/diagnosis/recalled-figures.ts';
-import { recalledCulprits, recalledFinding } from '../../core/diagnosis/recalled-findings.ts';
-import { withDeadLetterTarget, withWorkerEvidence } from '../../core/diagnosis/with-causes.ts';
+} from '../../core/diagnosis/incidents/stored-findings.ts';
+import { forgottenStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import {
+  recalledCulprits,
+  recalledFinding,
+} from '../../core/diagnosis/incidents/recalled-findings.ts';
+import {
+  withDeadLetterTarget,
+  withWorkerEvidence,
+} from '../../core/diagnosis/failures/attach-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';

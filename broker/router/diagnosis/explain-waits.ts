@@ -4,16 +4,16 @@ import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { compareWaits } from '../../core/diagnosis/compare-waits.ts';
-import { mergeWorkerReports } from '../../core/diagnosis/merge-workers.ts';
-import type { WorkerLastAttempt } from '../../core/diagnosis/stuck-workers.ts';
+import { compareWaits } from '../../core/diagnosis/waits/compare-waits.ts';
+import { mergeWorkerReports } from '../../core/diagnosis/workers/merge-worker-reports.ts';
+import type { WorkerLastAttempt } from '../../core/diagnosis/workers/stuck-workers.ts';
 import {
   asksForRuns,
   emptyQuestion,
   questionOf,
   type WaitQuestion,
   type WaitSample,
-} from '../../core/diagnosis/wait-sample.ts';
+} from '../../core/diagnosis/waits/wait-sample.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askIfDefined } from './explain-failures.ts';
 

@@ -20,9 +20,9 @@
 //    memory. Alerts rest on that, so a survey waits for no write and no inspection. The records
 //    follow when they can be written. That step also drops old records, and erases findings.
 // 2. An inspection compares the messages of one incident. It keeps each culprit that it cannot see
-//    any more (`known-findings.ts`).
+//    any more (`stored-findings.ts`).
 // 3. The records are part of the partition's state (`incident-records.ts`), so replicas and
-//    checkpoints have them. A new leader continues each lasting incident, and `recalled-figures.ts`
+//    checkpoints have them. A new leader continues each lasting incident, and `recalled-stats.ts`
 //    gives it the stats that it never saw. `explain-group.ts` responds from the records.
 //
 // No write is repeated. After a refusal or an error, the next survey or inspection finds the same
@@ -34,23 +34,23 @@ import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { metricOf } from '../../core/diagnosis/group-trouble.ts';
+import { metricOf } from '../../core/diagnosis/incidents/open-incidents.ts';
 import {
   cleanupChangesOf,
   fitToBudget,
   incidentChangesFor,
-} from '../../core/diagnosis/incident-rules.ts';
+} from '../../core/diagnosis/incidents/incident-rules.ts';
 import {
   encodeFindings,
   encodeStats,
   findingsIn,
   mergeFindings,
-} from '../../core/diagnosis/known-findings.ts';
+} from '../../core/diagnosis/incidents/stored-findings.ts';
 import {
   type IncidentKey,
   type Inspection,
   InspectionSchedule,
-} from '../../core/diagnosis/timetable.ts';
+} from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import {
   changeOf,
   type IncidentChange,

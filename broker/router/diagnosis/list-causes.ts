@@ -24,7 +24,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { openIncidentsIn } from '../../core/diagnosis/recalled-figures.ts';
+import { openIncidentsIn } from '../../core/diagnosis/incidents/recalled-stats.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -13,8 +13,8 @@ import {
   isExpired,
   mustBeErased,
   type RetentionContext,
-} from '../../core/diagnosis/incident-rules.ts';
-import { incidentView } from '../../core/diagnosis/incident-view.ts';
+} from '../../core/diagnosis/incidents/incident-rules.ts';
+import { incidentView } from '../../core/diagnosis/incidents/incident-view.ts';
 import {
   isListed,
   type StoredIncident,

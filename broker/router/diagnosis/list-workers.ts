@@ -4,7 +4,7 @@ import {
   hasLeft,
   type MergedWorker,
   mergeWorkerReports,
-} from '../../core/diagnosis/merge-workers.ts';
+} from '../../core/diagnosis/workers/merge-worker-reports.ts';
 import type { RoutingTarget } from '../catalog-service.ts';
 import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-types.ts';
 

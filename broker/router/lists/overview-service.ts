@@ -10,7 +10,7 @@ import { may } from '../../core/catalog/access/authorize.ts';
 import { mayUseName } from '../../core/catalog/access/creation-rules.ts';
 import { isAllowed, mayShare } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { incidentView } from '../../core/diagnosis/incident-view.ts';
+import { incidentView } from '../../core/diagnosis/incidents/incident-view.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import type { CatalogService, ResourceKind } from '../catalog-service.ts';
 import { createChartCall, type ReadEvents } from '../charts/gather-charts.ts';

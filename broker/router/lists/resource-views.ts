@@ -15,8 +15,8 @@ import {
   payerOf,
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
-import { recalledChanges } from '../../core/diagnosis/recalled-figures.ts';
-import { detectChanges, type PartitionWork } from '../../core/diagnosis/what-changed.ts';
+import { recalledChanges } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { detectChanges, type PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-latency.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { meanRunMsOf } from '../../runtime/lists/partition-counts.ts';

@@ -1,8 +1,12 @@
 // Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole
 // broker.
 import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
-import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
+import {
+  type CausePart,
+  scatter,
+  spreadIndexes,
+} from '../../core/diagnosis/failures/failure-sample.ts';
+import type { FailedState } from '../../core/diagnosis/failures/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { StateRow } from '../../core/groups/message-state-table.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -2,7 +2,7 @@
 
 import { limits } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
+import type { FailedState } from '../../core/diagnosis/failures/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

@@ -6,7 +6,7 @@ import { listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import type { AttemptStats } from '../../../proto/diagnosis/tries.ts';
 import { limits } from '../../../proto/limits.ts';
-import { FailureRatio } from '../../core/diagnosis/failure-share.ts';
+import { FailureRatio } from '../../core/diagnosis/attempts/failure-ratio.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { openIncident } from '../../core/groups/incident-records.ts';
 import { hasReadyRetry } from '../../core/groups/postponed-messages.ts';

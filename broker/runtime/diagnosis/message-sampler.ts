@@ -1,8 +1,8 @@
 // The one reader of samples, for failed, waiting and running messages. It is throttled, and
 // everything it does has a limit.
-import { spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
-import { traitsOf } from '../../core/diagnosis/message-traits.ts';
-import type { SampledSend } from '../../core/diagnosis/wait-sample.ts';
+import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample.ts';
+import { traitsOf } from '../../core/diagnosis/traits/message-traits.ts';
+import type { SampledSend } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { belongsTo, historyFrom } from '../messages/history-offsets.ts';
 import type { QuerySource } from '../queries/query-source.ts';

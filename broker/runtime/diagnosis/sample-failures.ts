@@ -1,11 +1,11 @@
-import { failuresMin } from '../../core/diagnosis/chance.ts';
+import { failuresMin } from '../../core/diagnosis/traits/significance.ts';
 import {
   comparedCausesMax,
   type FailureSample,
   type SampledMessage,
   spreadIndexes,
-} from '../../core/diagnosis/failure-sample.ts';
-import { withoutExactTerms } from '../../core/diagnosis/message-traits.ts';
+} from '../../core/diagnosis/failures/failure-sample.ts';
+import { withoutExactTerms } from '../../core/diagnosis/traits/message-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { candidatesIn, historyFrom } from '../messages/history-offsets.ts';
 import type { QueryOf } from '../queries/partition-query.ts';

@@ -1,5 +1,5 @@
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
-import { spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
+import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample.ts';
 import {
   asksForRuns,
   chooseFinished,
@@ -12,7 +12,7 @@ import {
   spreadOver,
   type WaitQuestion,
   type WaitSample,
-} from '../../core/diagnosis/wait-sample.ts';
+} from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount } from '../../core/groups/postponed-messages.ts';
 import { candidatesIn } from '../messages/history-offsets.ts';

@@ -1,4 +1,7 @@
-import { type GroupTrouble, inheritedTrouble } from '../../core/diagnosis/group-trouble.ts';
+import {
+  type GroupTrouble,
+  inheritedTrouble,
+} from '../../core/diagnosis/incidents/open-incidents.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 
 /**

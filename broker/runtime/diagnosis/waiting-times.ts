@@ -10,8 +10,8 @@ import {
   type ObservedGroup,
   waitSignalsOf,
   workerContactOf,
-} from '../../core/diagnosis/waiting.ts';
-import type { PartitionWork } from '../../core/diagnosis/what-changed.ts';
+} from '../../core/diagnosis/trends/lateness-signals.ts';
+import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, stagedCount } from '../../core/groups/postponed-messages.ts';
 import { waitingInOrder } from '../messages/find-offsets.ts';

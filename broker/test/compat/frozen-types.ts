@@ -11,7 +11,7 @@ import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
-import type { Findings } from '../../core/diagnosis/known-findings.ts';
+import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type { MemberMetadata } from '../../core/recovery/member-metadata.ts';
 import type { NodeAnnouncement, RecoveryRequest } from '../../core/recovery/store-admission.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';

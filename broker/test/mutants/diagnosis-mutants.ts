@@ -24,19 +24,19 @@ export const diagnosisMutants: readonly Mutant[] = [
     name: 'diagnosis: a usual burst counts as more arrivals',
     find: 'after.arrived - expected > 2 * usualBurst && excess >= deviationsMin',
     replace: 'after.arrived > expected',
-    killer: { test: 'what-changed.gate' },
+    killer: { test: 'detect-changes.gate' },
   },
   {
     name: 'diagnosis: jobs that still run add nothing to the run time',
     find: '(after.runMs + running.ageMs) / jobs',
     replace: 'after.runMs / jobs',
-    killer: { test: 'what-changed.test' },
+    killer: { test: 'detect-changes.test' },
   },
   {
     name: 'diagnosis: fewer workers go unnoticed',
     find: 'meanBefore >= factorMin.workers * meanAfter &&',
     replace: 'meanBefore < 0 &&',
-    killer: { test: 'what-changed.test' },
+    killer: { test: 'detect-changes.test' },
   },
   {
     name: 'diagnosis: a queue that is catching up is late',

@@ -401,7 +401,7 @@ export const layers: readonly Layer[] = [
   // The screen stresses the culprit in a finding, and so needs the node's words for it.
   {
     at: ['tui/screen/diagnosis/'],
-    ours: ['tui/screen/', ...belowScreen, 'broker/core/diagnosis/trait-words.ts'],
+    ours: ['tui/screen/', ...belowScreen, 'broker/core/diagnosis/traits/trait-text.ts'],
     packages: [],
     node: true,
   },

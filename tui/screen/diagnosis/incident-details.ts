@@ -1,6 +1,6 @@
 // The details of an incident: its fact, culprit and action, then evidence, an example and a curve.
 
-import { describeTrait } from '../../../broker/core/diagnosis/trait-words.ts';
+import { describeTrait } from '../../../broker/core/diagnosis/traits/trait-text.ts';
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
 import { groupCount } from '../../../proto/diagnosis/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';

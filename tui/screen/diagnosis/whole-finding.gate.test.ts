@@ -1,7 +1,7 @@
 import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InspectionSchedule } from '../../../broker/core/diagnosis/timetable.ts';
+import { InspectionSchedule } from '../../../broker/core/diagnosis/incidents/inspection-schedule.ts';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { type Chasqui, connect } from '../../client/client.ts';

@@ -4,9 +4,9 @@ import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import type { Lease } from '../../dispatch/lease.ts';
-import { AttemptHistory } from '../attempt-record.ts';
-import { compareWaits } from '../compare-waits.ts';
-import { traitsOf } from '../message-traits.ts';
+import { AttemptHistory } from '../attempts/attempt-history.ts';
+import { compareWaits } from '../waits/compare-waits.ts';
+import { traitsOf } from '../traits/message-traits.ts';
 import {
   asksForRuns,
   chooseFinished,
@@ -16,7 +16,7 @@ import {
   spreadOver,
   type WaitQuestion,
   type WaitSample,
-} from '../wait-sample.ts';
+} from '../waits/wait-sample.ts';
 import type { Attempt, Job, SimulatedQueue } from './simulated-queue.ts';
 
 export function messageOf({ name, key, sender, headers, payload }: Job): IMessage {

@@ -1,0 +1,98 @@
+// Counts each trait in two sets of messages: values and present fields, and also ranges, types and
+// missing fields.
+import type { Steps } from '../../../../proto/steps.ts';
+import { countHaving, isFieldTerm, type MessageTerms, rangeOf } from './message-terms.ts';
+import { rangesOf } from './number-ranges.ts';
+
+/** The counts by term. `limits` is set for a range: the number of limits that were tried. */
+type TraitCounts = Map<string, { suspected: number; others: number; limits?: number }>;
+
+/** A field is missed only if so many of the other messages have it. */
+const presentMin = 5;
+/**
+ * Ranges are sought in so many fields. Senders who use ids as the names of fields make thousands.
+ */
+const numberFieldsMax = 100;
+
+export function* countTraits(
+  suspected: readonly MessageTerms[],
+  others: readonly MessageTerms[],
+): Steps<TraitCounts> {
+  const counts = yield* countTerms(suspected, others);
+  if (others.length === 0) {
+    return counts;
+  }
+  const countOf = (term: string) => ({
+    suspected: countHaving(suspected, term),
+    others: countHaving(others, term),
+  });
+  const presences = [...counts.keys()].filter(isFieldTerm);
+  const all = [...suspected, ...others];
+  for (const field of numberFields(all)) {
+    yield;
+    for (const { term, tries } of rangesOf(field, suspected, others)) {
+      counts.set(term, { ...countOf(term), limits: tries });
+    }
+    const isNumber = numberTypeTerm(field, all);
+    if (isNumber === undefined) {
+      continue;
+    }
+    counts.set(isNumber, countOf(isNumber));
+    presences.push(isNumber);
+  }
+  for (const term of presences) {
+    const count = counts.get(term)!;
+    if (count.others < presentMin) {
+      continue;
+    }
+    counts.set(`!${term}`, {
+      suspected: suspected.length - count.suspected,
+      others: others.length - count.others,
+    });
+  }
+  return counts;
+}
+
+function* countTerms(
+  suspected: readonly MessageTerms[],
+  others: readonly MessageTerms[],
+): Steps<TraitCounts> {
+  const counts: TraitCounts = new Map();
+  for (const [index, { terms }] of [...suspected, ...others].entries()) {
+    if (index % 100 === 0) {
+      yield;
+    }
+    const side = index < suspected.length ? 'suspected' : 'others';
+    for (const term of terms) {
+      if (!counts.has(term)) {
+        counts.set(term, { suspected: 0, others: 0 });
+      }
+      counts.get(term)![side] += 1;
+    }
+  }
+  return counts;
+}
+
+/** The commonest fields that have numbers. */
+function numberFields(messages: readonly MessageTerms[]): string[] {
+  const counts = new Map<string, number>();
+  for (const { numbers } of messages) {
+    for (const field of numbers.keys()) {
+      counts.set(field, (counts.get(field) ?? 0) + 1);
+    }
+  }
+  return [...counts.keys()]
+    .sort((a, b) => counts.get(b)! - counts.get(a)!)
+    .slice(0, numberFieldsMax);
+}
+
+/**
+ * The term that tells the numbers in a field from other types. A search has one only if no number
+ * is negative.
+ */
+function numberTypeTerm(field: string, messages: readonly MessageTerms[]): string | undefined {
+  const hasNegative = messages.some(({ numbers }) =>
+    numbers.get(field)?.some((number) => number < 0),
+  );
+  return field === 'size' || hasNegative ? undefined : rangeOf(field, { from: 0 });
+}

@@ -19,14 +19,14 @@ import {
 } from '../../../proto/diagnosis/share-text.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
+import type { CausePart } from './failures/failure-sample.ts';
+import { valueIn } from './traits/message-terms.ts';
+import { describeTrait, withTraitPhrase } from './traits/trait-text.ts';
 import type { Flood } from './waits/compare-arrivals.ts';
 import type { Starvation } from './waits/compare-priorities.ts';
 import { isWorker, type RunTimes, type SlowJobs } from './waits/compare-run-times.ts';
-import { valueIn } from './traits/message-terms.ts';
-import type { CausePart } from './failures/failure-sample.ts';
-import type { StuckWorkers } from './workers/stuck-workers.ts';
-import { describeTrait, withTraitPhrase } from './traits/trait-text.ts';
 import type { Shortage } from './waits/wait-sample.ts';
+import type { StuckWorkers } from './workers/stuck-workers.ts';
 
 export function causeText({ state, error, count, isEstimate }: Omit<CausePart, 'id'>): string {
   const amount = isEstimate

@@ -11,21 +11,21 @@ import {
 import { type Reason, withComparedCount } from '../../../proto/diagnosis/verdict.ts';
 import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import {
+  withDeadLetterTarget,
+  withWorkerEvidence,
+} from '../../core/diagnosis/failures/attach-causes.ts';
 import { causeText } from '../../core/diagnosis/finding-text.ts';
+import {
+  recalledCulprits,
+  recalledFinding,
+} from '../../core/diagnosis/incidents/recalled-findings.ts';
+import { forgottenStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
 import {
   findingsIn,
   knowsLessOfCause,
   knowsLessOfWait,
 } from '../../core/diagnosis/incidents/stored-findings.ts';
-import { forgottenStats } from '../../core/diagnosis/incidents/recalled-stats.ts';
-import {
-  recalledCulprits,
-  recalledFinding,
-} from '../../core/diagnosis/incidents/recalled-findings.ts';
-import {
-  withDeadLetterTarget,
-  withWorkerEvidence,
-} from '../../core/diagnosis/failures/attach-causes.ts';
 import { isOpen, openIncident, type StoredIncident } from '../../core/groups/incident-records.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import { troubledGroupsQuery } from '../../runtime/queries/piggybacked-queries.ts';

@@ -5,8 +5,6 @@ import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareWaits } from '../../core/diagnosis/waits/compare-waits.ts';
-import { mergeWorkerReports } from '../../core/diagnosis/workers/merge-worker-reports.ts';
-import type { WorkerLastAttempt } from '../../core/diagnosis/workers/stuck-workers.ts';
 import {
   asksForRuns,
   emptyQuestion,
@@ -14,6 +12,8 @@ import {
   type WaitQuestion,
   type WaitSample,
 } from '../../core/diagnosis/waits/wait-sample.ts';
+import { mergeWorkerReports } from '../../core/diagnosis/workers/merge-worker-reports.ts';
+import type { WorkerLastAttempt } from '../../core/diagnosis/workers/stuck-workers.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askIfDefined } from './explain-failures.ts';
 

@@ -14,15 +14,15 @@ import { culpritsIn } from '../../../proto/diagnosis/wait-findings.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
-import { apparentStart, gapMsMax } from '../../core/diagnosis/incidents/symptom-starts.ts';
 import {
   culpritText,
   failureCauseText,
   publicCauseText,
   standsAlone,
 } from '../../core/diagnosis/incidents/incident-view.ts';
-import { type Findings, findingsIn } from '../../core/diagnosis/incidents/stored-findings.ts';
 import { openIncidentsIn } from '../../core/diagnosis/incidents/recalled-stats.ts';
+import { type Findings, findingsIn } from '../../core/diagnosis/incidents/stored-findings.ts';
+import { apparentStart, gapMsMax } from '../../core/diagnosis/incidents/symptom-starts.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';

@@ -34,23 +34,23 @@ import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { metricOf } from '../../core/diagnosis/incidents/open-incidents.ts';
 import {
   cleanupChangesOf,
   fitToBudget,
   incidentChangesFor,
 } from '../../core/diagnosis/incidents/incident-rules.ts';
 import {
+  type IncidentKey,
+  type Inspection,
+  InspectionSchedule,
+} from '../../core/diagnosis/incidents/inspection-schedule.ts';
+import { metricOf } from '../../core/diagnosis/incidents/open-incidents.ts';
+import {
   encodeFindings,
   encodeStats,
   findingsIn,
   mergeFindings,
 } from '../../core/diagnosis/incidents/stored-findings.ts';
-import {
-  type IncidentKey,
-  type Inspection,
-  InspectionSchedule,
-} from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import {
   changeOf,
   type IncidentChange,

@@ -2,13 +2,13 @@
 import { verdictOf } from '../../../proto/diagnosis/verdict.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { IncidentKey } from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import {
   incidentOf,
   needsChanges,
   troubleAfter,
 } from '../../core/diagnosis/incidents/open-incidents.ts';
 import { openIncidentsIn } from '../../core/diagnosis/incidents/recalled-stats.ts';
-import type { IncidentKey } from '../../core/diagnosis/incidents/inspection-schedule.ts';
 import { healthReadsMax } from '../../runtime/diagnosis/oldest-messages.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';

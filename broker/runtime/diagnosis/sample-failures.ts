@@ -1,4 +1,3 @@
-import { failuresMin } from '../../core/diagnosis/traits/significance.ts';
 import {
   comparedCausesMax,
   type FailureSample,
@@ -6,6 +5,7 @@ import {
   spreadIndexes,
 } from '../../core/diagnosis/failures/failure-sample.ts';
 import { withoutExactTerms } from '../../core/diagnosis/traits/message-traits.ts';
+import { failuresMin } from '../../core/diagnosis/traits/significance.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { candidatesIn, historyFrom } from '../messages/history-offsets.ts';
 import type { QueryOf } from '../queries/partition-query.ts';

@@ -6,12 +6,12 @@ import {
   type ConsumerContact,
   isSilent,
 } from '../../../proto/diagnosis/lateness.ts';
+import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import {
   type ObservedGroup,
   waitSignalsOf,
   workerContactOf,
 } from '../../core/diagnosis/trends/lateness-signals.ts';
-import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { readyCount, stagedCount } from '../../core/groups/postponed-messages.ts';
 import { waitingInOrder } from '../messages/find-offsets.ts';

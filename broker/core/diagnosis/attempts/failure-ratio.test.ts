@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isFailing } from '../../../../proto/diagnosis/failed-attempts.ts';
 import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
-import { FailureRatio } from './failure-ratio.ts';
 import { shareOf } from '../test/random-queues.ts';
+import { FailureRatio } from './failure-ratio.ts';
 
 /** Whether a queue with 50 waiting retries is failing after 300 deliveries of `batch` messages. */
 function isFailingAfter(fails: () => boolean, everyMs: number, batch = 1): boolean {

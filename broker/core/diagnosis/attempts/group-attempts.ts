@@ -7,8 +7,8 @@
 import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/lease.ts';
-import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';
 import { scatter } from '../failures/failure-sample.ts';
+import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';
 
 /** The messages that one worker received together and settled together, with one outcome. */
 export interface RecordedAttempt<Worker = WorkerIdentity> {

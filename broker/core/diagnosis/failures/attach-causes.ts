@@ -3,11 +3,11 @@ import type { FailureCause } from '../../../../proto/diagnosis/failure-causes.ts
 import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
 import { findingRankOf, type Reason } from '../../../../proto/diagnosis/verdict.ts';
 import { sumOf } from '../../../../proto/sum.ts';
-import type { CausesByState } from './compare-failures.ts';
 import type { MergedWorkers } from '../workers/merge-worker-reports.ts';
+import type { WorkerProblem } from '../workers/unhealthy-workers.ts';
+import type { CausesByState } from './compare-failures.ts';
 import { succeedsAgain } from './failure-periods.ts';
 import type { FailedState } from './shared-traits.ts';
-import type { WorkerProblem } from '../workers/unhealthy-workers.ts';
 
 /**
  * The id that the record of attempts has for a cause. A dead letter calls a last nack without an

@@ -5,11 +5,11 @@ import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import { parseSearch } from '../../search/parse-search.ts';
-import { pValueOf } from '../traits/significance.ts';
-import { compareFailures } from './compare-failures.ts';
-import { traitsOf } from '../traits/message-traits.ts';
 import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { start } from '../test/simulated-queue.ts';
+import { traitsOf } from '../traits/message-traits.ts';
+import { pValueOf } from '../traits/significance.ts';
+import { compareFailures } from './compare-failures.ts';
 
 /**
  * A message, and its end: `acked`, `trimmed` for an ack that the history has lost, or the id of its

@@ -6,17 +6,17 @@ import {
 } from '../../../../proto/diagnosis/failure-causes.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
-import { failuresMin } from '../traits/significance.ts';
-import { countHaving, unpackTraits } from '../traits/message-terms.ts';
-import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
 import { causeText, commonText, remarkText, sharedText } from '../finding-text.ts';
+import { countHaving, unpackTraits } from '../traits/message-terms.ts';
+import { failuresMin } from '../traits/significance.ts';
+import { commonTraits } from '../traits/suspect-traits.ts';
+import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
 import {
   type ComparedMessage,
   type FailedState,
   findSharedTraits,
   periodOf,
 } from './shared-traits.ts';
-import { commonTraits } from '../traits/suspect-traits.ts';
 
 export type CausesByState = Readonly<Record<FailedState, readonly FailureCause[]>>;
 

@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import type { Lease } from '../../dispatch/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
+import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { mergeWorkerReports } from '../workers/merge-worker-reports.ts';
 import { findUnhealthyWorkers } from '../workers/unhealthy-workers.ts';
-import { between, type Random, shareOf } from '../test/random-queues.ts';
 
 const hourMs = 3_600_000;
 

@@ -1,6 +1,7 @@
 // Finds the traits that the failed messages of one cause share, and the successes of the same time
 // do not.
 import type { Steps } from '../../../../proto/steps.ts';
+import { hasTrait, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';
 import {
   contrastMin,
   failuresMin,
@@ -8,7 +9,6 @@ import {
   type OutcomeRound,
   pValueOf,
 } from '../traits/significance.ts';
-import { hasTrait, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';
 import { coverageMin, findingsMax, findSuspectTraits } from '../traits/suspect-traits.ts';
 
 export type FailedState = 'dead' | 'retrying';

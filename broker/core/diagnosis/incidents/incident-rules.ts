@@ -10,9 +10,9 @@ import {
   openIncident,
   type StoredIncident,
 } from '../../groups/incident-records.ts';
-import { gapMsMax } from './symptom-starts.ts';
 import { type GroupTrouble, incidentKinds, incidentOf, problemOf } from './open-incidents.ts';
 import { encodeStats } from './stored-findings.ts';
+import { gapMsMax } from './symptom-starts.ts';
 
 /**
  * The worst value is stored again whenever it has grown by this factor, and when the incident ends.

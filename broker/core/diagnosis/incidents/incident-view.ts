@@ -9,8 +9,8 @@ import { queueRowOf, titleClauseOf } from '../../../../proto/diagnosis/verdict.t
 import { culpritsIn, starvationIn } from '../../../../proto/diagnosis/wait-findings.ts';
 import { joinWords } from '../../../../proto/text/join-words.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
-import { type Findings, findingsIn, statsIn, termsOfCause } from './stored-findings.ts';
 import { withTraitPhrase } from '../traits/trait-text.ts';
+import { type Findings, findingsIn, statsIn, termsOfCause } from './stored-findings.ts';
 
 const namedWorkersMax = 3;
 

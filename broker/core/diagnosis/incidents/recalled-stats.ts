@@ -4,8 +4,8 @@ import type { LoadChanges } from '../../../../proto/diagnosis/changes.ts';
 import { msOf } from '../../../../proto/diagnosis/format-text.ts';
 import type { Symptoms } from '../../../../proto/diagnosis/health.ts';
 import { openIncident, type StoredIncident } from '../../groups/incident-records.ts';
-import { statsIn } from './stored-findings.ts';
 import { type PartitionWork, presentStats } from '../trends/detect-changes.ts';
+import { statsIn } from './stored-findings.ts';
 
 /** The reports of a group's partitions, as far as the stats depend on them. */
 type Reports = readonly {

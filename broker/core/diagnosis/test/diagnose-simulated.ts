@@ -5,8 +5,8 @@ import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import type { Lease } from '../../dispatch/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
-import { compareWaits } from '../waits/compare-waits.ts';
 import { traitsOf } from '../traits/message-traits.ts';
+import { compareWaits } from '../waits/compare-waits.ts';
 import {
   asksForRuns,
   chooseFinished,

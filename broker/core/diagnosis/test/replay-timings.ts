@@ -2,9 +2,9 @@
 // what changed.
 import type { LoadChanges } from '../../../../proto/diagnosis/changes.ts';
 import { isSilent, type Lateness, latenessOf } from '../../../../proto/diagnosis/lateness.ts';
+import { detectChanges } from '../trends/detect-changes.ts';
 import { PartitionTimings } from '../trends/group-timings.ts';
 import { waitSignalsOf, workerContactOf } from '../trends/lateness-signals.ts';
-import { detectChanges } from '../trends/detect-changes.ts';
 import type { GroupWorkState, RunningJob } from '../trends/work-tracker.ts';
 import {
   type Attempt,

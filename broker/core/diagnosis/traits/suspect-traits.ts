@@ -2,7 +2,7 @@
 // running messages all begin here, and each question then applies its own test.
 // docs/internals/how-why-works.md explains the whole.
 import type { Steps } from '../../../../proto/steps.ts';
-import { falseAlarmChance, pValueOfTable } from './significance.ts';
+import { countTraits } from './count-traits.ts';
 import {
   countHaving,
   fieldOf,
@@ -14,8 +14,8 @@ import {
   shareHaving,
   valueIn,
 } from './message-terms.ts';
-import { countTraits } from './count-traits.ts';
 import { isMonotonicField } from './monotonic-fields.ts';
+import { falseAlarmChance, pValueOfTable } from './significance.ts';
 
 export interface SuspectTrait {
   readonly term: string;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { emptyReading, packReading } from './work-time-series.ts';
 import { detectChanges } from './detect-changes.ts';
+import { emptyReading, packReading } from './work-time-series.ts';
 
 const stepMs = 5_000;
 

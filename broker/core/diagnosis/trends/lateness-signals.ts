@@ -1,8 +1,8 @@
 // Turns a leader's timings into the signs by which lateness is judged.
 import type { BacklogWait, ConsumerContact } from '../../../../proto/diagnosis/lateness.ts';
 import { periodBefore } from './comparison-periods.ts';
-import { mergeSeries, workBetween } from './work-time-series.ts';
 import { GroupTimings } from './group-timings.ts';
+import { mergeSeries, workBetween } from './work-time-series.ts';
 import type { GroupWorkState } from './work-tracker.ts';
 
 /** The timings of a group that has had no lease from this leader. */

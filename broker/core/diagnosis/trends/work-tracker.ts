@@ -1,6 +1,7 @@
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/lease.ts';
 import { setNewest } from '../attempts/failed-messages.ts';
+import type { PartitionWork, RunningJobs } from './detect-changes.ts';
 import { LeaseCounts } from './lease-counts.ts';
 import {
   emptyReading,
@@ -9,7 +10,6 @@ import {
   ReadingSeries,
   type WorkReading,
 } from './work-time-series.ts';
-import type { PartitionWork, RunningJobs } from './detect-changes.ts';
 
 /** The present state of a group. A dispatcher has it. */
 export interface GroupWorkState {

@@ -1,7 +1,6 @@
 // Finds the traits that explain a rise of the arrivals.
 import type { Steps } from '../../../../proto/steps.ts';
 import { termsOf } from '../../../../proto/text/search-term.ts';
-import { failuresMin } from '../traits/significance.ts';
 import {
   hasTrait,
   lacksTrait,
@@ -9,6 +8,7 @@ import {
   shareHaving,
   valueIn,
 } from '../traits/message-terms.ts';
+import { failuresMin } from '../traits/significance.ts';
 import {
   correlatedTermsOf,
   coverageMin,

@@ -8,9 +8,9 @@
 import { noiseMs } from '../../../../proto/diagnosis/changes.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
-import { failuresMin } from '../traits/significance.ts';
 import { hasTrait, isValueTerm, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';
 import { medianOf } from '../traits/number-ranges.ts';
+import { failuresMin } from '../traits/significance.ts';
 import {
   correlatedTermsOf,
   coverageMin,

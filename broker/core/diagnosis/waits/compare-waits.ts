@@ -10,6 +10,29 @@ import {
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import {
+  commonText,
+  floodText,
+  nobodyText,
+  slowText,
+  starvationText,
+  stuckText,
+  urgentText,
+} from '../finding-text.ts';
+import {
+  countHaving,
+  hasTrait,
+  type MessageTerms,
+  mayMatchUnread,
+  priorityOf,
+  unpackTraits,
+} from '../traits/message-terms.ts';
+import {
+  findStuckWorkers,
+  type StuckWorkers,
+  type WorkerLastAttempt,
+} from '../workers/stuck-workers.ts';
+import { poolsOf } from '../workers/worker-pools.ts';
+import {
   compareArrivals,
   type Flood,
   floodBesideRule,
@@ -24,28 +47,6 @@ import {
   workerTerm,
 } from './compare-run-times.ts';
 import {
-  countHaving,
-  hasTrait,
-  type MessageTerms,
-  mayMatchUnread,
-  priorityOf,
-  unpackTraits,
-} from '../traits/message-terms.ts';
-import {
-  commonText,
-  floodText,
-  nobodyText,
-  slowText,
-  starvationText,
-  stuckText,
-  urgentText,
-} from '../finding-text.ts';
-import {
-  findStuckWorkers,
-  type StuckWorkers,
-  type WorkerLastAttempt,
-} from '../workers/stuck-workers.ts';
-import {
   asksForRuns,
   mergeSets,
   type SampledSend,
@@ -53,7 +54,6 @@ import {
   type WaitQuestion,
   type WaitSample,
 } from './wait-sample.ts';
-import { poolsOf } from '../workers/worker-pools.ts';
 
 /** A sample that should have so many other messages, and has none, shows that they have stopped. */
 const othersExpectedMin = 5;

@@ -7,9 +7,9 @@ import {
   workerLabel,
 } from '../../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/steps.ts';
-import type { ComparedRun } from '../waits/compare-run-times.ts';
 import { fieldOf, isValueTerm } from '../traits/message-terms.ts';
 import { findSuspectTraits, type SuspectTrait } from '../traits/suspect-traits.ts';
+import type { ComparedRun } from '../waits/compare-run-times.ts';
 
 /** A worker with the time at which its last attempt ended, in any partition. */
 export type WorkerLastAttempt = WorkerIdentity & { readonly lastAt: number };

@@ -5,9 +5,9 @@ import { runAllSteps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import type { Lease } from '../../dispatch/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
+import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { mergeWorkerReports } from './merge-worker-reports.ts';
 import { findUnhealthyWorkers } from './unhealthy-workers.ts';
-import { between, type Random, shareOf } from '../test/random-queues.ts';
 
 /** One delivery to a worker. `fails` decides the end of each of its messages. */
 interface Delivery {

@@ -3,8 +3,9 @@ import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import type { SickWorker } from '../../../../proto/diagnosis/failure-causes.ts';
 import { formatAge, formatCount, instantOf } from '../../../../proto/diagnosis/format-text.ts';
 import type { Steps } from '../../../../proto/steps.ts';
-import { failuresMin, falseAlarmChance } from '../traits/significance.ts';
+import { lastFailurePeriod } from '../failures/failure-periods.ts';
 import { comparedCausesMax } from '../failures/failure-sample.ts';
+import { failuresMin, falseAlarmChance } from '../traits/significance.ts';
 import {
   hasLeft,
   type MergedWorker,
@@ -12,7 +13,6 @@ import {
   messagesIn,
   type Trial,
 } from './merge-worker-reports.ts';
-import { lastFailurePeriod } from '../failures/failure-periods.ts';
 import { findSuspectWorkers, type IsFailure } from './suspect-workers.ts';
 import { coveringPools, poolsOf, type WorkerPool } from './worker-pools.ts';
 

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { causes } from '../diagnosis/verdict.ts';
+import { causes } from '../diagnosis/groups/verdict.ts';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupSorts } from '../text/list-search.ts';

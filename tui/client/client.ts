@@ -9,9 +9,13 @@ export type {
   FailureCause,
   SharedValue,
   SickWorker,
-} from '../../proto/diagnosis/failure-causes.ts';
-export type { BrokerIncident, BrokerIncidents, Incident } from '../../proto/diagnosis/incidents.ts';
-export type { Cause, Reason } from '../../proto/diagnosis/verdict.ts';
+} from '../../proto/diagnosis/comparison/failure-causes.ts';
+export type {
+  BrokerIncident,
+  BrokerIncidents,
+  Incident,
+} from '../../proto/diagnosis/incidents/incidents.ts';
+export type { Cause, Reason } from '../../proto/diagnosis/groups/verdict.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
   AccessDecision,

@@ -1,4 +1,8 @@
-import { describeCause, type FoundCause, nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
+import {
+  describeCause,
+  type FoundCause,
+  nodeRowOf,
+} from '../../proto/diagnosis/cluster/node-causes.ts';
 import { clusterCausesFeatureLevel } from '../../proto/log/feature-level.ts';
 import type {
   BrokerCause,

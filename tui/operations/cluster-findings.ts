@@ -2,14 +2,14 @@
 // words are those of `chasqui why`.
 
 import type { ClusterHealth } from '../../proto/diagnosis/cause-definition.ts';
-import { diskFullRow } from '../../proto/diagnosis/disk-causes.ts';
-import { divergedReplicaRow } from '../../proto/diagnosis/diverged-replicas.ts';
+import { diskFullRow } from '../../proto/diagnosis/cluster/disk-causes.ts';
+import { divergedReplicaRow } from '../../proto/diagnosis/cluster/diverged-replicas.ts';
 import {
   describeCause,
   type FoundCause,
   findNodeCauses,
-} from '../../proto/diagnosis/node-causes.ts';
-import { healthProblemRows } from '../../proto/diagnosis/sick-nodes.ts';
+} from '../../proto/diagnosis/cluster/node-causes.ts';
+import { healthProblemRows } from '../../proto/diagnosis/cluster/unhealthy-nodes.ts';
 import type { Cluster } from '../client/client.ts';
 
 export interface ClusterFinding {

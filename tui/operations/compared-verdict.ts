@@ -2,7 +2,7 @@
 // at once.
 
 import type { MissingComparison } from '../../proto/diagnosis/cause-definition.ts';
-import { withoutComparison } from '../../proto/diagnosis/missing-comparison.ts';
+import { withoutComparison } from '../../proto/diagnosis/comparison/missing-comparison.ts';
 import type { CallOptions, Chasqui, Reason, WhyOptions } from '../client/client.ts';
 import { hasErrorCode } from './has-error-code.ts';
 

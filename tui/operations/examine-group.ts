@@ -12,11 +12,11 @@ import {
 } from '../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../proto/diagnosis/cause-definition.ts';
 import { clientRowOf } from '../../proto/diagnosis/client-causes.ts';
-import type { FailureCause } from '../../proto/diagnosis/failure-causes.ts';
+import type { FailureCause } from '../../proto/diagnosis/comparison/failure-causes.ts';
 import { failedCountText } from '../../proto/diagnosis/format-text.ts';
-import { missingComparisonText } from '../../proto/diagnosis/missing-comparison.ts';
-import { nodeRowOf } from '../../proto/diagnosis/node-causes.ts';
-import { messageCountOf, shortSentenceOf } from '../../proto/diagnosis/verdict.ts';
+import { missingComparisonText } from '../../proto/diagnosis/comparison/missing-comparison.ts';
+import { nodeRowOf } from '../../proto/diagnosis/cluster/node-causes.ts';
+import { messageCountOf, shortSentenceOf } from '../../proto/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../proto/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
 

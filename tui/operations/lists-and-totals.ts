@@ -1,8 +1,12 @@
 // Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches
 // or traffic.
 
-import { type GroupHealth, healthOf, reachedSizeLimitOf } from '../../proto/diagnosis/health.ts';
-import { type Reason, verdictOf } from '../../proto/diagnosis/verdict.ts';
+import {
+  type GroupHealth,
+  healthOf,
+  reachedSizeLimitOf,
+} from '../../proto/diagnosis/groups/group-health.ts';
+import { type Reason, verdictOf } from '../../proto/diagnosis/groups/verdict.ts';
 import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/sum.ts';

@@ -1,6 +1,6 @@
 // The sentences of a comparison. They say "all" only after a full count.
 
-import { runTimesAgree } from '../../../proto/diagnosis/changes.ts';
+import { runTimesAgree } from '../../../proto/diagnosis/groups/load-changes.ts';
 import {
   capitalized,
   errorPhrase,
@@ -16,7 +16,7 @@ import {
   type SampleSize,
   sampleShareText,
   sampleSizeText,
-} from '../../../proto/diagnosis/share-text.ts';
+} from '../../../proto/diagnosis/comparison/sample-share-text.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
 import type { CausePart } from './failures/failure-sample.ts';

@@ -1,5 +1,5 @@
-import type { RecentLoss } from '../../../proto/diagnosis/health.ts';
-import { lossRememberedMs } from '../../../proto/diagnosis/lost-messages.ts';
+import type { RecentLoss } from '../../../proto/diagnosis/groups/group-health.ts';
+import { lossRememberedMs } from '../../../proto/diagnosis/groups/lost-messages.ts';
 import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
 import { FailureRatio } from '../diagnosis/attempts/failure-ratio.ts';
 import { AckLatencyHistogram } from '../dispatch/ack-latency.ts';

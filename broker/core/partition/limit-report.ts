@@ -1,5 +1,5 @@
 // A leader's report on the limits and the held jobs of a group, for the diagnosis.
-import type { DeliveryLimit } from '../../../proto/diagnosis/limits-reached.ts';
+import type { DeliveryLimit } from '../../../proto/diagnosis/groups/delivery-limits.ts';
 import { type HeldJob, probeMs } from '../diagnosis/attempts/held-jobs.ts';
 import { heldCount, keysOverLimit } from '../dispatch/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/lease-table.ts';

@@ -1,5 +1,8 @@
 import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
-import type { CredentialExpiry, NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
+import type {
+  CredentialExpiry,
+  NodeProblem,
+} from '../../../proto/diagnosis/cluster/node-problems.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';

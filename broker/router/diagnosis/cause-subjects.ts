@@ -3,10 +3,10 @@
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { fullAdviceText } from '../../../proto/diagnosis/cause-definition.ts';
 import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
-import { throttlingAdvice } from '../../../proto/diagnosis/failure-advice.ts';
+import { throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
 import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
-import { causeIdOfName } from '../../../proto/diagnosis/node-causes.ts';
-import { causes, queueRowOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
+import { causeIdOfName } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { causes, queueRowOf, type Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { CauseSubject } from './cause-list.ts';
 
 /** The cause under which a finding is listed, if no node and no error explains it. */

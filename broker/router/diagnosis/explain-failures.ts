@@ -1,5 +1,5 @@
-import { movedCount } from '../../../proto/diagnosis/failed-attempts.ts';
-import { findingRankOf, type Reason } from '../../../proto/diagnosis/verdict.ts';
+import { movedCount } from '../../../proto/diagnosis/groups/failed-attempts.ts';
+import { findingRankOf, type Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,

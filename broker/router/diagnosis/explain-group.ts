@@ -1,15 +1,18 @@
 // Adds the findings of a comparison to a verdict. They come from a fresh inspection, or from the
 // record of the incident. The counts are always live.
-import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
+import {
+  type FailureCause,
+  listedCausesMax,
+} from '../../../proto/diagnosis/comparison/failure-causes.ts';
 import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/format-text.ts';
 import {
   failureCauses,
   isWaitReason,
   withoutComparison,
   withWaitFindings,
-} from '../../../proto/diagnosis/missing-comparison.ts';
-import { type Reason, withComparedCount } from '../../../proto/diagnosis/verdict.ts';
-import type { WaitFinding } from '../../../proto/diagnosis/wait-findings.ts';
+} from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import { type Reason, withComparedCount } from '../../../proto/diagnosis/groups/verdict.ts';
+import type { WaitFinding } from '../../../proto/diagnosis/comparison/wait-findings.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import {
   withDeadLetterTarget,

@@ -1,6 +1,9 @@
-import { isWaitReason, withWaitFindings } from '../../../proto/diagnosis/missing-comparison.ts';
-import { postponeRuleIn } from '../../../proto/diagnosis/postponing.ts';
-import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import {
+  isWaitReason,
+  withWaitFindings,
+} from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import { postponeRuleIn } from '../../../proto/diagnosis/groups/postponed-messages.ts';
+import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

@@ -1,18 +1,18 @@
-import { groupKey } from '../../../proto/diagnosis/affected-groups.ts';
+import { groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import {
   type FindingAnnotationsOf,
   incidentSteps,
-} from '../../../proto/diagnosis/current-incidents.ts';
+} from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { hasRetries } from '../../../proto/diagnosis/failed-attempts.ts';
+import { hasRetries } from '../../../proto/diagnosis/groups/failed-attempts.ts';
 import { instantOf } from '../../../proto/diagnosis/format-text.ts';
-import { causesToBlame } from '../../../proto/diagnosis/node-causes.ts';
+import { causesToBlame } from '../../../proto/diagnosis/cluster/node-causes.ts';
 import {
   messageCountOf,
   queueRowOf,
   type Reason,
   severityOf,
-} from '../../../proto/diagnosis/verdict.ts';
+} from '../../../proto/diagnosis/groups/verdict.ts';
 import type {
   AffectedGroup,
   BrokerCauses,

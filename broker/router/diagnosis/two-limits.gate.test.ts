@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { adviceOf } from '../../../proto/diagnosis/advice.ts';
-import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { type ConsumerKind, type LimitedQueue, limitedQueue } from '../test/limited-queue.ts';

@@ -1,4 +1,8 @@
-import { type GroupHealth, healthOf, type Symptoms } from '../../../proto/diagnosis/health.ts';
+import {
+  type GroupHealth,
+  healthOf,
+  type Symptoms,
+} from '../../../proto/diagnosis/groups/group-health.ts';
 import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

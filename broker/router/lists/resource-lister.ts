@@ -1,5 +1,5 @@
-import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
-import { severityScore, troubleScore } from '../../../proto/diagnosis/verdict.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/groups/group-health.ts';
+import { severityScore, troubleScore } from '../../../proto/diagnosis/groups/verdict.ts';
 import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type GroupSort,

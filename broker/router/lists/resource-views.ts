@@ -2,8 +2,8 @@
 // their partitions.
 
 import { instantOf } from '../../../proto/diagnosis/format-text.ts';
-import type { GroupHealth, Symptoms } from '../../../proto/diagnosis/health.ts';
-import { type Reason, verdictOf } from '../../../proto/diagnosis/verdict.ts';
+import type { GroupHealth, Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
+import { type Reason, verdictOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';

@@ -1,5 +1,5 @@
-import type { WebhookStop } from '../../../proto/diagnosis/health.ts';
-import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import type { WebhookStop } from '../../../proto/diagnosis/groups/group-health.ts';
+import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import type { Duplicates, Traffic } from '../../../proto/http/common-schemas.ts';
 import type { Queue } from '../../../proto/http/queues.ts';

@@ -1,6 +1,6 @@
 // The data that a partition's leader supplies for health verdicts.
 
-import { reachedSizeLimitOf, type Symptoms } from '../../../proto/diagnosis/health.ts';
+import { reachedSizeLimitOf, type Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';

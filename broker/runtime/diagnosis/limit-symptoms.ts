@@ -2,7 +2,7 @@
 // messages that keep back some of them.
 
 import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
-import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import type { Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
 import { maxLeasedOf } from '../../core/dispatch/delivery-limits.ts';
 import { holdEndOf, wholeGroup } from '../../core/dispatch/holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

@@ -1,6 +1,6 @@
 import { countBefore } from '../../../proto/binary-search.ts';
-import { type GroupHealth, healthOf } from '../../../proto/diagnosis/health.ts';
-import { severityScore, troubleScore } from '../../../proto/diagnosis/verdict.ts';
+import { type GroupHealth, healthOf } from '../../../proto/diagnosis/groups/group-health.ts';
+import { severityScore, troubleScore } from '../../../proto/diagnosis/groups/verdict.ts';
 import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';
 import { nameMatcher } from '../../../proto/text/name-matcher.ts';
 import { may } from '../../core/catalog/access/authorize.ts';

@@ -3,7 +3,7 @@ import {
   healthProblemsOf,
   isDelayedBy,
   type NodeProblem,
-} from '../../../proto/diagnosis/node-problems.ts';
+} from '../../../proto/diagnosis/cluster/node-problems.ts';
 import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-detector.ts';
 import { StoreMonitor } from '../../core/node-health/store-monitor.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';

@@ -1,4 +1,4 @@
-import type { Symptoms } from '../../../proto/diagnosis/health.ts';
+import type { Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
 import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { PartitionRule } from '../../../proto/postponement.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';

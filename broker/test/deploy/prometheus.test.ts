@@ -4,8 +4,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { clientRows } from '../../../proto/diagnosis/client-causes.ts';
-import { nodeRows } from '../../../proto/diagnosis/node-causes.ts';
-import { queueRows } from '../../../proto/diagnosis/verdict.ts';
+import { nodeRows } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { queueRows } from '../../../proto/diagnosis/groups/verdict.ts';
 import { readEnvironmentFile } from './read-unit.ts';
 
 const {

@@ -3,8 +3,11 @@
 import { adviceOf, findingLinesOf, type NamedGroup } from '../../../proto/diagnosis/advice.ts';
 import type { Refusals } from '../../../proto/diagnosis/cause-definition.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
-import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
-import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import {
+  type FailureCause,
+  listedCausesMax,
+} from '../../../proto/diagnosis/comparison/failure-causes.ts';
+import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { duplicatesSentence } from '../../text/duplicates-text.ts';
 import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';

@@ -1,4 +1,7 @@
-import { conditionsText, type PostponeConditions } from '../../../proto/diagnosis/postponing.ts';
+import {
+  conditionsText,
+  type PostponeConditions,
+} from '../../../proto/diagnosis/groups/postponed-messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { parseRate, smoothRate } from '../../../proto/text/parse-rate.ts';
 import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';

@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { AdviceKeyName } from '../../../proto/diagnosis/cause-definition.ts';
-import type { GroupHealth } from '../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../proto/diagnosis/groups/group-health.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';

@@ -1,8 +1,8 @@
 // The rows of "Needs attention": the incidents that the command `why` lists.
 
-import { withTotals } from '../../../proto/diagnosis/affected-groups.ts';
-import { incidentsOf } from '../../../proto/diagnosis/current-incidents.ts';
-import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
+import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
 import {
   effectOf,
   findingRankOf,
@@ -10,7 +10,7 @@ import {
   queueRowOf,
   severityOf,
   shortSentenceOf,
-} from '../../../proto/diagnosis/verdict.ts';
+} from '../../../proto/diagnosis/groups/verdict.ts';
 import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { causesIn } from '../../operations/cluster-findings.ts';
 import {

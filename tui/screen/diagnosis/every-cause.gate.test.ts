@@ -11,13 +11,13 @@ import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { readOnlyCommands } from '../../../broker/test/incidents/on-call.ts';
 import { adviceOf, commandLines, generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { fullAdviceText } from '../../../proto/diagnosis/cause-definition.ts';
-import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/node-causes.ts';
+import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/cluster/node-causes.ts';
 import {
   causes,
   queueRowOf,
   severityOf,
   shortSentenceOf,
-} from '../../../proto/diagnosis/verdict.ts';
+} from '../../../proto/diagnosis/groups/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { commandForms } from '../../commands/command-forms.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';

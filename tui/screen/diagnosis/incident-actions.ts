@@ -1,6 +1,6 @@
 // The keys of an incident. Each acts on the incident's own messages and queues.
 
-import { groupCount, groupKey } from '../../../proto/diagnosis/affected-groups.ts';
+import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import type { AdvisedKey } from '../../../proto/diagnosis/cause-definition.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';

@@ -1,6 +1,9 @@
 // The node's comparison of a queue's messages, for the panes that show its verdict.
 
-import { isComparable, withoutComparison } from '../../../proto/diagnosis/missing-comparison.ts';
+import {
+  isComparable,
+  withoutComparison,
+} from '../../../proto/diagnosis/comparison/missing-comparison.ts';
 import type { Reason } from '../../client/client.ts';
 import { comparisonStateAfter } from '../../operations/compared-verdict.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';

@@ -8,7 +8,7 @@ import {
   type Reason,
   type Severity,
   severityOf,
-} from '../../../proto/diagnosis/verdict.ts';
+} from '../../../proto/diagnosis/groups/verdict.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
 import { isLeaderless } from '../messages/message.ts';

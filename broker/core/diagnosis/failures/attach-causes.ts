@@ -1,7 +1,7 @@
 import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
-import type { FailureCause } from '../../../../proto/diagnosis/failure-causes.ts';
+import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
-import { findingRankOf, type Reason } from '../../../../proto/diagnosis/verdict.ts';
+import { findingRankOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import type { MergedWorkers } from '../workers/merge-worker-reports.ts';
 import type { WorkerProblem } from '../workers/unhealthy-workers.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause } from '../../../../proto/diagnosis/failure-causes.ts';
+import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';

@@ -3,7 +3,7 @@ import {
   type FailureCause,
   listedCausesMax,
   type SharedValue,
-} from '../../../../proto/diagnosis/failure-causes.ts';
+} from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { causeText, commonText, remarkText, sharedText } from '../finding-text.ts';

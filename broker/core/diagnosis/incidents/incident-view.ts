@@ -1,12 +1,12 @@
 // Turns the record of an incident into its REST form. The public words are made from the public
 // fields alone, so a value cannot reach them by mistake.
 
-import type { FailureCause } from '../../../../proto/diagnosis/failure-causes.ts';
+import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { errorPhrase, formatRunTime, instantOf } from '../../../../proto/diagnosis/format-text.ts';
-import type { Incident } from '../../../../proto/diagnosis/incidents.ts';
-import { isWaitReason } from '../../../../proto/diagnosis/missing-comparison.ts';
-import { queueRowOf, titleClauseOf } from '../../../../proto/diagnosis/verdict.ts';
-import { culpritsIn, starvationIn } from '../../../../proto/diagnosis/wait-findings.ts';
+import type { Incident } from '../../../../proto/diagnosis/incidents/incidents.ts';
+import { isWaitReason } from '../../../../proto/diagnosis/comparison/missing-comparison.ts';
+import { queueRowOf, titleClauseOf } from '../../../../proto/diagnosis/groups/verdict.ts';
+import { culpritsIn, starvationIn } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import { joinWords } from '../../../../proto/text/join-words.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 import { withTraitPhrase } from '../traits/trait-text.ts';

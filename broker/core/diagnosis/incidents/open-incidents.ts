@@ -1,20 +1,20 @@
 // The rules that say when an incident begins and ends. They follow the live verdict from one survey
 // to the next, and need no store.
 
-import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/changes.ts';
+import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import {
   failedPercent,
   isDeadLettering,
   isFailing,
-} from '../../../../proto/diagnosis/failed-attempts.ts';
-import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
-import { type Cause, type Reason, severityOf } from '../../../../proto/diagnosis/verdict.ts';
+} from '../../../../proto/diagnosis/groups/failed-attempts.ts';
+import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
+import { type Cause, type Reason, severityOf } from '../../../../proto/diagnosis/groups/verdict.ts';
 import {
   groupLatenessOf,
   hasBacklog,
   unservedCounts,
   waitingCount,
-} from '../../../../proto/diagnosis/waiting-messages.ts';
+} from '../../../../proto/diagnosis/groups/waiting-messages.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { type IncidentKind, isOpen, type StoredIncident } from '../../groups/incident-records.ts';
 import { type EffectStart, lateSince, startsAfter } from './symptom-starts.ts';

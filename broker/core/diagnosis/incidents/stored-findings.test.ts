@@ -1,7 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause, SickWorker } from '../../../../proto/diagnosis/failure-causes.ts';
-import type { WaitFinding } from '../../../../proto/diagnosis/wait-findings.ts';
+import type {
+  FailureCause,
+  SickWorker,
+} from '../../../../proto/diagnosis/comparison/failure-causes.ts';
+import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { encodeFindings, mergeFindings } from './stored-findings.ts';
 

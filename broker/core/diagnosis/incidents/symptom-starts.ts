@@ -3,9 +3,9 @@
 // the leader also remembers when a survey first saw each effect.
 import type { CauseEffect } from '../../../../proto/diagnosis/cause-effects.ts';
 import { msOf } from '../../../../proto/diagnosis/format-text.ts';
-import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
-import { effectOf, type Reason } from '../../../../proto/diagnosis/verdict.ts';
-import { groupLatenessOf } from '../../../../proto/diagnosis/waiting-messages.ts';
+import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
+import { effectOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
+import { groupLatenessOf } from '../../../../proto/diagnosis/groups/waiting-messages.ts';
 
 /** Trouble that returns within this time continues its incident. */
 export const gapMsMax = 60_000;

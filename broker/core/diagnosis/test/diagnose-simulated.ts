@@ -1,5 +1,5 @@
 // Samples a simulated queue as its leader would, and compares its messages.
-import type { WaitFinding } from '../../../../proto/diagnosis/wait-findings.ts';
+import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';

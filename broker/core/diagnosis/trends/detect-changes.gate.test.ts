@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { changeLines } from '../../../../proto/diagnosis/change-lines.ts';
+import { changeLines } from '../../../../proto/diagnosis/groups/load-change-text.ts';
 import {
   healthyQueues,
   incidentsWithCulprit,

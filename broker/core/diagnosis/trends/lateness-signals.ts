@@ -1,5 +1,5 @@
 // Turns a leader's timings into the signs by which lateness is judged.
-import type { BacklogWait, ConsumerContact } from '../../../../proto/diagnosis/lateness.ts';
+import type { BacklogWait, ConsumerContact } from '../../../../proto/diagnosis/groups/lateness.ts';
 import { periodBefore } from './comparison-periods.ts';
 import { GroupTimings } from './group-timings.ts';
 import { mergeSeries, workBetween } from './work-time-series.ts';

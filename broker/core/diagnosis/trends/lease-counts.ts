@@ -1,4 +1,4 @@
-import type { LeaseTrend } from '../../../../proto/diagnosis/lease-growth.ts';
+import type { LeaseTrend } from '../../../../proto/diagnosis/groups/lease-growth.ts';
 import {
   type WorkerIdentity,
   workerLabel,

@@ -1,12 +1,12 @@
 // Answers "who makes the messages wait?" from the samples of all partitions of a queue or
 // subscription.
 
-import type { SampleShare } from '../../../../proto/diagnosis/share-text.ts';
+import type { SampleShare } from '../../../../proto/diagnosis/comparison/sample-share-text.ts';
 import {
   culpritsIn,
   priorityTerm,
   type WaitFinding,
-} from '../../../../proto/diagnosis/wait-findings.ts';
+} from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import {

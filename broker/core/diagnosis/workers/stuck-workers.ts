@@ -1,6 +1,6 @@
 // Finds the workers that hold jobs and finish none. That is a fact, and needs no test against
 // chance. It does not say whether they hang, were killed, or run long jobs.
-import { stuckAfter } from '../../../../proto/diagnosis/wait-advice.ts';
+import { stuckAfter } from '../../../../proto/diagnosis/groups/wait-advice.ts';
 import {
   type WorkerIdentity,
   workerKey,

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { SickWorker } from '../../../../proto/diagnosis/failure-causes.ts';
+import type { SickWorker } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import type { Lease } from '../../dispatch/lease.ts';

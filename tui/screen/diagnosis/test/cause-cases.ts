@@ -2,7 +2,7 @@
 // commands and the screen.
 import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
 import type { ClusterHealth } from '../../../../proto/diagnosis/cause-definition.ts';
-import type { GroupHealth } from '../../../../proto/diagnosis/health.ts';
+import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
 
 export const now = Date.parse('2030-01-01T12:00:00Z');
 const since = now - 120_000;

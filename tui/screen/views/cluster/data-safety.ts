@@ -1,5 +1,5 @@
-import { divergedReplicaRow } from '../../../../proto/diagnosis/diverged-replicas.ts';
-import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
+import { divergedReplicaRow } from '../../../../proto/diagnosis/cluster/diverged-replicas.ts';
+import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { listText } from '../../../../proto/text/join-words.ts';
 import { causesIn } from '../../../operations/cluster-findings.ts';

@@ -1,4 +1,4 @@
-import { refusesWrites } from '../../../../proto/diagnosis/replica-causes.ts';
+import { refusesWrites } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster-report.ts';
 import { isReplicaMissing, replicaSyncState } from '../../../operations/placement.ts';

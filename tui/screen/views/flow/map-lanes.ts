@@ -1,6 +1,6 @@
 // The lanes of the map: which queues, topics and subscriptions it shows, and in which order.
 
-import type { Reason } from '../../../../proto/diagnosis/verdict.ts';
+import type { Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
 import type { ListSort } from '../../../../proto/text/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';

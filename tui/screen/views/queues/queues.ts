@@ -2,7 +2,7 @@
 // than a filter.
 
 import { formatRunTime } from '../../../../proto/diagnosis/format-text.ts';
-import { failureCauses } from '../../../../proto/diagnosis/missing-comparison.ts';
+import { failureCauses } from '../../../../proto/diagnosis/comparison/missing-comparison.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';

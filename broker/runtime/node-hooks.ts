@@ -1,5 +1,5 @@
-import type { Symptoms } from '../../proto/diagnosis/groups/group-health.ts';
 import type { CredentialExpiry } from '../../proto/diagnosis/cluster/node-problems.ts';
+import type { Symptoms } from '../../proto/diagnosis/groups/group-health.ts';
 import type { ClientsQuery, NewMqttConnection, PeerCall } from '../cluster/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 

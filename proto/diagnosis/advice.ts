@@ -1,14 +1,14 @@
 // Turns a finding into the lines and the advice that commands and screen show.
 
-import { allowedWait } from './groups/allowances.ts';
 import {
   type Advice,
   type AdvisedCommand,
   fullAdviceText,
   type Reason,
 } from './cause-definition.ts';
-import { inLocalTime } from './groups/load-change-text.ts';
 import type { FailureCause } from './comparison/failure-causes.ts';
+import { allowedWait } from './groups/allowances.ts';
+import { inLocalTime } from './groups/load-change-text.ts';
 import { queueRowOf } from './groups/verdict.ts';
 
 /** A queue or subscription, as a command names it. */

@@ -8,11 +8,11 @@
 
 import type { ReplicaCatchUp } from '../catch-up.ts';
 import type { CauseEffect, HarmClass } from './cause-effects.ts';
+import type { CredentialExpiry, HealthProblem, NodeProblem } from './cluster/node-problems.ts';
 import type { FailureCause } from './comparison/failure-causes.ts';
+import type { WaitFinding } from './comparison/wait-findings.ts';
 import type { GroupHealth } from './groups/group-health.ts';
 import type { Incident } from './incidents/incidents.ts';
-import type { CredentialExpiry, HealthProblem, NodeProblem } from './cluster/node-problems.ts';
-import type { WaitFinding } from './comparison/wait-findings.ts';
 
 /** One finding about a queue or subscription. */
 export interface Reason {

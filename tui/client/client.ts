@@ -10,12 +10,12 @@ export type {
   SharedValue,
   SickWorker,
 } from '../../proto/diagnosis/comparison/failure-causes.ts';
+export type { Cause, Reason } from '../../proto/diagnosis/groups/verdict.ts';
 export type {
   BrokerIncident,
   BrokerIncidents,
   Incident,
 } from '../../proto/diagnosis/incidents/incidents.ts';
-export type { Cause, Reason } from '../../proto/diagnosis/groups/verdict.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
   AccessDecision,

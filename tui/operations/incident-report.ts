@@ -5,19 +5,19 @@
 // less often. So a culprit's sentence gives up its own count while the two differ.
 
 import { adviceOf, findingLinesOf } from '../../proto/diagnosis/advice.ts';
-import { groupCount } from '../../proto/diagnosis/incidents/affected-groups.ts';
 import type { Advice } from '../../proto/diagnosis/cause-definition.ts';
+import { missingComparisonText } from '../../proto/diagnosis/comparison/missing-comparison.ts';
+import { withoutCount } from '../../proto/diagnosis/comparison/sample-share-text.ts';
+import type { WaitFinding } from '../../proto/diagnosis/comparison/wait-findings.ts';
 import { isThrottling } from '../../proto/diagnosis/error-pattern.ts';
-import { repairKeyOf, throttlingAdvice } from '../../proto/diagnosis/groups/failure-advice.ts';
 import {
   capitalized,
   deadLetterCountText,
   splitFirstSentence,
 } from '../../proto/diagnosis/format-text.ts';
-import { missingComparisonText } from '../../proto/diagnosis/comparison/missing-comparison.ts';
-import { withoutCount } from '../../proto/diagnosis/comparison/sample-share-text.ts';
+import { repairKeyOf, throttlingAdvice } from '../../proto/diagnosis/groups/failure-advice.ts';
 import { queueRowOf } from '../../proto/diagnosis/groups/verdict.ts';
-import type { WaitFinding } from '../../proto/diagnosis/comparison/wait-findings.ts';
+import { groupCount } from '../../proto/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
 import { commaCountText, thousandsText } from '../text/number-text.ts';
 import { groupsText } from './broker-causes.ts';

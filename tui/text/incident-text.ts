@@ -2,8 +2,8 @@
 // texts have values and errors of messages, so their printer must escape them.
 
 import { comparedLines } from '../../proto/diagnosis/advice.ts';
-import { changeLines, inLocalTime } from '../../proto/diagnosis/groups/load-change-text.ts';
 import { formatAge, formatRunTime } from '../../proto/diagnosis/format-text.ts';
+import { changeLines, inLocalTime } from '../../proto/diagnosis/groups/load-change-text.ts';
 import type { Incident } from '../../proto/diagnosis/incidents/incidents.ts';
 import { limits } from '../../proto/limits.ts';
 import { clockText, dayText, minuteText } from './number-text.ts';

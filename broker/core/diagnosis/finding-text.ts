@@ -1,13 +1,5 @@
 // The sentences of a comparison. They say "all" only after a full count.
 
-import { runTimesAgree } from '../../../proto/diagnosis/groups/load-changes.ts';
-import {
-  capitalized,
-  errorPhrase,
-  formatAge,
-  formatCount,
-  formatRunTime,
-} from '../../../proto/diagnosis/format-text.ts';
 import {
   failuresText,
   percentText,
@@ -17,6 +9,14 @@ import {
   sampleShareText,
   sampleSizeText,
 } from '../../../proto/diagnosis/comparison/sample-share-text.ts';
+import {
+  capitalized,
+  errorPhrase,
+  formatAge,
+  formatCount,
+  formatRunTime,
+} from '../../../proto/diagnosis/format-text.ts';
+import { runTimesAgree } from '../../../proto/diagnosis/groups/load-changes.ts';
 import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
 import type { CausePart } from './failures/failure-sample.ts';

@@ -2,10 +2,10 @@
 // subscriptions.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { fullAdviceText } from '../../../proto/diagnosis/cause-definition.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
-import { throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
-import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
 import { causeIdOfName } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
+import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
+import { throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
 import { causes, queueRowOf, type Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { CauseSubject } from './cause-list.ts';
 

@@ -2,7 +2,7 @@
 // incident records, so a list of incidents reads no more than a list of causes.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { type CauseEffect, effects } from '../../../proto/diagnosis/cause-effects.ts';
-import type { FindingMetadata } from '../../../proto/diagnosis/incidents/incident-grouping.ts';
+import { culpritsIn } from '../../../proto/diagnosis/comparison/wait-findings.ts';
 import {
   effectOf,
   findingSummaryOf,
@@ -10,7 +10,7 @@ import {
   type Reason,
   shortSentenceOf,
 } from '../../../proto/diagnosis/groups/verdict.ts';
-import { culpritsIn } from '../../../proto/diagnosis/comparison/wait-findings.ts';
+import type { FindingMetadata } from '../../../proto/diagnosis/incidents/incident-grouping.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';

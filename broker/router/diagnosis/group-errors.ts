@@ -1,6 +1,6 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { recentDeadMs } from '../../../proto/diagnosis/groups/failed-attempts.ts';
 import { failedCountText } from '../../../proto/diagnosis/format-text.ts';
+import { recentDeadMs } from '../../../proto/diagnosis/groups/failed-attempts.ts';
 import { type Reason, type Severity, severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import { sumOf } from '../../../proto/sum.ts';

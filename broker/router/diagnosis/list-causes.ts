@@ -1,18 +1,18 @@
-import { groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import {
-  type FindingAnnotationsOf,
-  incidentSteps,
-} from '../../../proto/diagnosis/incidents/current-incidents.ts';
-import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { hasRetries } from '../../../proto/diagnosis/groups/failed-attempts.ts';
-import { instantOf } from '../../../proto/diagnosis/format-text.ts';
 import { causesToBlame } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { instantOf } from '../../../proto/diagnosis/format-text.ts';
+import { hasRetries } from '../../../proto/diagnosis/groups/failed-attempts.ts';
 import {
   messageCountOf,
   queueRowOf,
   type Reason,
   severityOf,
 } from '../../../proto/diagnosis/groups/verdict.ts';
+import { groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import {
+  type FindingAnnotationsOf,
+  incidentSteps,
+} from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type {
   AffectedGroup,
   BrokerCauses,

@@ -1,5 +1,5 @@
-import type { BrokerIncidents, Incident } from '../../../proto/diagnosis/incidents/incidents.ts';
 import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
+import type { BrokerIncidents, Incident } from '../../../proto/diagnosis/incidents/incidents.ts';
 import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';

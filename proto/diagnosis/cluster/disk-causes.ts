@@ -7,8 +7,8 @@ import { catalogPartition } from '../../log/partition-hash.ts';
 import { listText } from '../../text/join-words.ts';
 import { type Advice, type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { formatCount } from '../format-text.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
+import { checkNodesAdvice } from './unhealthy-nodes.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];
 type Partition = ClusterHealth['partitions'][number];

@@ -5,8 +5,8 @@ import { partitionsStoppedOn } from '../../catch-up.ts';
 import { catalogPartition } from '../../log/partition-hash.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
+import { checkNodesAdvice } from './unhealthy-nodes.ts';
 
 /** Whether a node's replica of the catalog has diverged. The node then counts as cut off. */
 export const hasDivergedCatalog = (name: string, { partitions }: ClusterHealth): boolean =>

@@ -11,10 +11,11 @@ import {
   type NodeCauseRow,
   shownFacts,
 } from '../cause-definition.ts';
+import { formatCount } from '../format-text.ts';
+import { budgetAdviceOf } from './budget-advice.ts';
 import { diskFullRow, diskLowRow } from './disk-causes.ts';
 import { divergedReplicaRow, hasDivergedCatalog } from './diverged-replicas.ts';
 import { expiryRows } from './expiring-credentials.ts';
-import { formatCount } from '../format-text.ts';
 import { flappingNodes, mergeByCommonNode, unhealthyNodesOf } from './node-problems.ts';
 import {
   noLeaderRow,
@@ -23,9 +24,8 @@ import {
   replicasMissingRow,
   tooFewReplicasRow,
 } from './replica-causes.ts';
-import { checkNodesAdvice, healthProblemRows } from './unhealthy-nodes.ts';
 import { partitionListText, stalledReplicaRow } from './stalled-replicas.ts';
-import { budgetAdviceOf } from './budget-advice.ts';
+import { checkNodesAdvice, healthProblemRows } from './unhealthy-nodes.ts';
 import { zoneRows } from './zone-risks.ts';
 
 type ClusterNode = ClusterHealth['nodes'][number];

@@ -4,8 +4,8 @@
 import { plannedReplicas } from '../../catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
-import { checkNodesAdvice } from './unhealthy-nodes.ts';
 import { partitionListText } from './stalled-replicas.ts';
+import { checkNodesAdvice } from './unhealthy-nodes.ts';
 
 type Partition = ClusterHealth['partitions'][number];
 

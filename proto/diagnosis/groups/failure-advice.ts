@@ -5,10 +5,10 @@
 import { deadHeaderPrefix } from '../../options.ts';
 import { searchTerm, termsOf } from '../../text/search-term.ts';
 import type { Advice, AdviceInput, AdvisedCommand } from '../cause-definition.ts';
-import { isRemoteError, isThrottling } from '../error-pattern.ts';
-import { isLeaseExpiryError } from './failed-attempts.ts';
 import type { FailureCause } from '../comparison/failure-causes.ts';
+import { isRemoteError, isThrottling } from '../error-pattern.ts';
 import { formatCount } from '../format-text.ts';
+import { isLeaseExpiryError } from './failed-attempts.ts';
 
 const states = {
   retrying: { verb: 'retry', key: 'retry', does: 'retries', noun: 'failed message' },

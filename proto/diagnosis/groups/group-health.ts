@@ -4,7 +4,9 @@
 import { mergePartitionRules, type PartitionRule } from '../../postponement.ts';
 import type { Filler } from '../../quotas.ts';
 import { sumOf } from '../../sum.ts';
-import type { LoadChanges } from './load-changes.ts';
+import type { HealthProblem } from '../cluster/node-problems.ts';
+import type { AttemptStats } from './attempt-stats.ts';
+import { type LimitSymptoms, mergeLimits } from './delivery-limits.ts';
 import {
   type BacklogWait,
   type ConsumerContact,
@@ -12,9 +14,7 @@ import {
   mergeContacts,
 } from './lateness.ts';
 import type { LeaseTrend } from './lease-growth.ts';
-import { type LimitSymptoms, mergeLimits } from './delivery-limits.ts';
-import type { HealthProblem } from '../cluster/node-problems.ts';
-import type { AttemptStats } from './attempt-stats.ts';
+import type { LoadChanges } from './load-changes.ts';
 
 /**
  * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms

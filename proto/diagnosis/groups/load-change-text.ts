@@ -1,5 +1,6 @@
 // Says what changed in a queue that is late. A metric is "as before" only if its two values agree.
 import { joinWords } from '../../text/join-words.ts';
+import { formatAge, formatCount, formatRate, formatRunTime, msOf } from '../format-text.ts';
 import {
   changesIn,
   isRunTimeKnown,
@@ -7,7 +8,6 @@ import {
   ratesAgree,
   runTimesAgree,
 } from './load-changes.ts';
-import { formatAge, formatCount, formatRate, formatRunTime, msOf } from '../format-text.ts';
 
 type Facts = Readonly<Record<string, unknown>>;
 

@@ -1,10 +1,10 @@
 // The findings about messages that expire or are dropped. cause-definition.ts explains a row.
 
 import { sumOf } from '../../sum.ts';
-import { allowedFailures } from './allowances.ts';
 import { defineQueueCause } from '../cause-definition.ts';
-import { isLosingMessages } from './failed-attempts.ts';
 import { formatAge, formatCount } from '../format-text.ts';
+import { allowedFailures } from './allowances.ts';
+import { isLosingMessages } from './failed-attempts.ts';
 import {
   isMoving,
   unservedCounts,

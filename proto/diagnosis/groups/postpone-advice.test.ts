@@ -3,9 +3,9 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../limits.ts';
 import { adviceOf } from '../advice.ts';
 import { fullAdviceText } from '../cause-definition.ts';
+import type { WaitFinding } from '../comparison/wait-findings.ts';
 import type { GroupHealth, Symptoms } from './group-health.ts';
 import { verdictOf } from './verdict.ts';
-import type { WaitFinding } from '../comparison/wait-findings.ts';
 
 const now = 10_000_000;
 const counted = { of: 12, isSample: false, sentence: '' };

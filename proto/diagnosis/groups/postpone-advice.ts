@@ -13,17 +13,17 @@ import { sumOf } from '../../sum.ts';
 import { parseRatePerSecond } from '../../text/parse-rate.ts';
 import { type Advice, type AdviceInput, fullAdviceText } from '../cause-definition.ts';
 import {
-  knowsConditions,
-  type PostponeConditions,
-  postponeRuleIn,
-  type ReportedRule,
-} from './postponed-messages.ts';
-import {
   culpritsIn,
   priorityTerm,
   starvationIn,
   type WaitCulprit,
 } from '../comparison/wait-findings.ts';
+import {
+  knowsConditions,
+  type PostponeConditions,
+  postponeRuleIn,
+  type ReportedRule,
+} from './postponed-messages.ts';
 
 const hourMs = 3_600_000;
 /** The share of the workers' time that a rate leaves to the culprit. */

@@ -3,15 +3,26 @@
 
 import { limits } from '../../limits.ts';
 import { fillerText } from '../../quotas.ts';
-import { allowedFailures } from './allowances.ts';
 import {
   type Advice,
   type AdviceInput,
   type CauseFacts,
   defineQueueCause,
 } from '../cause-definition.ts';
-import { changeFacts } from './load-changes.ts';
+import { noLeaderRow, tooFewReplicasRow } from '../cluster/replica-causes.ts';
+import { checkNodesAdvice } from '../cluster/unhealthy-nodes.ts';
 import { commonestError, isThrottling } from '../error-pattern.ts';
+import {
+  capitalized,
+  deadLetterCountText,
+  errorPhrase,
+  formatAge,
+  formatCount,
+  fullQuotaText,
+  splitFirstSentence,
+  webhookStopText,
+} from '../format-text.ts';
+import { allowedFailures } from './allowances.ts';
 import {
   deadErrorOf,
   failedPercent,
@@ -23,19 +34,8 @@ import {
   recentDeadMs,
 } from './failed-attempts.ts';
 import { adviseOnFailures, throttlingAdvice } from './failure-advice.ts';
-import {
-  capitalized,
-  deadLetterCountText,
-  errorPhrase,
-  formatAge,
-  formatCount,
-  fullQuotaText,
-  splitFirstSentence,
-  webhookStopText,
-} from '../format-text.ts';
+import { changeFacts } from './load-changes.ts';
 import { allowedLosses } from './lost-messages.ts';
-import { noLeaderRow, tooFewReplicasRow } from '../cluster/replica-causes.ts';
-import { checkNodesAdvice } from '../cluster/unhealthy-nodes.ts';
 import { adviseOnNotMoved, notMovedText } from './unmoved-dead-letters.ts';
 import { deliverableCounts, waitingFacts, waitingText } from './waiting-messages.ts';
 

@@ -1,16 +1,16 @@
 // The findings about the throughput of a queue or subscription: it is late, it falls behind, it
 // waits for a node, or it has no cause. cause-definition.ts explains a row.
 
-import { allowedWait } from './allowances.ts';
 import { defineQueueCause } from '../cause-definition.ts';
-import { changeLines } from './load-change-text.ts';
-import { changeFacts, changesIn } from './load-changes.ts';
-import { isLosingMessages } from './failed-attempts.ts';
+import { checkNodesAdvice, healthProblemRowOf } from '../cluster/unhealthy-nodes.ts';
 import { capitalized, formatAge, formatCount, formatRate } from '../format-text.ts';
+import { allowedWait } from './allowances.ts';
+import { deliveryLimitOf } from './delivery-limits.ts';
+import { isLosingMessages } from './failed-attempts.ts';
 import { type GroupHealth, hasConsumers, isConsumed, overdueMs } from './group-health.ts';
 import { growingHolder } from './lease-growth.ts';
-import { deliveryLimitOf } from './delivery-limits.ts';
-import { checkNodesAdvice, healthProblemRowOf } from '../cluster/unhealthy-nodes.ts';
+import { changeLines } from './load-change-text.ts';
+import { changeFacts, changesIn } from './load-changes.ts';
 import { adviseOnWait, freeSlotsOf } from './wait-advice.ts';
 import {
   groupLatenessOf,

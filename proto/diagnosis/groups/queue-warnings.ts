@@ -2,15 +2,15 @@
 // first, and the limit of the whole backlog stands before the waits of single keys. cause-definition.ts
 // explains a row.
 
-import { allowedWait, chosenWait } from './allowances.ts';
 import { type Advice, type CauseFacts, defineQueueCause } from '../cause-definition.ts';
+import type { HealthProblem } from '../cluster/node-problems.ts';
+import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
+import { allowedWait, chosenWait } from './allowances.ts';
+import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
+import { isConsumed } from './group-health.ts';
 import { changeLines } from './load-change-text.ts';
 import { changeFacts } from './load-changes.ts';
-import { formatAge, formatCount, formatRunTime } from '../format-text.ts';
-import { isConsumed } from './group-health.ts';
-import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
 import { expiringRow } from './lost-messages.ts';
-import type { HealthProblem } from '../cluster/node-problems.ts';
 import { withPostponeOffer } from './postpone-advice.ts';
 import { fallingBehindRow, waitsForNodeRow } from './queue-throughput.ts';
 import { adviseOnLongLease, adviseOnNoConsumers, freeSlotsOf } from './wait-advice.ts';

@@ -1,7 +1,6 @@
 // Judges a queue or subscription by the rows of its causes.
 
 import { sumOf } from '../../sum.ts';
-import { allowedWait } from './allowances.ts';
 import {
   type CauseAllowance,
   type CauseFacts,
@@ -14,6 +13,7 @@ import {
 import type { CauseEffect } from '../cause-effects.ts';
 import { listedCausesMax } from '../comparison/failure-causes.ts';
 import { instantOf } from '../format-text.ts';
+import { allowedWait } from './allowances.ts';
 import type { GroupHealth } from './group-health.ts';
 import { lostMessagesRow } from './lost-messages.ts';
 import { postponedRow } from './postponed-messages.ts';

@@ -5,10 +5,10 @@
 
 import { limits } from '../../limits.ts';
 import type { Advice, AdviceInput } from '../cause-definition.ts';
-import { changesIn, isRunTimeUsual } from './load-changes.ts';
-import type { GroupHealth } from './group-health.ts';
-import { withPostponeOffer } from './postpone-advice.ts';
 import { culpritsIn, waitFindingsIn } from '../comparison/wait-findings.ts';
+import type { GroupHealth } from './group-health.ts';
+import { changesIn, isRunTimeUsual } from './load-changes.ts';
+import { withPostponeOffer } from './postpone-advice.ts';
 
 /** A worker is stuck after `ms` without the end of a job, and after `runs` of the longest job. */
 export const stuckAfter = { ms: 10_000, runs: 2 };

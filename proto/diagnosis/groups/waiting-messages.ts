@@ -2,6 +2,7 @@
 // would let an idle worker have it now. While workers are present, it waits by design.
 
 import { formatCount } from '../format-text.ts';
+import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
 import { consumerGraceMs, type GroupHealth, isConsumed } from './group-health.ts';
 import {
   type BacklogWait,
@@ -10,7 +11,6 @@ import {
   latenessOf,
   mergeBacklogWaits,
 } from './lateness.ts';
-import { deliveryLimitOf, isDeliveryStopped } from './delivery-limits.ts';
 
 type WaitingFacts = { readonly ready: number; readonly runnable?: number | undefined };
 

@@ -1,8 +1,8 @@
 // The finding about a hold that a worker has asked for. cause-definition.ts explains a row.
 
-import { allowedWait } from './allowances.ts';
 import { defineQueueCause } from '../cause-definition.ts';
 import { formatAge, formatCount, instantOf, msOf } from '../format-text.ts';
+import { allowedWait } from './allowances.ts';
 import { waitsForJobs } from './waiting-messages.ts';
 
 export const onHoldRow = defineQueueCause({

@@ -6,6 +6,17 @@ import { limits } from '../../limits.ts';
 import { runAllSteps, type Steps } from '../../steps.ts';
 import { joinWords } from '../../text/join-words.ts';
 import {
+  byHarm,
+  type CauseEffect,
+  effectNames,
+  effects,
+  type HarmClass,
+} from '../cause-effects.ts';
+import { clientIncidentFields, clientRowOf } from '../client-causes.ts';
+import { causeIdOfName, nodeRowOf } from '../cluster/node-causes.ts';
+import { capitalized, instantOf } from '../format-text.ts';
+import { effectOf, findingSummaryOf } from '../groups/verdict.ts';
+import {
   byMessages,
   countByKind,
   distinctGroups,
@@ -14,18 +25,7 @@ import {
   withTotals,
   worstGroupFirst,
 } from './affected-groups.ts';
-import {
-  byHarm,
-  type CauseEffect,
-  effectNames,
-  effects,
-  type HarmClass,
-} from '../cause-effects.ts';
-import { clientIncidentFields, clientRowOf } from '../client-causes.ts';
-import { capitalized, instantOf } from '../format-text.ts';
 import { type FindingMetadata, type GroupFinding, groupFindings } from './incident-grouping.ts';
-import { causeIdOfName, nodeRowOf } from '../cluster/node-causes.ts';
-import { effectOf, findingSummaryOf } from '../groups/verdict.ts';
 
 export type FindingAnnotationsOf = (group: AffectedGroup, cause: BrokerCause) => FindingMetadata;
 

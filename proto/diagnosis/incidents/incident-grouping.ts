@@ -9,11 +9,11 @@
 
 import type { AffectedGroup, BrokerCause } from '../../http/broker-causes.ts';
 import type { Steps } from '../../steps.ts';
-import { groupCount, groupKey } from './affected-groups.ts';
 import { type CauseEffect, effects } from '../cause-effects.ts';
-import { isLeaseExpiryError } from '../groups/failed-attempts.ts';
 import { errorPhrase } from '../format-text.ts';
+import { isLeaseExpiryError } from '../groups/failed-attempts.ts';
 import { causes, queueRowOf } from '../groups/verdict.ts';
+import { groupCount, groupKey } from './affected-groups.ts';
 
 /** The facts about a finding that its entry in the list of causes lacks. */
 export interface FindingMetadata {

@@ -1,8 +1,8 @@
 // The text of `chasqui why`. Below its headline, an incident has one line each for its fact, its
 // culprit and its action. A last line has its other causes and queues, if there are any.
 
-import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
+import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { CurrentIncident, Reason } from '../../client/client.ts';
 import { scopeText } from '../../operations/current-incidents.ts';

@@ -2,10 +2,10 @@
 
 import { adviceOf, anyQueue, prerequisiteOf } from '../../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { capitalized, splitFirstSentence } from '../../../proto/diagnosis/format-text.ts';
 import { missingComparisonText } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { type Reason, severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import { culpritOf } from '../../../proto/diagnosis/comparison/wait-findings.ts';
+import { capitalized, splitFirstSentence } from '../../../proto/diagnosis/format-text.ts';
+import { type Reason, severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import { keysOf } from '../key-bindings.ts';
 
 /**

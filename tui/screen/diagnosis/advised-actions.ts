@@ -3,8 +3,8 @@
 
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
 import type { AdvisedCommand } from '../../../proto/diagnosis/cause-definition.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import { isWaitReason } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';
 import type { FormValues } from '../../commands/command-form.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';

@@ -1,7 +1,5 @@
 // The rows of "Needs attention": the incidents that the command `why` lists.
 
-import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
 import {
   effectOf,
@@ -11,6 +9,8 @@ import {
   severityOf,
   shortSentenceOf,
 } from '../../../proto/diagnosis/groups/verdict.ts';
+import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { causesIn } from '../../operations/cluster-findings.ts';
 import {

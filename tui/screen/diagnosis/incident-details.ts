@@ -2,10 +2,10 @@
 
 import { describeTrait } from '../../../broker/core/diagnosis/traits/trait-text.ts';
 import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
-import { groupCount } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import { queueRowOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { groupCount } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup, headlineOf, scopeText } from '../../operations/current-incidents.ts';
 import { groupNameOf } from '../../operations/examine-group.ts';

@@ -1,5 +1,5 @@
-import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
 import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
+import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
 import { findingRankOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../../proto/sum.ts';

@@ -1,9 +1,9 @@
-import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import {
   type FailureCause,
   listedCausesMax,
   type SharedValue,
 } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
+import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { causeText, commonText, remarkText, sharedText } from '../finding-text.ts';

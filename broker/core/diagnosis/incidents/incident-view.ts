@@ -2,11 +2,11 @@
 // fields alone, so a value cannot reach them by mistake.
 
 import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { errorPhrase, formatRunTime, instantOf } from '../../../../proto/diagnosis/format-text.ts';
-import type { Incident } from '../../../../proto/diagnosis/incidents/incidents.ts';
 import { isWaitReason } from '../../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { queueRowOf, titleClauseOf } from '../../../../proto/diagnosis/groups/verdict.ts';
 import { culpritsIn, starvationIn } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
+import { errorPhrase, formatRunTime, instantOf } from '../../../../proto/diagnosis/format-text.ts';
+import { queueRowOf, titleClauseOf } from '../../../../proto/diagnosis/groups/verdict.ts';
+import type { Incident } from '../../../../proto/diagnosis/incidents/incidents.ts';
 import { joinWords } from '../../../../proto/text/join-words.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 import { withTraitPhrase } from '../traits/trait-text.ts';

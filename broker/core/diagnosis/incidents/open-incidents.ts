@@ -1,13 +1,13 @@
 // The rules that say when an incident begins and ends. They follow the live verdict from one survey
 // to the next, and need no store.
 
-import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import {
   failedPercent,
   isDeadLettering,
   isFailing,
 } from '../../../../proto/diagnosis/groups/failed-attempts.ts';
 import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
+import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import { type Cause, type Reason, severityOf } from '../../../../proto/diagnosis/groups/verdict.ts';
 import {
   groupLatenessOf,

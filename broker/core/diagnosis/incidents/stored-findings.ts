@@ -1,13 +1,14 @@
 // Chooses between the findings of a new inspection and those of an incident's record. Evidence only
 // ever fades: messages leave the history, and a new leader knows no earlier run times. So an
 // inspection that names fewer culprits is taken to know less, and not to prove them innocent.
+
+import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
+import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import {
   changeDates,
   changeFacts,
   type LoadChanges,
 } from '../../../../proto/diagnosis/groups/load-changes.ts';
-import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 

@@ -1,11 +1,12 @@
 // Feeds a simulated queue to a leader's timings, and asks at regular times whether it is late and
 // what changed.
-import type { LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
+
 import {
   isSilent,
   type Lateness,
   latenessOf,
 } from '../../../../proto/diagnosis/groups/lateness.ts';
+import type { LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import { detectChanges } from '../trends/detect-changes.ts';
 import { PartitionTimings } from '../trends/group-timings.ts';
 import { waitSignalsOf, workerContactOf } from '../trends/lateness-signals.ts';

@@ -1,7 +1,7 @@
 // The data with which a queue's waiting and running messages are compared with earlier ones.
 
-import { changesIn } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import { msOf } from '../../../../proto/diagnosis/format-text.ts';
+import { changesIn } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import type { ReportedRule } from '../../../../proto/diagnosis/groups/postponed-messages.ts';
 import type { Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
 import type { WorkerIdentity } from '../../../../proto/diagnosis/worker-name.ts';

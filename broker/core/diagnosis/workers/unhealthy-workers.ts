@@ -1,6 +1,7 @@
 // Finds the workers that fail while others, at the same time, do not.
-import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
+
 import type { SickWorker } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
+import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import { formatAge, formatCount, instantOf } from '../../../../proto/diagnosis/format-text.ts';
 import type { Steps } from '../../../../proto/steps.ts';
 import { lastFailurePeriod } from '../failures/failure-periods.ts';

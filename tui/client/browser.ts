@@ -10,8 +10,8 @@ import {
   endpointFromOptions,
 } from './create-client.ts';
 import { knownOptions } from './known-options.ts';
-import { Reject } from './receive/worker.ts';
-import { type Fetch, FetchPool } from './transport/fetch-pool.ts';
+import { Reject } from './worker/worker.ts';
+import { type Fetch, FetchPool } from './connections/fetch-pool.ts';
 
 export type * from './client.ts';
 export { Chasqui, ChasquiError, Reject };

@@ -2,7 +2,7 @@
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
-import { Reject } from './receive/worker.ts';
+import { Reject } from './worker/worker.ts';
 
 export type { Refusals } from '../../proto/diagnosis/cause-definition.ts';
 export type {
@@ -137,14 +137,14 @@ export type { PlanOptions } from './definitions/definitions.ts';
 export type { Change } from './definitions/plan-changes.ts';
 export type { ReceiveOptions } from './receive/fetcher.ts';
 export type { FeedMessage, FeedOf, FeedOptions } from './receive/follow-feed.ts';
-export type { Interruption } from './receive/job.ts';
-export type { NamedHandlers } from './receive/named-jobs.ts';
+export type { Interruption } from './worker/job-run.ts';
+export type { NamedHandlers } from './worker/named-handlers.ts';
 export type { HandleOptions, PayloadSchema } from './receive/payload-schema.ts';
 export type { ReceiveLoop } from './receive/receive-loop.ts';
 export type { ReceivedMessage } from './receive/received-message.ts';
-export type { WorkBatchOptions } from './receive/work-options.ts';
-export type { BatchHandler, Handler, WorkOptions } from './receive/worker.ts';
-export type { WorkerHandle, WorkerState } from './receive/worker-handle.ts';
+export type { WorkBatchOptions } from './worker/work-options.ts';
+export type { BatchHandler, Handler, WorkOptions } from './worker/worker.ts';
+export type { WorkerHandle, WorkerState } from './worker/worker-handle.ts';
 export type { CreateOptions } from './resources/create-if-not-exists.ts';
 export type { BatchOptions, LoopOptions } from './resources/group-client.ts';
 export type {
@@ -168,6 +168,6 @@ export type { OutgoingMessage } from './send/outgoing-message.ts';
 export type { WaitOptions } from './send/result-waiter.ts';
 export type { EndedReceipt, SendAndWaitOptions } from './send/send-and-wait.ts';
 export type { Backoff } from './transport/backoff.ts';
-export type { Outage } from './transport/outage-report.ts';
+export type { Outage } from './nodes/outage-reporter.ts';
 export type { CallOptions, Retry } from './transport/transport.ts';
 export { Chasqui, ChasquiError, connect, Reject };

@@ -16,15 +16,15 @@ import {
   toNodeList,
 } from './create-client.ts';
 import { knownOptions, type MethodUsage } from './known-options.ts';
-import type { OnLearned } from './transport/node-discovery.ts';
-import type { LearnedNodes } from './transport/node-list.ts';
+import type { OnLearned } from './nodes/node-discovery.ts';
+import type { LearnedNodes } from './nodes/node-list.ts';
 import {
   fixedTokenSource,
   type HeldTokens,
   RefreshingTokenSource,
   type RefreshTokens,
 } from './transport/token-source.ts';
-import { undiciPools } from './transport/undici-pool.ts';
+import { undiciPools } from './connections/undici-pool.ts';
 
 export interface ConnectOptions extends ClientOptions {
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */

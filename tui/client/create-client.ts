@@ -6,10 +6,10 @@ import { ChasquiError } from './chasqui-error.ts';
 import type { MethodUsage } from './known-options.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
-import { NodeDiscovery, type OnLearned } from './transport/node-discovery.ts';
-import type { LearnedNodes } from './transport/node-list.ts';
-import type { Outage } from './transport/outage-report.ts';
-import type { OpenPool } from './transport/pool.ts';
+import { NodeDiscovery, type OnLearned } from './nodes/node-discovery.ts';
+import type { LearnedNodes } from './nodes/node-list.ts';
+import type { Outage } from './nodes/outage-reporter.ts';
+import type { OpenPool } from './connections/connection-pool.ts';
 import {
   type FetchToken,
   fetchingTokenSource,

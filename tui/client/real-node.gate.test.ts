@@ -7,7 +7,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { connect } from './connect.ts';
-import { Reject } from './receive/worker.ts';
+import { Reject } from './worker/worker.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
 import { sendUntilOnSocket } from './test/send-until-on-socket.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../proto/text/pem-text.ts';
 import { fileTextOf } from '../../../proto/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { LearnedNodes } from '../transport/node-list.ts';
+import type { LearnedNodes } from '../nodes/node-list.ts';
 import { type ContextMark, contextMarkOf, isContextMark } from './context-mark.ts';
 import { readFileIfExists, withFileLock } from './file-lock.ts';
 

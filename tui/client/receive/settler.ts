@@ -8,7 +8,7 @@ import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { callAfter, sleep } from '../transport/timers.ts';
-import { cancellationError } from './job.ts';
+import { cancellationError } from '../worker/job-run.ts';
 import { canContinueUnder, type DeliveredMessage } from './lease-continuation.ts';
 import { LeaseHeartbeat } from './lease-heartbeat.ts';
 import type { Settlement } from './settlement.ts';

@@ -22,7 +22,7 @@ import type { Postponement } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { handlerOf, type NamedHandlers, notAFunctionError } from '../receive/named-jobs.ts';
+import { handlerOf, type NamedHandlers, notAFunctionError } from '../worker/named-handlers.ts';
 import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
@@ -34,9 +34,9 @@ import {
   checkWorkOptions,
   type WorkBatchOptions,
   type WorkOptions,
-} from '../receive/work-options.ts';
-import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
-import { startWorker, type WorkerHandle } from '../receive/worker-handle.ts';
+} from '../worker/work-options.ts';
+import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../worker/worker.ts';
+import { startWorker, type WorkerHandle } from '../worker/worker-handle.ts';
 import type { Backoff } from '../transport/backoff.ts';
 import { suggestsWrongAddress } from '../transport/proxy-response.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';

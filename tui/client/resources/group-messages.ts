@@ -29,7 +29,7 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../known-options.ts';
-import { recordAcks } from '../receive/own-ends.ts';
+import { recordAcks } from '../worker/self-settled-jobs.ts';
 import { processName } from '../receive/process-name.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';

@@ -1,7 +1,7 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
-import type { NamedHandlers } from '../receive/named-jobs.ts';
-import type { WorkOptions } from '../receive/work-options.ts';
-import type { WorkerHandle } from '../receive/worker-handle.ts';
+import type { NamedHandlers } from '../worker/named-handlers.ts';
+import type { WorkOptions } from '../worker/work-options.ts';
+import type { WorkerHandle } from '../worker/worker-handle.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
 import type { EndedReceipt, SendAndWaitOptions } from '../send/send-and-wait.ts';
 import type { CallOptions } from '../transport/transport.ts';

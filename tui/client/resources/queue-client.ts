@@ -8,7 +8,7 @@ import {
   refuseUnknownOptions,
 } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
-import { recordCancelPrefix } from '../receive/own-ends.ts';
+import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {

@@ -1,4 +1,4 @@
-import type { WorkOptions } from '../receive/work-options.ts';
+import type { WorkOptions } from '../worker/work-options.ts';
 import type { QueueClient } from '../resources/queue-client.ts';
 import { ScriptedQueue } from './scripted-queue.ts';
 import { withClient } from './with-client.ts';

@@ -42,12 +42,12 @@ import {
   type NodeWatcher,
 } from './attempt-runner.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
-import { awaitProbes, needsProbes } from './choose-node.ts';
+import { awaitProbes, needsProbes } from '../nodes/choose-node.ts';
 import { ExchangeError } from './http-exchange.ts';
-import { KnownLeaders } from './leaders.ts';
+import { KnownLeaders } from '../nodes/known-leaders.ts';
 import type { MessageCall, MessageResponse } from './message-call.ts';
-import type { RemoteNode } from './node.ts';
-import { type KnownNodes, type LearnedNodes, NodeList } from './node-list.ts';
+import type { RemoteNode } from '../nodes/remote-node.ts';
+import { type KnownNodes, type LearnedNodes, NodeList } from '../nodes/node-list.ts';
 import { isSuccess, parseBody } from './read-response.ts';
 import { type CallResponse, callFields, type RestCall } from './rest-call.ts';
 import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';

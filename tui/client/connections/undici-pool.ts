@@ -1,0 +1,97 @@
+import { readFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import * as tls from 'node:tls';
+// Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
+import { type buildConnector, Pool, ProxyAgent } from 'undici/index.js';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
+import { certificatesOf } from '../../../proto/text/pem-text.ts';
+import { type Connector, Connectors, connectTimeoutMs } from './connectors.ts';
+import { proxyFor } from './env-proxy.ts';
+import type { NodeRoute, OpenPool } from './connection-pool.ts';
+import { type OpenConnections, RestPool } from './rest-pool.ts';
+import { SocketPool } from './socket-pool.ts';
+import { upgradeToWebSocket } from './websocket-upgrade.ts';
+
+/**
+ * Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that
+ * Node trusts.
+ */
+export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
+  const connect = {
+    timeout: connectTimeoutMs.usual,
+    ...(ca !== undefined && trusting([...defaultAuthorities(), certificatesOf(String(ca)) ?? ca])),
+  };
+  // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets
+  // its own deadlines.
+  const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
+  const proxied = {
+    ...options,
+    requestTls: connect,
+    proxyTls: { timeout: connectTimeoutMs.usual },
+    proxyTunnel: false,
+  };
+  return (path) => {
+    const uri = proxyFor(path.origin);
+    const connectors = new Connectors(connect);
+    const sockets = new Set<Socket>();
+    const open: OpenConnections = (own) =>
+      uri
+        ? new ProxyAgent({ ...proxied, ...own, uri })
+        : new Pool(path.origin, {
+            ...options,
+            ...own,
+            connect: connectorOf(path, connectors.build(), sockets),
+          });
+    const rest = new RestPool(path, open, () => pool.renew(performance.now()));
+    rest.proxy = uri && new URL(uri).host;
+    // undici goes on connecting after `destroy`. An address that drops packets would then keep the
+    // process alive for seconds.
+    rest.onDestroy = () => {
+      for (const socket of sockets) {
+        socket.destroy(new Error('the client was closed'));
+      }
+    };
+    const openSocket = (token: string) =>
+      upgradeToWebSocket(new URL(path.origin + path.prefix + callSocket.path), connectors, token);
+    const pool: RestPool | SocketPool =
+      transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
+    return pool;
+  };
+}
+
+/** Builds a connector that keeps its open sockets in `sockets`, and reports when one closes. */
+function connectorOf(
+  path: NodeRoute,
+  connect: Connector,
+  sockets: Set<Socket>,
+): buildConnector.connector {
+  return (target, callback) => {
+    const socket = connect(target, callback);
+    sockets.add(socket);
+    socket.once('close', () => {
+      sockets.delete(socket);
+      path.onDisconnect?.();
+    });
+  };
+}
+
+/**
+ * The TLS options for these CAs. Without one secure context, each new connection would parse them
+ * all, for up to 60 ms.
+ */
+const trusting = (ca: string[]) => ({ ca, secureContext: tls.createSecureContext({ ca }) });
+
+/**
+ * The CAs that Node trusts without the option `ca`. Node 20 cannot list those of
+ * `NODE_EXTRA_CA_CERTS`.
+ */
+function defaultAuthorities(): readonly string[] {
+  if (tls.getCACertificates !== undefined) {
+    return tls.getCACertificates();
+  }
+  try {
+    return [...tls.rootCertificates, readFileSync(process.env.NODE_EXTRA_CA_CERTS ?? '', 'utf8')];
+  } catch {
+    return tls.rootCertificates;
+  }
+}

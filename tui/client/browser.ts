@@ -3,6 +3,7 @@
 
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
+import { type Fetch, FetchPool } from './connections/fetch-pool.ts';
 import {
   type ClientOptions,
   connectUsage,
@@ -11,7 +12,6 @@ import {
 } from './create-client.ts';
 import { knownOptions } from './known-options.ts';
 import { Reject } from './worker/worker.ts';
-import { type Fetch, FetchPool } from './connections/fetch-pool.ts';
 
 export type * from './client.ts';
 export { Chasqui, ChasquiError, Reject };

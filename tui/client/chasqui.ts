@@ -12,7 +12,7 @@ import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
 import { knownOptions, refuseUnknownOptions } from './known-options.ts';
-import { RunningCallbacks } from './worker/running-callbacks.ts';
+import type { NodeDiscovery } from './nodes/node-discovery.ts';
 import {
   type FeedMessage,
   type FeedOf,
@@ -21,7 +21,6 @@ import {
   followFeed,
   type OpenFeed,
 } from './receive/follow-feed.ts';
-import { JobRun } from './worker/job-run.ts';
 import { type HandleOptions, PayloadValidator } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';
 import { Grants, ServiceTokens } from './resources/grants-and-tokens.ts';
@@ -44,9 +43,10 @@ import { encodeJson } from './send/encode-json.ts';
 import { Sender } from './send/sender.ts';
 import type { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
-import type { NodeDiscovery } from './nodes/node-discovery.ts';
 import { eitherSignal } from './transport/timers.ts';
 import type { CallOptions, Transport } from './transport/transport.ts';
+import { JobRun } from './worker/job-run.ts';
+import { RunningCallbacks } from './worker/running-callbacks.ts';
 
 export interface ChasquiOptions {
   readonly timeoutMs: number;

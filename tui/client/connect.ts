@@ -1,6 +1,7 @@
 import { identityText } from '../../proto/http/broker-identity.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
+import { undiciPools } from './connections/undici-pool.ts';
 import {
   ContextStore,
   joinCaCertificates,
@@ -24,7 +25,6 @@ import {
   RefreshingTokenSource,
   type RefreshTokens,
 } from './transport/token-source.ts';
-import { undiciPools } from './connections/undici-pool.ts';
 
 export interface ConnectOptions extends ClientOptions {
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */

@@ -28,13 +28,13 @@ export {
   keyOf,
   kinds,
 } from './definitions/definition-schema.ts';
+export { isLoopback, isWildcard, parseNodeAddress } from './nodes/node-address.ts';
+export type { LearnedNodes } from './nodes/node-list.ts';
 export { Fetcher } from './receive/fetcher.ts';
-export { abandonMs } from './worker/job-run.ts';
 export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
 export { releaseAll, SettleRate } from './receive/prefetcher.ts';
 export { ReceivedMessage } from './receive/received-message.ts';
 export { Settler } from './receive/settler.ts';
-export { ackWithResult, nackBackoff, Reject } from './worker/worker.ts';
 export { matchPages } from './resources/group-matches.ts';
 export type { GroupMessages } from './resources/group-messages.ts';
 export { Groups } from './resources/groups.ts';
@@ -42,10 +42,10 @@ export { messageEndText } from './resources/job-results.ts';
 export { retryDuringOutage } from './resources/retry-during-outage.ts';
 export { encodeMessage } from './send/outgoing-message.ts';
 export { backoffMs } from './transport/backoff.ts';
-export { isLoopback, isWildcard, parseNodeAddress } from './nodes/node-address.ts';
-export type { LearnedNodes } from './nodes/node-list.ts';
 export { retryIfResponseLost } from './transport/retry-lost-response.ts';
 export { callAfter, sleep, unlessAborted } from './transport/timers.ts';
+export { abandonMs } from './worker/job-run.ts';
+export { ackWithResult, nackBackoff, Reject } from './worker/worker.ts';
 
 /** Loads the functions that create clients, and with them undici. */
 export const loadConnect = () => import('./connect.ts');

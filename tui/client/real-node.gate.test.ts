@@ -7,12 +7,12 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { connect } from './connect.ts';
-import { Reject } from './worker/worker.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
 import { sendUntilOnSocket } from './test/send-until-on-socket.ts';
 import { withClock } from './test/with-clock.ts';
 import { withNode, withNodeAndClient } from './test/with-node.ts';
+import { Reject } from './worker/worker.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 

@@ -6,10 +6,10 @@ import * as assert from 'uvu/assert';
 import { decodeCallFrame, encodeCallFrame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
 import { withClock } from '../test/with-clock.ts';
-import { CallSocket } from './call-socket.ts';
 import type { MessageCall, NodePool, SocketTry } from '../transport/message-call.ts';
 import { exchangeOnSocket } from '../transport/socket-exchange.ts';
 import { nextTick } from '../transport/timers.ts';
+import { CallSocket } from './call-socket.ts';
 
 const { Receiver } = createRequire(import.meta.url)('ws');
 const kindNames = new Map(Object.entries(frameKinds).map(([name, kind]) => [kind as number, name]));

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { CallSocket } from './call-socket.ts';
 import type { HttpResponse } from '../transport/http-exchange.ts';
 import type { NodePool, SocketTry } from '../transport/message-call.ts';
+import type { CallSocket } from './call-socket.ts';
 import type { PoolRequest, ResponseHandler } from './connection-pool.ts';
 import { hasFakeTimers, type RestPool } from './rest-pool.ts';
 

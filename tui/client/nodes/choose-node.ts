@@ -1,7 +1,7 @@
 // The rules by which a call chooses among a client's addresses.
 import type { AbortSignalLike } from '../transport/aborter.ts';
-import type { RemoteNode } from './remote-node.ts';
 import { withTimeout } from '../transport/timers.ts';
+import type { RemoteNode } from './remote-node.ts';
 
 /**
  * How long a client with saved addresses waits for its configured ones alone. Only they can say

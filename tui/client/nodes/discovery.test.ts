@@ -11,8 +11,8 @@ import { ScriptedNode, withScriptedNode } from '../test/scripted-node.ts';
 import { withClock } from '../test/with-clock.ts';
 import { type ClusterRig, meetAllNodes, withCluster } from '../test/with-cluster.ts';
 import { withEnvironment } from '../test/with-environment.ts';
-import { NodeDiscovery } from './node-discovery.ts';
 import { callAfter } from '../transport/timers.ts';
+import { NodeDiscovery } from './node-discovery.ts';
 
 const serve = () => ({ body: {} });
 const urlsOf = ({ nodes }: ClusterRig): string[] => nodes.map(({ url }) => url);

@@ -3,8 +3,8 @@ import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { NodeWatcher } from '../transport/attempt-runner.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import type { LearnedNodes } from './node-list.ts';
 import type { CallOptions, Transport } from '../transport/transport.ts';
+import type { LearnedNodes } from './node-list.ts';
 
 /** Called when the learned addresses or their identity change. */
 export type OnLearned = (learned: LearnedNodes) => void | Promise<void>;

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NodeList } from './node-list.ts';
 import { undiciPools } from '../connections/undici-pool.ts';
+import { NodeList } from './node-list.ts';
 
 test('a retry goes to a healthy node again, not to an untried node that has failed', async () => {
   const list = new NodeList({

@@ -2,12 +2,12 @@ import { distrustReasons, identityText } from '../../../proto/http/broker-identi
 import { limits } from '../../../proto/limits.ts';
 import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { bestNode, usableNodes } from './choose-node.ts';
+import type { OpenPool } from '../connections/connection-pool.ts';
 import { KnownBroker } from './broker-identity.ts';
-import { type NodeDependencies, noPasswordReason, RemoteNode } from './remote-node.ts';
+import { bestNode, usableNodes } from './choose-node.ts';
 import { isSafeLearnedAddress, type NodeAddress, parseNodeAddress } from './node-address.ts';
 import { type Outage, OutageReporter } from './outage-reporter.ts';
-import type { OpenPool } from '../connections/connection-pool.ts';
+import { type NodeDependencies, noPasswordReason, RemoteNode } from './remote-node.ts';
 
 /** A cluster member as reported by a node. */
 interface ReportedNode {

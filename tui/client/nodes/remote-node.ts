@@ -1,18 +1,18 @@
 import { distrustReasons, identityHeader } from '../../../proto/http/broker-identity.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
+import type { OpenPool } from '../connections/connection-pool.ts';
 import {
   ExchangeError,
   exchangeHttp,
   type HttpResponse,
   userAgent,
 } from '../transport/http-exchange.ts';
-import { isTrusted, type KnownBroker } from './broker-identity.ts';
 import type { NodePool } from '../transport/message-call.ts';
-import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
-import { NodeHealth } from './node-health.ts';
-import type { OpenPool } from '../connections/connection-pool.ts';
 import type { RestCall } from '../transport/rest-call.ts';
 import { withTimeout } from '../transport/timers.ts';
+import { isTrusted, type KnownBroker } from './broker-identity.ts';
+import { hasVerifiedTls, type NodeAddress } from './node-address.ts';
+import { NodeHealth } from './node-health.ts';
 
 const probeTimeoutMs = 2_000;
 

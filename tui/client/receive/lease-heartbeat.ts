@@ -8,8 +8,8 @@ import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { callAfter } from '../transport/timers.ts';
 import { cancellationError, type Interruption, JobRun, lostLeaseError } from '../worker/job-run.ts';
-import { canContinueUnder } from './lease-continuation.ts';
 import { activeHeartbeats, isSelfSettled } from '../worker/self-settled-jobs.ts';
+import { canContinueUnder } from './lease-continuation.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 /** A lease in the heartbeat. Its times are in `performance.now()` ms, not by the node's clock. */

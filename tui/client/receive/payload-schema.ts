@@ -4,9 +4,9 @@ import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import { Reject, settleFailure, type WorkOptions } from '../worker/worker.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { ReceivedMessage } from './received-message.ts';
-import { Reject, settleFailure, type WorkOptions } from '../worker/worker.ts';
 
 /** A schema of any library that implements Standard Schema 1, such as Zod, Valibot or ArkType. */
 export interface PayloadSchema<Input = unknown, Output = Input> {

@@ -22,13 +22,18 @@ import type { Postponement } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
-import { handlerOf, type NamedHandlers, notAFunctionError } from '../worker/named-handlers.ts';
 import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
 import { ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
 import type { Settlers } from '../receive/settler.ts';
+import type { Backoff } from '../transport/backoff.ts';
+import { suggestsWrongAddress } from '../transport/proxy-response.ts';
+import { RetryBudget } from '../transport/retry-budget.ts';
+import { eitherSignal } from '../transport/timers.ts';
+import type { CallOptions } from '../transport/transport.ts';
+import { handlerOf, type NamedHandlers, notAFunctionError } from '../worker/named-handlers.ts';
 import {
   type CheckedWorkOptions,
   checkWorkOptions,
@@ -37,11 +42,6 @@ import {
 } from '../worker/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../worker/worker.ts';
 import { startWorker, type WorkerHandle } from '../worker/worker-handle.ts';
-import type { Backoff } from '../transport/backoff.ts';
-import { suggestsWrongAddress } from '../transport/proxy-response.ts';
-import { RetryBudget } from '../transport/retry-budget.ts';
-import { eitherSignal } from '../transport/timers.ts';
-import type { CallOptions } from '../transport/transport.ts';
 import type {
   CountOptions,
   DeleteMatchesOptions,

@@ -29,13 +29,13 @@ import {
   type MethodUsage,
   refuseUnknownOptions,
 } from '../known-options.ts';
-import { recordAcks } from '../worker/self-settled-jobs.ts';
 import { processName } from '../receive/process-name.ts';
 import { printRejection } from '../safe-callbacks.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { MessageCall } from '../transport/message-call.ts';
 import type { CallOptions, InternalCallOptions, RestCall } from '../transport/rest-call.ts';
+import { recordAcks } from '../worker/self-settled-jobs.ts';
 import {
   GroupMatches,
   type IdPage,

@@ -1,10 +1,10 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
-import type { NamedHandlers } from '../worker/named-handlers.ts';
-import type { WorkOptions } from '../worker/work-options.ts';
-import type { WorkerHandle } from '../worker/worker-handle.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
 import type { EndedReceipt, SendAndWaitOptions } from '../send/send-and-wait.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import type { NamedHandlers } from '../worker/named-handlers.ts';
+import type { WorkOptions } from '../worker/work-options.ts';
+import type { WorkerHandle } from '../worker/worker-handle.ts';
 
 /** A message with one of the names in `Jobs`, and the payload of that name. */
 export type NamedJob<Jobs> = {

@@ -8,7 +8,6 @@ import {
   refuseUnknownOptions,
 } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
-import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import type { PayloadValidator } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import {
@@ -21,6 +20,7 @@ import {
 import { type SendOne, sendToQueue, withBackpressure } from '../send/send-call.ts';
 import type { Sender } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
 import type { NamedQueue } from './named-queue.ts';

@@ -10,11 +10,11 @@ import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
-import { recordCancel, recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { Sender } from '../send/sender.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { recordCancel, recordCancelPrefix } from '../worker/self-settled-jobs.ts';
 import {
   type CreateOptions,
   createIfNotExists,

@@ -1,5 +1,5 @@
-import type { WorkOptions } from '../worker/work-options.ts';
 import type { QueueClient } from '../resources/queue-client.ts';
+import type { WorkOptions } from '../worker/work-options.ts';
 import { ScriptedQueue } from './scripted-queue.ts';
 import { withClient } from './with-client.ts';
 import { type AdvanceClock, withClock } from './with-clock.ts';

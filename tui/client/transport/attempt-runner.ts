@@ -1,5 +1,7 @@
 import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import type { NodeList } from '../nodes/node-list.ts';
+import type { RemoteNode } from '../nodes/remote-node.ts';
 import {
   ExchangeError,
   exchangeHttp,
@@ -9,8 +11,6 @@ import {
 } from './http-exchange.ts';
 import { exchangeLongPoll } from './long-poll-exchange.ts';
 import type { MessageCall, MessageResponse, SocketTry } from './message-call.ts';
-import type { RemoteNode } from '../nodes/remote-node.ts';
-import type { NodeList } from '../nodes/node-list.ts';
 import { type AttemptResult, readResponse } from './read-response.ts';
 import type { RestCall } from './rest-call.ts';
 import { type AttemptFailure, lostResponseRule } from './retry-rules.ts';

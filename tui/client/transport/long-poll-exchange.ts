@@ -1,8 +1,8 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
+import type { RemoteNode } from '../nodes/remote-node.ts';
 import { Aborter, type AbortSignalLike } from './aborter.ts';
 import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchange.ts';
-import type { RemoteNode } from '../nodes/remote-node.ts';
 import { onAbort, sleep } from './timers.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import type { Problem } from '../../../proto/http/common-schemas.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
-import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
 import type { ConnectionPool } from '../connections/connection-pool.ts';
+import type { ExchangeError, HttpRequest, HttpResponse } from './http-exchange.ts';
 import type { CallResponse, InternalCallOptions, RestCall } from './rest-call.ts';
 
 /** The queue or subscription of a receive or settle. */

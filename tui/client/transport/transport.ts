@@ -32,6 +32,10 @@
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { warnOnce } from '../known-options.ts';
+import { awaitProbes, needsProbes } from '../nodes/choose-node.ts';
+import { KnownLeaders } from '../nodes/known-leaders.ts';
+import { type KnownNodes, type LearnedNodes, NodeList } from '../nodes/node-list.ts';
+import type { RemoteNode } from '../nodes/remote-node.ts';
 import { printCallbackError, printRejection } from '../safe-callbacks.ts';
 import {
   AttemptRunner,
@@ -42,12 +46,8 @@ import {
   type NodeWatcher,
 } from './attempt-runner.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
-import { awaitProbes, needsProbes } from '../nodes/choose-node.ts';
 import { ExchangeError } from './http-exchange.ts';
-import { KnownLeaders } from '../nodes/known-leaders.ts';
 import type { MessageCall, MessageResponse } from './message-call.ts';
-import type { RemoteNode } from '../nodes/remote-node.ts';
-import { type KnownNodes, type LearnedNodes, NodeList } from '../nodes/node-list.ts';
 import { isSuccess, parseBody } from './read-response.ts';
 import { type CallResponse, callFields, type RestCall } from './rest-call.ts';
 import { type AttemptFailure, isExpiryInDoubt } from './retry-rules.ts';

@@ -1,8 +1,8 @@
 import { ChasquiError } from '../chasqui-error.ts';
-import { callAfter } from '../transport/timers.ts';
 import { assignable } from '../receive/assignable-getters.ts';
-import { CallerTracker } from './caller-tracker.ts';
 import type { ReceivedMessage } from '../receive/received-message.ts';
+import { callAfter } from '../transport/timers.ts';
+import { CallerTracker } from './caller-tracker.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
 export interface Interruption extends Error {

@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { ReceivedMessage } from '../receive/received-message.ts';
 import { type AdvanceClock, withClock } from '../test/with-clock.ts';
 import {
   type HighLatencyRig,
   roundTripMs,
   withHighLatencyQueue,
 } from '../test/with-high-latency-queue.ts';
-import type { ReceivedMessage } from '../receive/received-message.ts';
 import { PrefetchSizer } from './prefetch-sizer.ts';
 import type { WorkOptions } from './work-options.ts';
 

@@ -1,5 +1,5 @@
-import { callAfter } from '../transport/timers.ts';
 import { SettleRate, windowMs } from '../receive/prefetcher.ts';
+import { callAfter } from '../transport/timers.ts';
 
 /** The longest time that a quick job counts, and that a watched buffer may need to drain. */
 export const staleMs = 1_000;

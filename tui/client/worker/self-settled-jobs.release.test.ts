@@ -7,11 +7,11 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import { connect } from '../browser.ts';
 import type { Chasqui } from '../chasqui.ts';
+import type { ReceivedMessage } from '../receive/received-message.ts';
 import type { QueueClient } from '../resources/queue-client.ts';
 import { gate } from '../test/gate.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { nextTick } from '../transport/timers.ts';
-import type { ReceivedMessage } from '../receive/received-message.ts';
 
 interface Rig {
   readonly client: Chasqui;

@@ -7,8 +7,8 @@
 import type { CancelPrefixResult, CancelResult } from '../../../proto/http/jobs.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { type Interruption, JobRun } from './job-run.ts';
 import { ReceivedMessage } from '../receive/received-message.ts';
+import { type Interruption, JobRun } from './job-run.ts';
 
 /** The effect of a call on a job's message. */
 type Effect = 'ended' | 'perhapsCancelled' | 'none';

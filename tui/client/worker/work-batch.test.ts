@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import type { ReceivedMessage } from '../receive/received-message.ts';
 import { gate } from '../test/gate.ts';
 import { withWorker } from '../test/with-worker.ts';
-import type { ReceivedMessage } from '../receive/received-message.ts';
 import { type BatchHandler, Reject } from './worker.ts';
 
 const payloadsOf = (messages: ReceivedMessage[]) => messages.map((message) => message.json());

@@ -4,12 +4,12 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { failureText } from '../receive/failure-text.ts';
 import { problem } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { withWorker } from '../test/with-worker.ts';
-import { failureText } from '../receive/failure-text.ts';
 import { Reject } from './worker.ts';
 
 const halfEmoji = 'Hi 😀'.slice(0, 4);

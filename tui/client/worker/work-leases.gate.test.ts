@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
+import type { ReceivedMessage } from '../receive/received-message.ts';
 import { GroupMessages } from '../resources/group-messages.ts';
 import { gate } from '../test/gate.ts';
 import { problem, type Script, type ScriptedRequest } from '../test/scripted-node.ts';
@@ -12,7 +13,6 @@ import { withClient } from '../test/with-client.ts';
 import { withClock } from '../test/with-clock.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { withWorker } from '../test/with-worker.ts';
-import type { ReceivedMessage } from '../receive/received-message.ts';
 
 const never = new Promise<never>(() => {});
 const isSettle = ({ path }: ScriptedRequest) => path.endsWith('/settle');

@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
-import type { Backoff } from '../transport/backoff.ts';
 import { failureText } from '../receive/failure-text.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { type ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
+import type { Backoff } from '../transport/backoff.ts';
 
 export interface WorkOptions extends ReceiveOptions {
   /** How many handler calls run at once; default 1. */

@@ -2,12 +2,12 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import type { ReceivedMessage } from '../receive/received-message.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
 import { problem, type ScriptedRequest } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
-import type { ReceivedMessage } from '../receive/received-message.ts';
 import { Reject } from './worker.ts';
 
 test('returning acks, throwing gives back with a growing delay, throwing Reject makes a dead letter', async () => {

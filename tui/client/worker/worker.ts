@@ -1,6 +1,11 @@
 import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
+import { failureText } from '../receive/failure-text.ts';
+import type { LeaseHeartbeat } from '../receive/lease-heartbeat.ts';
+import { type Prefetcher, releaseAll } from '../receive/prefetcher.ts';
+import { ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
+import type { Settler } from '../receive/settler.ts';
 import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/job-results.ts';
 import { invalidFieldError } from '../send/encode-json.ts';
@@ -15,15 +20,10 @@ import {
   onAbort,
   sleep,
 } from '../transport/timers.ts';
-import { callbackGraceMs, RunningCallbacks } from './running-callbacks.ts';
-import { failureText } from '../receive/failure-text.ts';
-import { interruptionError, JobContext, type JobOutcome, JobRun } from './job-run.ts';
-import type { LeaseHeartbeat } from '../receive/lease-heartbeat.ts';
 import { startInOwnTick, startInThisTick } from './handler-scheduler.ts';
-import { type Prefetcher, releaseAll } from '../receive/prefetcher.ts';
-import { ReceivedMessage, requireIntegerInRange } from '../receive/received-message.ts';
-import type { Settler } from '../receive/settler.ts';
+import { interruptionError, JobContext, type JobOutcome, JobRun } from './job-run.ts';
 import { PrefetchSizer, staleMs } from './prefetch-sizer.ts';
+import { callbackGraceMs, RunningCallbacks } from './running-callbacks.ts';
 import type { CheckedWorkOptions } from './work-options.ts';
 import type { WorkerControls, WorkerState } from './worker-handle.ts';
 

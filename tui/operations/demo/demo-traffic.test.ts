@@ -3,9 +3,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, ChasquiError } from '../../client/client.ts';
-import type { WorkOptions } from '../../client/worker/worker.ts';
 import { withClock } from '../../client/test/with-clock.ts';
 import { callAfter } from '../../client/transport/timers.ts';
+import type { WorkOptions } from '../../client/worker/worker.ts';
 import type { DemoLine } from './demo-scenario.ts';
 import { runDemoTraffic } from './demo-traffic.ts';
 

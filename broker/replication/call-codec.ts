@@ -3,7 +3,7 @@ import { encodeEach, encodeWithSharedWriter } from '../../proto/log/encode-entri
 import { Entry, Message } from '../../proto/log/log-messages.ts';
 import type { PeerCall } from '../cluster/peer-network.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
-import type { LeaseClaim } from '../core/dispatch/lease-token.ts';
+import type { LeaseClaim } from '../core/dispatch/leases/lease-token.ts';
 import type {
   PublishMessage,
   SettleAction,

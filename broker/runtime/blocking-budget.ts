@@ -1,4 +1,4 @@
-import type { MemoryReservation } from '../core/dispatch/lease.ts';
+import type { MemoryReservation } from '../core/dispatch/leases/lease.ts';
 import { MemoryBudget } from '../core/memory/memory-budget.ts';
 import { type After, withinTime } from './time/clock.ts';
 

@@ -2,9 +2,9 @@
 // `DispatchContext`, and returns the actions that `partition/dispatch-runner.ts` then performs.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ExpiryScan } from './expiry-scan.ts';
-import type { LeaseContext } from './grant-lease.ts';
-import type { EndingMessage, LeaseGrant, WaitingConsumer } from './lease.ts';
-import type { RateLimits } from './rate-limits.ts';
+import type { LeaseContext } from './leases/grant-lease.ts';
+import type { EndingMessage, LeaseGrant, WaitingConsumer } from './leases/lease.ts';
+import type { RateLimits } from './limits/rate-limits.ts';
 import type { RuleMatchRequest } from './rule-test.ts';
 import type { AdmissionGate } from './staged-gate.ts';
 

@@ -4,8 +4,8 @@ import { assert, fail } from '../assert.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
-import type { PickedMessage } from './grant-lease.ts';
-import type { EndingMessage } from './lease.ts';
+import type { PickedMessage } from './leases/grant-lease.ts';
+import type { EndingMessage } from './leases/lease.ts';
 
 export interface ReadRow {
   readonly offset: number;

@@ -1,7 +1,7 @@
 import type { HighChurnMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ActionSink } from './dispatch-context.ts';
-import type { MemoryReservation, WaitingConsumer } from './lease.ts';
+import type { MemoryReservation, WaitingConsumer } from './leases/lease.ts';
 
 /** The bytes that a delivery takes beside its payload, key and headers, roughly. */
 const envelopeBytes = 300;

@@ -1,7 +1,7 @@
 import type { IRetry } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import { backoffMs } from '../backoff.ts';
-import type { LeaseClaim } from './lease-token.ts';
+import type { LeaseClaim } from './leases/lease-token.ts';
 
 /**
  * The delay after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own`

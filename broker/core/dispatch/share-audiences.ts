@@ -5,7 +5,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
 import { routesMatching } from '../routing/filter-trie.ts';
 import type { BacklogReader } from './backlog-reader.ts';
-import type { WaitingConsumer } from './lease.ts';
+import type { WaitingConsumer } from './leases/lease.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
 
 /** An audience that has not asked for messages for this long is forgotten. */

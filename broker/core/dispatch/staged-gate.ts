@@ -3,7 +3,7 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';
 import { isStaged } from '../groups/postponed-messages.ts';
-import type { LeaseTable } from './lease-table.ts';
+import type { LeaseTable } from './leases/lease-table.ts';
 import { RuleConditions } from './rule-conditions.ts';
 import { WorkerThroughput } from './worker-pace.ts';
 

@@ -6,7 +6,7 @@ import { limits } from '../../../proto/limits.ts';
 import { NaivePartition } from '../../test/simulation/naive-partition.ts';
 import { countsOf, find, isBlocked, isLive } from '../../test/simulation/naive-queue.ts';
 import { Random } from '../../test/simulation/random.ts';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import type { SettleAction } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 

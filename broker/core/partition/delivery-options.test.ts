@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const ack = { kind: 'ack' } as const;

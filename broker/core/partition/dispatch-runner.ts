@@ -4,7 +4,7 @@ import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { DispatchAction } from '../dispatch/dispatch-context.ts';
 import type { ExpiryScan } from '../dispatch/expiry-scan.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { LeaseGrant, WaitingConsumer } from '../dispatch/lease.ts';
+import type { LeaseGrant, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';

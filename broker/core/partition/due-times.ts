@@ -9,7 +9,7 @@ export const postponedShare = 0.5;
 const slotShare = 0.9;
 
 /**
- * The middle between now and a message's expiry. Unlike the half life (`dispatch/holds.ts`), it
+ * The middle between now and a message's expiry. Unlike the half life (`limits/holds.ts`), it
  * counts from now, so an old message can still wait.
  */
 export const halfwayToExpiry = (deadline: number, now: number): number =>

@@ -28,8 +28,8 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import { isNonceOf } from '../dispatch/lease-nonce.ts';
-import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import { isNonceOf } from '../dispatch/leases/lease-nonce.ts';
+import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';

@@ -3,7 +3,7 @@ import { lifetimesFeatureLevel, repairsFeatureLevel } from '../../../proto/log/f
 import { type IRevivedJob, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
 import { jobOwnerOf } from '../dedup/unique-ids.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { EndingMessage } from '../dispatch/lease.ts';
+import type { EndingMessage } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
 import { lastReclaimedAttempt } from '../groups/reclaimed-messages.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';

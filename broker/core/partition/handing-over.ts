@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { leasesFeatureLevel, ruleWindowsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { Lease } from '../dispatch/lease.ts';
+import type { Lease } from '../dispatch/leases/lease.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
 import type { InputOf, PlannedLeaderChange } from './partition-input.ts';

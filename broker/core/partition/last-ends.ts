@@ -1,6 +1,6 @@
-import type { Lease } from '../dispatch/lease.ts';
-import { isSameLease } from '../dispatch/lease-nonce.ts';
-import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import type { Lease } from '../dispatch/leases/lease.ts';
+import { isSameLease } from '../dispatch/leases/lease-nonce.ts';
+import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 
 /**
  * Why a delivery failed. `lost`: the lease ran out. `temporaryNack`: the consumer asked for a retry

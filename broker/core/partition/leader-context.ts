@@ -12,14 +12,19 @@ import {
 import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
 import { HeldJobs } from '../diagnosis/attempts/held-jobs.ts';
 import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';
-import type { LeaseSlot } from '../dispatch/cancelled-leases.ts';
+import type { LeaseSlot } from '../dispatch/leases/cancelled-leases.ts';
 import { DeadlineBuckets } from '../dispatch/deadline-buckets.ts';
 import type { DispatchContext } from '../dispatch/dispatch-context.ts';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { EndingMessage, Lease, LeaseGrant, WaitingConsumer } from '../dispatch/lease.ts';
-import { LeaseCounter } from '../dispatch/lease-nonce.ts';
-import { BottleneckTracker } from '../dispatch/limit-watch.ts';
-import { RateLimits } from '../dispatch/rate-limits.ts';
+import type {
+  EndingMessage,
+  Lease,
+  LeaseGrant,
+  WaitingConsumer,
+} from '../dispatch/leases/lease.ts';
+import { LeaseCounter } from '../dispatch/leases/lease-nonce.ts';
+import { BottleneckTracker } from '../dispatch/limits/bottleneck-tracker.ts';
+import { RateLimits } from '../dispatch/limits/rate-limits.ts';
 import type { RuleMatchRequest } from '../dispatch/rule-test.ts';
 import type { AdmissionGate } from '../dispatch/staged-gate.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';

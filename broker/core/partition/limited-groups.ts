@@ -5,7 +5,7 @@ import {
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import type { EndingMessage } from '../dispatch/lease.ts';
+import type { EndingMessage } from '../dispatch/leases/lease.ts';
 import { type DataPartitionState, messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { MessageAmount } from '../groups/miscount-repair.ts';

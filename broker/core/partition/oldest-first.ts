@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { EndingMessage } from '../dispatch/lease.ts';
+import type { EndingMessage } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { MessageAmount } from '../groups/miscount-repair.ts';
 import { postponedAt, postponedFrom } from '../groups/postponed-messages.ts';

@@ -7,7 +7,7 @@
 import { undatedAt } from '../../../proto/postponement.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { parseRate } from '../../../proto/text/parse-rate.ts';
-import type { Lease } from '../dispatch/lease.ts';
+import type { Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
 import { hasConditions } from '../groups/postpone-rule.ts';

@@ -1,5 +1,5 @@
 import { Entry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
-import type { EndingMessage } from '../dispatch/lease.ts';
+import type { EndingMessage } from '../dispatch/leases/lease.ts';
 import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';

@@ -7,8 +7,8 @@ import type {
   IMovedLetter,
 } from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
-import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/lease.ts';
-import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/leases/lease.ts';
+import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
 import type { RuleMatchRequest, RuleMatchResult } from '../dispatch/rule-test.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';

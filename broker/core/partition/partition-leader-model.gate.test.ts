@@ -11,8 +11,8 @@ import {
   type NaiveQueue,
 } from '../../test/simulation/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
-import type { LeaseGrant } from '../dispatch/lease.ts';
-import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
+import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import type { ProducerIdentity, SettleAction, SettleOutcome } from './partition-input.ts';

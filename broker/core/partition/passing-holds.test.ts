@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../proto/holds.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import { expectWait, fair, holdKinds, keysOf, nack, ordered, queueOf } from './test/hold-rig.ts';
 import { type OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 import { postpone } from './test/postpone-rig.ts';

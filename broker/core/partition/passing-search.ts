@@ -5,7 +5,7 @@
 // messages with times of their own, the partition state knows the deadlines. Of these candidates,
 // the search reads just enough rows to tell when each one passes (`publish-times.ts`).
 import { BacklogReader } from '../dispatch/backlog-reader.ts';
-import { type BypassMessage, type Hold, halfLifeOf, wholeGroup } from '../dispatch/holds.ts';
+import { type BypassMessage, type Hold, halfLifeOf, wholeGroup } from '../dispatch/limits/holds.ts';
 import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isScheduled } from '../groups/postponed-messages.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { WaitingConsumer } from '../dispatch/lease.ts';
+import type { WaitingConsumer } from '../dispatch/leases/lease.ts';
 import { fixedReservation } from '../dispatch/receive-memory.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';

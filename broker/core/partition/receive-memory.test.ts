@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MemoryReservation } from '../dispatch/lease.ts';
+import type { MemoryReservation } from '../dispatch/leases/lease.ts';
 import type { InputOf } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 

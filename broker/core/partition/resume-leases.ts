@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { Lease } from '../dispatch/lease.ts';
+import type { Lease } from '../dispatch/leases/lease.ts';
 import { adoptLease } from './handing-over.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { InputOf, SettleItem } from './partition-input.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';

@@ -5,7 +5,7 @@ import {
   type IMessage,
 } from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import type { EndingMessage } from '../dispatch/lease.ts';
+import type { EndingMessage } from '../dispatch/leases/lease.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const nack = { kind: 'nack', delayMs: 0, error: '' } as const;

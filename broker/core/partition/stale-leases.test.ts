@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import type { GroupOptions } from '../groups/group-options.ts';
 import type { SettleAction } from './partition-input.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';

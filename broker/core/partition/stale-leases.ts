@@ -1,6 +1,6 @@
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
-import { isSameLease } from '../dispatch/lease-nonce.ts';
-import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import { isSameLease } from '../dispatch/leases/lease-nonce.ts';
+import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import { lastReclaimedAttempt } from '../groups/reclaimed-messages.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { SettleItem, SettleOutcome } from './partition-input.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LeaseGrant } from '../dispatch/lease.ts';
+import type { LeaseGrant } from '../dispatch/leases/lease.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 import { applyOne } from './test/test-leader.ts';
 

@@ -25,7 +25,7 @@ import {
   type GroupRecord,
   versionBumpEntry,
 } from '../../core/catalog/catalog-record.ts';
-import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
+import { formatLease, parseLease } from '../../core/dispatch/leases/lease-token.ts';
 import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../../core/dispatch/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { LeaseGrant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
 import { memoryFor } from '../../core/dispatch/receive-memory.ts';
 import type { InputOf } from '../../core/partition/partition-input.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';

@@ -44,7 +44,7 @@ import {
   privateRoutesOf,
 } from '../../core/catalog/access/shared-subscription-routes.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
-import { parseLease } from '../../core/dispatch/lease-token.ts';
+import { parseLease } from '../../core/dispatch/leases/lease-token.ts';
 import { routesMatching } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import type { CatalogService } from '../catalog-service.ts';

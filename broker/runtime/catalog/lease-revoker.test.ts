@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { LeaseHolder } from '../../core/dispatch/lease.ts';
+import type { LeaseHolder } from '../../core/dispatch/leases/lease.ts';
 import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { LeaseRevoker } from './lease-revoker.ts';
 

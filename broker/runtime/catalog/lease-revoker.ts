@@ -1,6 +1,6 @@
 import { hasOtherToken, maySettle } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
-import type { LeaseHolder } from '../../core/dispatch/lease.ts';
+import type { LeaseHolder } from '../../core/dispatch/leases/lease.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import type { CatalogClient } from './catalog-client.ts';
 

@@ -3,7 +3,7 @@
 import { reachedSizeLimitOf, type Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.ts';
-import type { Lease } from '../../core/dispatch/lease.ts';
+import type { Lease } from '../../core/dispatch/leases/lease.ts';
 import { needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled } from '../../core/groups/postponed-messages.ts';

@@ -3,8 +3,8 @@
 
 import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
-import { maxLeasedOf } from '../../core/dispatch/delivery-limits.ts';
-import { holdEndOf, wholeGroup } from '../../core/dispatch/holds.ts';
+import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
+import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { postponedAt } from '../../core/groups/postponed-messages.ts';
 import type { LimitReport } from '../../core/partition/limit-report.ts';

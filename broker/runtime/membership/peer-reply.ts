@@ -1,6 +1,6 @@
 import { encodeEach } from '../../../proto/log/encode-entries.ts';
 import { Message } from '../../../proto/log/log-messages.ts';
-import type { LeaseGrant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 
 interface EncodedGrant extends Omit<LeaseGrant, 'message'> {

@@ -4,7 +4,7 @@
 
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';
-import type { LeaseGrant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
 import { isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
 import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';

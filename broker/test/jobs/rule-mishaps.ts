@@ -1,4 +1,4 @@
-import type { LeaseGrant } from '../../core/dispatch/lease.ts';
+import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
 import type { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
 import { ack, hour, postpone, queueWith } from '../../core/partition/test/postpone-rig.ts';
 import { Random } from '../simulation/random.ts';

@@ -1,5 +1,5 @@
 // The limit that keeps a group's ready messages back. Its leader names it
-// (`broker/core/dispatch/limit-watch.ts`), and the findings about waits only repeat that.
+// (`broker/core/dispatch/limits/bottleneck-tracker.ts`), and the findings about waits only repeat that.
 
 import { sumOf } from '../../sum.ts';
 import { isBacklog } from './lateness.ts';

@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../broker-error.ts';
-import type { LeaseHolder } from '../../dispatch/lease.ts';
+import type { LeaseHolder } from '../../dispatch/leases/lease.ts';
 import { shareOwner } from '../../groups/group-definition.ts';
 import { topicOfFilter } from '../../routing/topic-filter.ts';
 import type { GroupRecord, TopicRecord } from '../catalog-record.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory, attemptBytesMax } from './attempt-history.ts';
 import { attemptsKeptMs, groupLimits } from './group-attempts.ts';
 

@@ -3,7 +3,7 @@
 import { causeIdOf, errorLine } from '../../../../proto/diagnosis/error-pattern.ts';
 import { recentDeadMs } from '../../../../proto/diagnosis/groups/failed-attempts.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
 import type { SettleItem } from '../../partition/partition-input.ts';
 import { FailedMessages, isRecent, type LateAcks, type MovedLetters } from './failed-messages.ts';

@@ -1,6 +1,6 @@
 // A leader's memory of the failed messages of one group. It is part of the attempt history.
-import type { Lease } from '../../dispatch/lease.ts';
-import type { LeaseClaim } from '../../dispatch/lease-token.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
+import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
 
 /**

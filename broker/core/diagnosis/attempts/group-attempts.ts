@@ -6,7 +6,7 @@
 // last day that gets sparser with age.
 import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { scatter } from '../failures/failure-sample.ts';
 import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';
 

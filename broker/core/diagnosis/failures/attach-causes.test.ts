@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { mergeWorkerReports } from '../workers/merge-worker-reports.ts';
 import { findUnhealthyWorkers } from '../workers/unhealthy-workers.ts';

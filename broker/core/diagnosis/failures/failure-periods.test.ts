@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runAllSteps } from '../../../../proto/steps.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { mergeWorkerReports } from '../workers/merge-worker-reports.ts';

@@ -3,7 +3,7 @@ import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-fi
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { traitsOf } from '../traits/message-traits.ts';
 import { compareWaits } from '../waits/compare-waits.ts';

@@ -1,5 +1,5 @@
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { setNewest } from '../attempts/failed-messages.ts';
 import type { PartitionWork, RunningJobs } from './detect-changes.ts';
 import { LeaseCounts } from './lease-counts.ts';

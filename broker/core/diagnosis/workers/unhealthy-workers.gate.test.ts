@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { SickWorker } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { runAllSteps } from '../../../../proto/steps.ts';
 import { sumOf } from '../../../../proto/sum.ts';
-import type { Lease } from '../../dispatch/lease.ts';
+import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { between, type Random, shareOf } from '../test/random-queues.ts';
 import { mergeWorkerReports } from './merge-worker-reports.ts';

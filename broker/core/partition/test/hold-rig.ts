@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import type { HoldScope } from '../../../../proto/holds.ts';
-import type { LeaseGrant } from '../../dispatch/lease.ts';
+import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import type { GroupOptions } from '../../groups/group-options.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';
 

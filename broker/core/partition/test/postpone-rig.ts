@@ -1,5 +1,5 @@
 // Shortcuts for the tests of postponing: a flood, other messages and workers.
-import type { LeaseGrant } from '../../dispatch/lease.ts';
+import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
 import { postponedCount, readyCount } from '../../groups/postponed-messages.ts';
 import type { InputOf } from '../partition-input.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';

@@ -1,8 +1,8 @@
-import type { IMessage } from '../../../proto/log/log-messages.ts';
-import { messageSize } from '../groups/data-partition-state.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { ChosenMessage } from '../groups/delivery-lane.ts';
-import { lastReclaimedAttempt } from '../groups/reclaimed-messages.ts';
+import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import { messageSize } from '../../groups/data-partition-state.ts';
+import type { DeliveryGroup } from '../../groups/delivery-group.ts';
+import type { ChosenMessage } from '../../groups/delivery-lane.ts';
+import { lastReclaimedAttempt } from '../../groups/reclaimed-messages.ts';
 import type { Lease, LeaseGrant, WaitingConsumer } from './lease.ts';
 import { type LeaseCounter, leaseNonce } from './lease-nonce.ts';
 import type { LeaseTable } from './lease-table.ts';

@@ -7,10 +7,10 @@
 // poll away, if consumers have lately waited for it for a tenth of the time, or if it allows
 // nothing now. The first such limit of `delivery-limits.ts` is named. Without one, the messages
 // wait for workers.
-import type { DeliveryLimit } from '../../../proto/diagnosis/groups/delivery-limits.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { usesKeys } from '../groups/delivery-lane.ts';
-import { readyCount } from '../groups/postponed-messages.ts';
+import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
+import type { DeliveryGroup } from '../../groups/delivery-group.ts';
+import { usesKeys } from '../../groups/delivery-lane.ts';
+import { readyCount } from '../../groups/postponed-messages.ts';
 import {
   type GroupWithLeases,
   groupLimits,
@@ -18,7 +18,7 @@ import {
   keyLimits,
   type LimitContext,
 } from './delivery-limits.ts';
-import { RateMeter, rateWindowMs } from './rate-meter.ts';
+import { RateMeter, rateWindowMs } from '../rate-meter.ts';
 
 /** A limit that has turned a poll away is in the way for this long. */
 const pollMs = 10_000;

@@ -1,14 +1,14 @@
 // The limits that can keep a group's ready messages from its consumers. This is their only list:
-// delivery asks it how many messages may go, and `limit-watch.ts` asks it which limit is in the way.
-import type { DeliveryLimit } from '../../../proto/diagnosis/groups/delivery-limits.ts';
-import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
-import { firstOf } from '../first-items.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { readyCount } from '../groups/postponed-messages.ts';
-import type { DispatchContext } from './dispatch-context.ts';
+// delivery asks it how many messages may go, and `bottleneck-tracker.ts` asks it which limit is in the way.
+import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
+import { limits } from '../../../../proto/limits.ts';
+import { sumOf } from '../../../../proto/sum.ts';
+import { firstOf } from '../../first-items.ts';
+import type { DeliveryGroup } from '../../groups/delivery-group.ts';
+import { readyCount } from '../../groups/postponed-messages.ts';
+import type { DispatchContext } from '../dispatch-context.ts';
 import { wholeGroup } from './holds.ts';
-import type { LeaseTable } from './lease-table.ts';
+import type { LeaseTable } from '../leases/lease-table.ts';
 
 /** A group with its running jobs. */
 export interface GroupWithLeases {
@@ -100,7 +100,7 @@ const deliveryLimits: readonly (GroupLimit | KeyLimit)[] = [
 export const groupLimits = deliveryLimits.filter((limit) => 'capacity' in limit);
 export const keyLimits = deliveryLimits.filter((limit) => 'capacityOfKey' in limit);
 
-// A message that passes the holds (`passing-pick.ts`) obeys all other limits.
+// A message that passes the holds (`hold-bypass-picker.ts`) obeys all other limits.
 const groupLimitsOfPassing = groupLimits.filter(({ name }) => name !== 'hold');
 const keyLimitsOfPassing = keyLimits.filter(({ name }) => name !== 'hold');
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
+import { OneQueueLeader } from '../../partition/test/one-queue-leader.ts';
 import type { LeaseGrant } from './lease.ts';
 
 const limited = (maxLeasedPerKey: number, more = {}) =>

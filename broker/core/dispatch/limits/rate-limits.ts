@@ -1,7 +1,7 @@
-import { sumOf } from '../../../proto/sum.ts';
-import { parseRate } from '../../../proto/text/parse-rate.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { DeadlineBuckets } from './deadline-buckets.ts';
+import { sumOf } from '../../../../proto/sum.ts';
+import { parseRate } from '../../../../proto/text/parse-rate.ts';
+import type { DeliveryGroup } from '../../groups/delivery-group.ts';
+import { DeadlineBuckets } from '../deadline-buckets.ts';
 import { Holds, wholeGroup } from './holds.ts';
 
 /**

@@ -6,7 +6,7 @@
 //
 // Releases before 0.3.0 only counted, from 1. They accept any nonce, so their tokens and ours have
 // the same form.
-import type { GroupDefinition } from '../groups/group-definition.ts';
+import type { GroupDefinition } from '../../groups/group-definition.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
 const firstStamped = 2 ** 52;

@@ -1,4 +1,4 @@
-import type { TableRow } from '../packed/sorted-table.ts';
+import type { TableRow } from '../../packed/sorted-table.ts';
 import type { Lease } from './lease.ts';
 import type { LeaseClaim } from './lease-token.ts';
 

@@ -12,10 +12,10 @@ import {
 import { AttemptHistory } from '../diagnosis/attempts/attempt-history.ts';
 import { HeldJobs } from '../diagnosis/attempts/held-jobs.ts';
 import { PartitionTimings } from '../diagnosis/trends/group-timings.ts';
-import type { LeaseSlot } from '../dispatch/leases/cancelled-leases.ts';
 import { DeadlineBuckets } from '../dispatch/deadline-buckets.ts';
 import type { DispatchContext } from '../dispatch/dispatch-context.ts';
 import { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { LeaseSlot } from '../dispatch/leases/cancelled-leases.ts';
 import type {
   EndingMessage,
   Lease,

@@ -1,8 +1,8 @@
 // A leader's report on the limits and the held jobs of a group, for the diagnosis.
 import type { DeliveryLimit } from '../../../proto/diagnosis/groups/delivery-limits.ts';
 import { type HeldJob, probeMs } from '../diagnosis/attempts/held-jobs.ts';
-import { heldCount, keysOverLimit } from '../dispatch/limits/delivery-limits.ts';
 import { LeaseTable } from '../dispatch/leases/lease-table.ts';
+import { heldCount, keysOverLimit } from '../dispatch/limits/delivery-limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { readyCount } from '../groups/postponed-messages.ts';
 import type { LeaderContext } from './leader-context.ts';

@@ -4,8 +4,8 @@
 // next job, and the delay of a nacked job may outlast its hold, because repeated nacks back off. To
 // its owner, all of that is one wait. So the diagnosis follows the jobs, and not the single holds.
 import { workerName } from '../../../../proto/diagnosis/worker-name.ts';
-import { type Hold, holdEndOf } from '../../dispatch/limits/holds.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
+import { type Hold, holdEndOf } from '../../dispatch/limits/holds.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 
 /** The time in which a worker tries a job after a hold, and asks for the next hold. */

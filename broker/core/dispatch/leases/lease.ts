@@ -1,6 +1,6 @@
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import type { LeaseClaim } from './lease-token.ts';
 import type { DeliveryCandidate } from '../offset-window.ts';
+import type { LeaseClaim } from './lease-token.ts';
 
 /** The user who holds leases in a group, and the id of the service token used, if known. */
 export interface LeaseHolder {

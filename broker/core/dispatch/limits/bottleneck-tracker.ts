@@ -11,6 +11,7 @@ import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { usesKeys } from '../../groups/delivery-lane.ts';
 import { readyCount } from '../../groups/postponed-messages.ts';
+import { RateMeter, rateWindowMs } from '../rate-meter.ts';
 import {
   type GroupWithLeases,
   groupLimits,
@@ -18,7 +19,6 @@ import {
   keyLimits,
   type LimitContext,
 } from './delivery-limits.ts';
-import { RateMeter, rateWindowMs } from '../rate-meter.ts';
 
 /** A limit that has turned a poll away is in the way for this long. */
 const pollMs = 10_000;

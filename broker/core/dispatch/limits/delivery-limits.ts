@@ -7,8 +7,8 @@ import { firstOf } from '../../first-items.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { readyCount } from '../../groups/postponed-messages.ts';
 import type { DispatchContext } from '../dispatch-context.ts';
-import { wholeGroup } from './holds.ts';
 import type { LeaseTable } from '../leases/lease-table.ts';
+import { wholeGroup } from './holds.ts';
 
 /** A group with its running jobs. */
 export interface GroupWithLeases {

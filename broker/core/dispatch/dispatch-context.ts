@@ -5,8 +5,8 @@ import type { ExpiryScan } from './expiry-scan.ts';
 import type { LeaseContext } from './leases/grant-lease.ts';
 import type { EndingMessage, LeaseGrant, WaitingConsumer } from './leases/lease.ts';
 import type { RateLimits } from './limits/rate-limits.ts';
-import type { RuleMatchRequest } from './rule-test.ts';
-import type { AdmissionGate } from './staged-gate.ts';
+import type { RuleMatchRequest } from '../postpone/match-request.ts';
+import type { AdmissionGate } from '../postpone/admission-gate.ts';
 
 /** The state of a partition's leader that delivery depends on. */
 export interface DispatchContext extends LeaseContext {

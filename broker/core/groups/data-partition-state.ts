@@ -41,7 +41,7 @@ import { decodeGroupState } from './group-state.ts';
 import { IncidentTable } from './incident-table.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { type OffsetBlock, OffsetIndex } from './offset-index.ts';
-import { decodePostponeRule } from './postpone-rule.ts';
+import { decodePostponeRule } from '../postpone/postpone-rule.ts';
 import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
 
 /**

@@ -33,7 +33,7 @@ import {
   type MessageAmount,
   openParts,
 } from './miscount-repair.ts';
-import { asEarlierRule, noRules, type PostponeRule } from './postpone-rule.ts';
+import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
 import { noneReclaimed, withTakeBack } from './reclaimed-messages.ts';
 import type { StateSize } from './state-size.ts';
 

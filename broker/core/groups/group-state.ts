@@ -9,7 +9,7 @@ import { GroupStateTables, type StateTableKind, stateTableKinds } from './group-
 import { decodeIncident } from './incident-records.ts';
 import { MessageLifetimes } from './message-lifetimes.ts';
 import { MessageStateTable } from './message-state-table.ts';
-import { decodePostponeRule, encodePostponeRule } from './postpone-rule.ts';
+import { decodePostponeRule, encodePostponeRule } from '../postpone/postpone-rule.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
 export function encodeGroupState(

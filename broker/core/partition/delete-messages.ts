@@ -1,7 +1,7 @@
 import { Outcome } from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { isStaged } from '../groups/postponed-messages.ts';
+import { isStaged } from '../postpone/postponed-messages.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { InputOf, UnleasedState } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';

@@ -12,7 +12,7 @@ import { type Hold, halfLifeOf, holdEndOf } from '../dispatch/limits/holds.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { DueMessages } from './due-messages.ts';
-import { halfwayToExpiry } from './due-times.ts';
+import { halfwayToExpiry } from '../postpone/due-times.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
 import type { InputOf } from './partition-input.ts';

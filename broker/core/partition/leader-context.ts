@@ -25,8 +25,8 @@ import type {
 import { LeaseCounter } from '../dispatch/leases/lease-nonce.ts';
 import { BottleneckTracker } from '../dispatch/limits/bottleneck-tracker.ts';
 import { RateLimits } from '../dispatch/limits/rate-limits.ts';
-import type { RuleMatchRequest } from '../dispatch/rule-test.ts';
-import type { AdmissionGate } from '../dispatch/staged-gate.ts';
+import type { RuleMatchRequest } from '../postpone/match-request.ts';
+import type { AdmissionGate } from '../postpone/admission-gate.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';

@@ -4,7 +4,7 @@ import { type HeldJob, probeMs } from '../diagnosis/attempts/held-jobs.ts';
 import { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { heldCount, keysOverLimit } from '../dispatch/limits/delivery-limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { readyCount } from '../groups/postponed-messages.ts';
+import { readyCount } from '../postpone/postponed-messages.ts';
 import type { LeaderContext } from './leader-context.ts';
 
 export interface LimitReport {

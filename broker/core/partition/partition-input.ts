@@ -10,7 +10,7 @@ import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
-import type { RuleMatchRequest, RuleMatchResult } from '../dispatch/rule-test.ts';
+import type { RuleMatchRequest, RuleMatchResult } from '../postpone/match-request.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';

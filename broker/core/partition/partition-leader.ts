@@ -37,13 +37,13 @@ import type {
   PartitionInput,
   PlannedLeaderChange,
 } from './partition-input.ts';
-import { Postponer } from './postponing.ts';
+import { Postponer } from '../postpone/postponer.ts';
 import { PublishHandler } from './publishing.ts';
 import { ReceiveHandler } from './receive-handler.ts';
 import { IncidentWriter } from './recording.ts';
 import { SeekHandler } from './seeking.ts';
 import { endLeases, LeaseExpiry, leaseHoldersOf, settleLeases, takeBackLease } from './settling.ts';
-import { Stager } from './staging.ts';
+import { Stager } from '../postpone/stager.ts';
 import { TimingRecorder } from './timekeeping.ts';
 import { TopicRetention } from './topic-operations.ts';
 

@@ -8,7 +8,7 @@ import { BacklogReader } from '../dispatch/backlog-reader.ts';
 import { type BypassMessage, type Hold, halfLifeOf, wholeGroup } from '../dispatch/limits/holds.ts';
 import type { DeliveryCandidate } from '../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { isScheduled } from '../groups/postponed-messages.ts';
+import { isScheduled } from '../postpone/postponed-messages.ts';
 import { backlogDrainMs } from './backlog-time.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { type PublishedBetween, PublishTimeBounds } from './publish-times.ts';

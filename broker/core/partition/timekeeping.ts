@@ -2,7 +2,7 @@ import type { IFilledMessage, IMessage } from '../../../proto/log/log-messages.t
 import type { GroupTimings } from '../diagnosis/trends/group-timings.ts';
 import type { GroupWorkState } from '../diagnosis/trends/work-tracker.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { readyCount } from '../groups/postponed-messages.ts';
+import { readyCount } from '../postpone/postponed-messages.ts';
 import { LeaderPart } from './leader-part.ts';
 
 const nobody = new Map<number, never>();

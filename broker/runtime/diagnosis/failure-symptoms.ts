@@ -9,7 +9,7 @@ import { limits } from '../../../proto/limits.ts';
 import { FailureRatio } from '../../core/diagnosis/attempts/failure-ratio.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { openIncident } from '../../core/groups/incident-records.ts';
-import { hasReadyRetry } from '../../core/groups/postponed-messages.ts';
+import { hasReadyRetry } from '../../core/postpone/postponed-messages.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /** Caches some errors of each group's retrying messages, until these messages change. */

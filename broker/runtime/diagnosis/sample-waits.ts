@@ -14,7 +14,7 @@ import {
   type WaitSample,
 } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { readyCount } from '../../core/groups/postponed-messages.ts';
+import { readyCount } from '../../core/postpone/postponed-messages.ts';
 import { candidatesIn } from '../messages/history-offsets.ts';
 import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';

@@ -13,7 +13,7 @@ import {
   workerContactOf,
 } from '../../core/diagnosis/trends/lateness-signals.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { readyCount, stagedCount } from '../../core/groups/postponed-messages.ts';
+import { readyCount, stagedCount } from '../../core/postpone/postponed-messages.ts';
 import { waitingInOrder } from '../messages/find-offsets.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { cachedOldest, healthReadsMax } from './oldest-messages.ts';

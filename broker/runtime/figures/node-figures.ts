@@ -1,7 +1,7 @@
 import { isStalled, plannedReplicas } from '../../../proto/catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { scheduledCount } from '../../core/groups/postponed-messages.ts';
+import { scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import { addStateSize, emptyStateSize } from '../../core/groups/state-size.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';

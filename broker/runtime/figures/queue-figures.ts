@@ -5,7 +5,7 @@ import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
+import { readyCount, scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
 import { consumerNames, meanRunMsOf } from '../lists/partition-counts.ts';
 import { isBefore, TopQueues } from '../lists/rank-queues.ts';

@@ -1,14 +1,14 @@
 import { sumOf } from '../../../proto/sum.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
-import { encodePostponeRule, type PostponeRule } from '../../core/groups/postpone-rule.ts';
+import { encodePostponeRule, type PostponeRule } from '../../core/postpone/postpone-rule.ts';
 import {
   earlierCount,
   type LeasedOffsets,
   postponedCount,
   readyCount,
   scheduledCount,
-} from '../../core/groups/postponed-messages.ts';
+} from '../../core/postpone/postponed-messages.ts';
 import {
   type ChartPart,
   type ChartRead,

@@ -6,7 +6,7 @@ import { nameMatcher } from '../../../proto/text/name-matcher.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupDefinition } from '../../core/groups/group-definition.ts';
-import { readyCount, scheduledCount } from '../../core/groups/postponed-messages.ts';
+import { readyCount, scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import { isPlainlyHealthy, loadHealth } from '../diagnosis/group-health.ts';
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import type {

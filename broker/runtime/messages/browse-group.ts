@@ -1,7 +1,7 @@
 import { shownDueTime } from '../../../proto/postponement.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { isScheduled, isStaged, postponedAt } from '../../core/groups/postponed-messages.ts';
+import { isScheduled, isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import type { BrowsedRow, KeyOrder, QueryOf, QueryResults } from '../queries/partition-query.ts';
 import {

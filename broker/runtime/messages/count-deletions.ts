@@ -5,8 +5,8 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { followsTtl } from '../../core/groups/postpone-rule.ts';
-import { readyCount, ruleById, scheduledCount } from '../../core/groups/postponed-messages.ts';
+import { followsTtl } from '../../core/postpone/postpone-rule.ts';
+import { readyCount, ruleById, scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import {
   deadKeptMs,
   expiredKeptMs,

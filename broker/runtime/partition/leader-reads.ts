@@ -1,8 +1,8 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import type { RuleMatchRequest } from '../../core/dispatch/rule-test.ts';
+import type { RuleMatchRequest } from '../../core/postpone/match-request.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
-import { matchRule } from '../../core/search/test-rule.ts';
+import { matchRule } from '../../core/postpone/match-rule.ts';
 import type { SkippableMessages } from '../../core/topics/time-skip.ts';
 import { TimeSliceQueue, TimeSlicer } from '../queries/time-sliced-reader.ts';
 import type { ReadAhead } from '../store/read-ahead.ts';

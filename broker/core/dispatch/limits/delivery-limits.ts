@@ -5,7 +5,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/sum.ts';
 import { firstOf } from '../../first-items.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { readyCount } from '../../groups/postponed-messages.ts';
+import { readyCount } from '../../postpone/postponed-messages.ts';
 import type { DispatchContext } from '../dispatch-context.ts';
 import type { LeaseTable } from '../leases/lease-table.ts';
 import { wholeGroup } from './holds.ts';

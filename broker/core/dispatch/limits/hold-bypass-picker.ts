@@ -1,6 +1,6 @@
 import { firstOf } from '../../first-items.ts';
 import type { ChosenMessage } from '../../groups/delivery-lane.ts';
-import { isScheduled } from '../../groups/postponed-messages.ts';
+import { isScheduled } from '../../postpone/postponed-messages.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';
 import type { BypassMessage, Hold } from './holds.ts';
 

@@ -1,6 +1,6 @@
 // Shortcuts for the tests of postponing: a flood, other messages and workers.
 import type { LeaseGrant } from '../../dispatch/leases/lease.ts';
-import { postponedCount, readyCount } from '../../groups/postponed-messages.ts';
+import { postponedCount, readyCount } from '../../postpone/postponed-messages.ts';
 import type { InputOf } from '../partition-input.ts';
 import { OneQueueLeader } from './one-queue-leader.ts';
 

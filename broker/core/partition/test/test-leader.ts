@@ -6,7 +6,7 @@ import { DataPartitionState } from '../../groups/data-partition-state.ts';
 import type { OffsetBlock, OffsetRun } from '../../groups/offset-index.ts';
 import { PartitionLog } from '../../log/partition-log.ts';
 import { unpackOffsets } from '../../packed/offset-pack.ts';
-import { matchRule } from '../../search/test-rule.ts';
+import { matchRule } from '../../postpone/match-rule.ts';
 import type { PartitionLimits } from '../leader-context.ts';
 import type { EffectOf, PartitionEffect, PartitionInput, ReplyValue } from '../partition-input.ts';
 import { PartitionLeader } from '../partition-leader.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
+import { OneQueueLeader, offsetsOf } from '../partition/test/one-queue-leader.ts';
 
 const hour = 3_600_000;
 const flood = { user: 'flood' };

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { OneQueueLeader } from './test/one-queue-leader.ts';
+import type { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import {
   drain,
   flood,
@@ -10,7 +10,7 @@ import {
   queueWith,
   runWorkers,
   times,
-} from './test/postpone-rig.ts';
+} from '../partition/test/postpone-rig.ts';
 
 const change = { node: 'n1', id: 'change' };
 

@@ -1,14 +1,14 @@
 import { sumOf } from '../../../proto/sum.ts';
-import type { RuleConditions } from '../dispatch/rule-conditions.ts';
-import { AdmissionGate, stagedAhead } from '../dispatch/staged-gate.ts';
+import type { RuleConditions } from './rule-conditions.ts';
+import { AdmissionGate, stagedAhead } from './admission-gate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
-import { followsTtl } from '../groups/postpone-rule.ts';
-import { postponedAt, ruleById, waitingUnder } from '../groups/postponed-messages.ts';
-import type { DueMessages } from './due-messages.ts';
+import { followsTtl } from './postpone-rule.ts';
+import { postponedAt, ruleById, waitingUnder } from './postponed-messages.ts';
+import type { DueMessages } from '../partition/due-messages.ts';
 import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
-import type { LeaderContext } from './leader-context.ts';
-import { LeaderPart } from './leader-part.ts';
+import type { LeaderContext } from '../partition/leader-context.ts';
+import { LeaderPart } from '../partition/leader-part.ts';
 import { overdueMatches } from './overdue-matches.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
@@ -40,7 +40,7 @@ const noneRunnable: RunnablePostponed = { count: 0, oldest: undefined };
 
 /**
  * Brings postponed messages back. It keeps the next ones staged, and makes those ready that can
- * wait no longer. `postponing.ts` explains the whole.
+ * wait no longer. `postponer.ts` explains the whole.
  */
 export class Stager extends LeaderPart {
   override readonly isBackground = true;

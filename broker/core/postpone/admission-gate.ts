@@ -1,11 +1,11 @@
 import { firstOf } from '../first-items.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/delivery-lane.ts';
-import { hasConditions } from '../groups/postpone-rule.ts';
-import { isStaged } from '../groups/postponed-messages.ts';
-import type { LeaseTable } from './leases/lease-table.ts';
+import { hasConditions } from './postpone-rule.ts';
+import { isStaged } from './postponed-messages.ts';
+import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { RuleConditions } from './rule-conditions.ts';
-import { WorkerThroughput } from './worker-pace.ts';
+import { WorkerThroughput } from './worker-throughput.ts';
 
 /** The number of matches that are staged ahead of their delivery. */
 export const stagedAhead = 500;

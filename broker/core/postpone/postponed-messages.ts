@@ -1,8 +1,8 @@
 // The postponed messages of a group. Most are marked in its set `scheduled`. The next few are
 // *staged*: they are marked in `returned`, so that the leader can lease them without an entry. To
 // users, a staged message is scheduled and postponed like the others, until it is leased.
-import type { DeliveryGroup } from './delivery-group.ts';
-import type { StateRow } from './message-state-table.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { StateRow } from '../groups/message-state-table.ts';
 import type { PostponeRule } from './postpone-rule.ts';
 
 /** A leader's leases of one group. */

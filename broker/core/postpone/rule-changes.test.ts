@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { OneQueueLeader } from './test/one-queue-leader.ts';
+import type { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import {
   counts,
   drain,
@@ -14,7 +14,7 @@ import {
   runWorkers,
   sendersOf,
   times,
-} from './test/postpone-rig.ts';
+} from '../partition/test/postpone-rig.ts';
 
 const a = { user: 'a' };
 const b = { user: 'b' };

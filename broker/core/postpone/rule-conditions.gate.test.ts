@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../groups/group-options.ts';
-import type { OneQueueLeader } from './test/one-queue-leader.ts';
+import type { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import {
   ack,
   counts,
@@ -15,7 +15,7 @@ import {
   runWorkers,
   sendersOf,
   times,
-} from './test/postpone-rig.ts';
+} from '../partition/test/postpone-rig.ts';
 
 const kinds: Partial<GroupOptions>[] = [{}, { ordered: 'key' }, { fairBy: 'key' }];
 

@@ -12,7 +12,7 @@ import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
 type PostponeRuleKind = 'timed' | 'conditions' | 'undo' | 'turns';
 
 /**
- * A group's rule to postpone the messages that match a search. `partition/postponing.ts` explains
+ * A group's rule to postpone the messages that match a search. `postpone/postponer.ts` explains
  * how it works.
  */
 export interface PostponeRule {

@@ -1,4 +1,4 @@
-import { RateMeter } from './rate-meter.ts';
+import { RateMeter } from '../dispatch/rate-meter.ts';
 
 /** The newest measurement has at least this weight in a mean. */
 const meanWeight = 1 / 32;

@@ -10,20 +10,20 @@ import {
   matchRequestOf,
   type RuleMatchResult,
   readyMatchRequestOf,
-} from '../dispatch/rule-test.ts';
+} from './match-request.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { followsTtl, hasConditions, type PostponeRule } from '../groups/postpone-rule.ts';
-import { postponedAt, ruleById } from '../groups/postponed-messages.ts';
-import type { DueMessages } from './due-messages.ts';
+import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
+import { postponedAt, ruleById } from './postponed-messages.ts';
+import type { DueMessages } from '../partition/due-messages.ts';
 import { dueTimeUnder, SlotAllocator } from './due-times.ts';
 import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
-import type { LeaderContext } from './leader-context.ts';
-import { LeaderPart } from './leader-part.ts';
-import type { InputOf } from './partition-input.ts';
+import type { LeaderContext } from '../partition/leader-context.ts';
+import { LeaderPart } from '../partition/leader-part.ts';
+import type { InputOf } from '../partition/partition-input.ts';
 import { RuleChanges } from './rule-changes.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
-import type { PostponedMessage } from './settle-entries.ts';
-import type { Stager } from './staging.ts';
+import type { PostponedMessage } from '../partition/settle-entries.ts';
+import type { Stager } from './stager.ts';
 
 /** The delay before trying again to end a rule whose time is over. */
 const againMs = 1_000;
@@ -72,9 +72,9 @@ class RunningRule {
  *    test the messages that it reads. Delivery tests each message that it is about to lease, and so
  *    no match gets through. A sweep runs ahead in large batches, so that the counts are true and
  *    delivery seldom meets a match. Neither stores its position: a new leader sweeps again.
- * 2. Staging (`staging.ts`). A postponed message is a scheduled one with a flag, and only an entry
+ * 2. Staging (`stager.ts`). A postponed message is a scheduled one with a flag, and only an entry
  *    can bring it back. No receive should wait for that, so the next few hundred are staged.
- * 3. The gate (`dispatch/staged-gate.ts`) lets a staged message through if the conditions are met.
+ * 3. The gate (`postpone/admission-gate.ts`) lets a staged message through if the conditions are met.
  *
  * A match also has a due time, so that it does not expire (`overdue-matches.ts`). A timed rule
  * needs only that time, and so does a rule from below feature level 9 (`due-times.ts`).

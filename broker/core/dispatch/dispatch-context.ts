@@ -1,12 +1,12 @@
 // The input and the output of one step of a dispatcher. It reads its leader's state from a
 // `DispatchContext`, and returns the actions that `partition/dispatch-runner.ts` then performs.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { AdmissionGate } from '../postpone/admission-gate.ts';
+import type { RuleMatchRequest } from '../postpone/match-request.ts';
 import type { ExpiryScan } from './expiry-scan.ts';
 import type { LeaseContext } from './leases/grant-lease.ts';
 import type { EndingMessage, LeaseGrant, WaitingConsumer } from './leases/lease.ts';
 import type { RateLimits } from './limits/rate-limits.ts';
-import type { RuleMatchRequest } from '../postpone/match-request.ts';
-import type { AdmissionGate } from '../postpone/admission-gate.ts';
 
 /** The state of a partition's leader that delivery depends on. */
 export interface DispatchContext extends LeaseContext {

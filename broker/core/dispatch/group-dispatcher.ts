@@ -4,6 +4,7 @@ import { type DataPartitionState, messageSize } from '../groups/data-partition-s
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
+import { readyMatchRequestOf } from '../postpone/match-request.ts';
 import type { PostponeRule } from '../postpone/postpone-rule.ts';
 import { readyCount } from '../postpone/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';
@@ -18,7 +19,6 @@ import { MessagePicker } from './message-picker.ts';
 import { expiredAmong, pairWithRows, type ReadRow } from './message-rows.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
 import { ReceiveMemory } from './receive-memory.ts';
-import { readyMatchRequestOf } from '../postpone/match-request.ts';
 
 /** Counts the due messages without a lease. Unlike `ready`, this includes the postponed ones. */
 export function backlogOf(group: DeliveryGroup, leases: LeaseTable | undefined): number {

@@ -5,6 +5,7 @@ import type { ChosenMessage } from '../groups/delivery-lane.ts';
 import type { DeliveryOrder } from '../groups/delivery-order.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
 import type { OffsetIndex } from '../groups/offset-index.ts';
+import type { AdmissionGate } from '../postpone/admission-gate.ts';
 import { isStaged } from '../postpone/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';
 import type { ActionSink, DispatchContext } from './dispatch-context.ts';
@@ -16,7 +17,6 @@ import { wholeGroup } from './limits/holds.ts';
 import type { DeliveryCandidate } from './offset-window.ts';
 import type { ReceiveMemory } from './receive-memory.ts';
 import { type Audience, Audiences } from './share-audiences.ts';
-import type { AdmissionGate } from '../postpone/admission-gate.ts';
 
 /** A group with its consumers, as its dispatcher keeps them. */
 interface Served extends GroupWithLeases {

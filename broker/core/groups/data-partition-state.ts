@@ -26,6 +26,7 @@ import { hashBytes } from '../log/hash-bytes.ts';
 import type { StateMachine, StatePart } from '../log/state-machine.ts';
 import { Inboxes } from '../mqtt/inboxes.ts';
 import { RetainedIndex } from '../mqtt/retained-index.ts';
+import { decodePostponeRule } from '../postpone/postpone-rule.ts';
 import { scheduleOf } from '../schedules/schedule-record.ts';
 import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
@@ -41,7 +42,6 @@ import { decodeGroupState } from './group-state.ts';
 import { IncidentTable } from './incident-table.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { type OffsetBlock, OffsetIndex } from './offset-index.ts';
-import { decodePostponeRule } from '../postpone/postpone-rule.ts';
 import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
 
 /**

@@ -14,6 +14,7 @@ import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/acked-ids.ts';
 import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
+import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
 import type { MessageEndObserver } from './garbage.ts';
 import type { GroupDefinition } from './group-definition.ts';
@@ -33,7 +34,6 @@ import {
   type MessageAmount,
   openParts,
 } from './miscount-repair.ts';
-import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
 import { noneReclaimed, withTakeBack } from './reclaimed-messages.ts';
 import type { StateSize } from './state-size.ts';
 

@@ -1,6 +1,7 @@
 import { GroupState } from '../../../proto/log/log-messages.ts';
 import { keptIdsCutOf } from '../dedup/acked-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
+import { decodePostponeRule, encodePostponeRule } from '../postpone/postpone-rule.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
 import type { StateTableBlocks } from './exception-parts.ts';
 import type { MessageEndObserver } from './garbage.ts';
@@ -9,7 +10,6 @@ import { GroupStateTables, type StateTableKind, stateTableKinds } from './group-
 import { decodeIncident } from './incident-records.ts';
 import { MessageLifetimes } from './message-lifetimes.ts';
 import { MessageStateTable } from './message-state-table.ts';
-import { decodePostponeRule, encodePostponeRule } from '../postpone/postpone-rule.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
 export function encodeGroupState(

@@ -1,7 +1,7 @@
 import { parseRate } from '../../../proto/text/parse-rate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { LeaderContext } from './leader-context.ts';
 import { meanAgeOf, safetyFactor } from '../postpone/overdue-matches.ts';
+import type { LeaderContext } from './leader-context.ts';
 
 /**
  * Estimates the time in which the workers would finish the backlog of a held group. They have at

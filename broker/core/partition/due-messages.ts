@@ -7,8 +7,8 @@ import type {
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
-import { isScheduled, postponedFrom } from '../postpone/postponed-messages.ts';
 import { sortPositions } from '../packed/sorted-table.ts';
+import { isScheduled, postponedFrom } from '../postpone/postponed-messages.ts';
 import { LeaderPart } from './leader-part.ts';
 import type { InputOf } from './partition-input.ts';
 

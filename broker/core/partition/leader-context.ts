@@ -25,11 +25,11 @@ import type {
 import { LeaseCounter } from '../dispatch/leases/lease-nonce.ts';
 import { BottleneckTracker } from '../dispatch/limits/bottleneck-tracker.ts';
 import { RateLimits } from '../dispatch/limits/rate-limits.ts';
-import type { RuleMatchRequest } from '../postpone/match-request.ts';
-import type { AdmissionGate } from '../postpone/admission-gate.ts';
 import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import type { AdmissionGate } from '../postpone/admission-gate.ts';
+import type { RuleMatchRequest } from '../postpone/match-request.ts';
 import { GroupLocks } from './group-locks.ts';
 import { FailureStreaks } from './last-ends.ts';
 import { BacklogLimits } from './limited-groups.ts';

@@ -10,11 +10,11 @@ import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { LeaseGrant, LeaseHolder, WaitingConsumer } from '../dispatch/leases/lease.ts';
 import type { LeaseClaim } from '../dispatch/leases/lease-token.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
-import type { RuleMatchRequest, RuleMatchResult } from '../postpone/match-request.ts';
 import type { IncidentChange } from '../groups/incident-records.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
 import type { SentMessage } from '../mqtt/inbox.ts';
+import type { RuleMatchRequest, RuleMatchResult } from '../postpone/match-request.ts';
 import type { RunPlan } from '../schedules/plan-run.ts';
 import type { SkippableMessages } from '../topics/time-skip.ts';
 

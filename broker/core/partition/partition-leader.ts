@@ -9,6 +9,8 @@ import type { DataPartitionState } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { ByteTally } from '../memory/memory-budget.ts';
+import { Postponer } from '../postpone/postponer.ts';
+import { Stager } from '../postpone/stager.ts';
 import { ScheduleRunner } from '../schedules/schedule-runs.ts';
 import type { TrafficStats } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
@@ -37,13 +39,11 @@ import type {
   PartitionInput,
   PlannedLeaderChange,
 } from './partition-input.ts';
-import { Postponer } from '../postpone/postponer.ts';
 import { PublishHandler } from './publishing.ts';
 import { ReceiveHandler } from './receive-handler.ts';
 import { IncidentWriter } from './recording.ts';
 import { SeekHandler } from './seeking.ts';
 import { endLeases, LeaseExpiry, leaseHoldersOf, settleLeases, takeBackLease } from './settling.ts';
-import { Stager } from '../postpone/stager.ts';
 import { TimingRecorder } from './timekeeping.ts';
 import { TopicRetention } from './topic-operations.ts';
 

@@ -3,11 +3,11 @@ import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { WaitingConsumer } from '../dispatch/leases/lease.ts';
 import { fixedReservation } from '../dispatch/receive-memory.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { Stager } from '../postpone/stager.ts';
 import { endEmptyReceive, runDispatcher } from './dispatch-runner.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
 import type { InputOf } from './partition-input.ts';
-import type { Stager } from '../postpone/stager.ts';
 
 /**
  * The longest time for which a wait is extended while delivery reads past the matches of a rule of

@@ -5,8 +5,8 @@ import { asOwnJob, hasCopyKey } from '../dedup/moved-job-ids.ts';
 import { senderOf, type UniqueIdHolder } from '../dedup/unique-ids.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { scheduledAt } from '../postpone/postponed-messages.ts';
 import { historyStartOf } from '../log/history-start.ts';
+import { scheduledAt } from '../postpone/postponed-messages.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { PublishMessage, RefusedOutcome } from './partition-input.ts';
 

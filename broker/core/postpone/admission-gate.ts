@@ -1,9 +1,9 @@
+import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { firstOf } from '../first-items.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ChoiceContext, ChosenMessage } from '../groups/delivery-lane.ts';
 import { hasConditions } from './postpone-rule.ts';
 import { isStaged } from './postponed-messages.ts';
-import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { RuleConditions } from './rule-conditions.ts';
 import { WorkerThroughput } from './worker-throughput.ts';
 

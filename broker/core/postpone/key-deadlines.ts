@@ -1,8 +1,8 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { OrderedMessage } from '../groups/delivery-lane.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
-import { postponedAt } from './postponed-messages.ts';
 import { SortedTable, type TableRow } from '../packed/sorted-table.ts';
+import { postponedAt } from './postponed-messages.ts';
 
 /** The rows of finished messages that may stay in any case. */
 const spareRows = 1_000;

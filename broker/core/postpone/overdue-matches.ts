@@ -10,9 +10,9 @@ import { parseRate } from '../../../proto/text/parse-rate.ts';
 import type { Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/delivery-lane.ts';
-import { hasConditions } from './postpone-rule.ts';
-import { postponedShare } from './due-times.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
+import { postponedShare } from './due-times.ts';
+import { hasConditions } from './postpone-rule.ts';
 
 /** The run time that is assumed until a job has ended. */
 const assumedRunMs = 1_000;

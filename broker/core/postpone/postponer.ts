@@ -4,6 +4,14 @@ import { undatedAt } from '../../../proto/postponement.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
+import type { DeliveryGroup } from '../groups/delivery-group.ts';
+import type { DueMessages } from '../partition/due-messages.ts';
+import type { LeaderContext } from '../partition/leader-context.ts';
+import { LeaderPart } from '../partition/leader-part.ts';
+import type { InputOf } from '../partition/partition-input.ts';
+import type { PostponedMessage } from '../partition/settle-entries.ts';
+import { dueTimeUnder, SlotAllocator } from './due-times.ts';
+import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
 import {
   type CheckedMessage,
   hasWaited,
@@ -11,18 +19,10 @@ import {
   type RuleMatchResult,
   readyMatchRequestOf,
 } from './match-request.ts';
-import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { followsTtl, hasConditions, type PostponeRule } from './postpone-rule.ts';
 import { postponedAt, ruleById } from './postponed-messages.ts';
-import type { DueMessages } from '../partition/due-messages.ts';
-import { dueTimeUnder, SlotAllocator } from './due-times.ts';
-import { KeyDeadlines, mayHaveJoinedLate } from './key-deadlines.ts';
-import type { LeaderContext } from '../partition/leader-context.ts';
-import { LeaderPart } from '../partition/leader-part.ts';
-import type { InputOf } from '../partition/partition-input.ts';
 import { RuleChanges } from './rule-changes.ts';
 import { RuleSweep, type SweepPurpose } from './rule-sweep.ts';
-import type { PostponedMessage } from '../partition/settle-entries.ts';
 import type { Stager } from './stager.ts';
 
 /** The delay before trying again to end a rule whose time is over. */

@@ -7,12 +7,12 @@ import {
 import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { followsTtl, hasConditions } from './postpone-rule.ts';
-import { postponedCount } from './postponed-messages.ts';
-import { parseSearchInSteps } from '../search/parse-search.ts';
 import type { DueMessages } from '../partition/due-messages.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import type { InputOf } from '../partition/partition-input.ts';
+import { parseSearchInSteps } from '../search/parse-search.ts';
+import { followsTtl, hasConditions } from './postpone-rule.ts';
+import { postponedCount } from './postponed-messages.ts';
 
 /** Appends the entries that set, undo and end rules of postponement. */
 export class RuleChanges {

@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IRuleWindow } from '../../../proto/log/log-messages.ts';
 import { parseRate } from '../../../proto/text/parse-rate.ts';
-import type { PostponeRule } from './postpone-rule.ts';
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { type Rate, RateWindow } from '../dispatch/limits/rate-limits.ts';
+import type { PostponeRule } from './postpone-rule.ts';
 
 /** The deliveries of other messages for which one match is due, after the time of its rule. */
 const othersPerMatch = 9;

@@ -1,15 +1,15 @@
 import { sumOf } from '../../../proto/sum.ts';
-import type { RuleConditions } from './rule-conditions.ts';
-import { AdmissionGate, stagedAhead } from './admission-gate.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
-import { followsTtl } from './postpone-rule.ts';
-import { postponedAt, ruleById, waitingUnder } from './postponed-messages.ts';
 import type { DueMessages } from '../partition/due-messages.ts';
-import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { LeaderPart } from '../partition/leader-part.ts';
+import { AdmissionGate, stagedAhead } from './admission-gate.ts';
+import { canAwaitSlot, halfwayToExpiry } from './due-times.ts';
 import { overdueMatches } from './overdue-matches.ts';
+import { followsTtl } from './postpone-rule.ts';
+import { postponedAt, ruleById, waitingUnder } from './postponed-messages.ts';
+import type { RuleConditions } from './rule-conditions.ts';
 
 /** The staged messages of a group beyond which only those are added that a consumer waits for. */
 const stagedMax = 100_000;

@@ -6,8 +6,8 @@ import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.
 import type { Lease } from '../../core/dispatch/leases/lease.ts';
 import { needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { isScheduled } from '../../core/postpone/postponed-messages.ts';
 import type { TrafficMeters } from '../../core/partition/activity.ts';
+import { isScheduled } from '../../core/postpone/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { endWaitersOf } from '../messages/message-ends.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -1,8 +1,8 @@
 import { isStalled, plannedReplicas } from '../../../proto/catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import { addStateSize, emptyStateSize } from '../../core/groups/state-size.ts';
+import { scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 

@@ -5,8 +5,6 @@ import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { followsTtl } from '../../core/postpone/postpone-rule.ts';
-import { readyCount, ruleById, scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import {
   deadKeptMs,
   expiredKeptMs,
@@ -14,6 +12,8 @@ import {
   soonMs,
   tighteningOf,
 } from '../../core/groups/retention-options.ts';
+import { followsTtl } from '../../core/postpone/postpone-rule.ts';
+import { readyCount, ruleById, scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, topicIn } from '../queries/query-source.ts';
 import { TimeSlicedReader } from '../queries/time-sliced-reader.ts';

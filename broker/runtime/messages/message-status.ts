@@ -4,8 +4,8 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { isStaged, scheduledAt } from '../../core/postpone/postponed-messages.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';
+import { isStaged, scheduledAt } from '../../core/postpone/postponed-messages.ts';
 import type {
   MessageEvent,
   MessageState,

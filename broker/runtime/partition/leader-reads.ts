@@ -1,7 +1,7 @@
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import type { RuleMatchRequest } from '../../core/postpone/match-request.ts';
 import type { EffectOf, PartitionInput } from '../../core/partition/partition-input.ts';
+import type { RuleMatchRequest } from '../../core/postpone/match-request.ts';
 import { matchRule } from '../../core/postpone/match-rule.ts';
 import type { SkippableMessages } from '../../core/topics/time-skip.ts';
 import { TimeSliceQueue, TimeSlicer } from '../queries/time-sliced-reader.ts';

@@ -11,7 +11,6 @@ import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.t
 import type { WaitQuestion, WaitSample } from '../../core/diagnosis/waits/wait-sample.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { StoredIncident } from '../../core/groups/incident-records.ts';
-import type { EncodedRule, PostponeRule } from '../../core/postpone/postpone-rule.ts';
 import type { RetentionOptions } from '../../core/groups/retention-options.ts';
 import type { HistoryLimits } from '../../core/log/history-sampler.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
@@ -20,6 +19,7 @@ import type {
   MessageResult,
   UnleasedState,
 } from '../../core/partition/partition-input.ts';
+import type { EncodedRule, PostponeRule } from '../../core/postpone/postpone-rule.ts';
 import type { UnpostponedCounts } from '../../core/postpone/postponer.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';

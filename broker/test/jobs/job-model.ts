@@ -6,8 +6,8 @@ import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { LeaseGrant } from '../../core/dispatch/leases/lease.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
-import { isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';
 import { OneQueueLeader } from '../../core/partition/test/one-queue-leader.ts';
+import { isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';
 import { toGroupOptions } from '../../router/groups/group-options.ts';
 import type { Random } from '../simulation/random.ts';
 

@@ -13,7 +13,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
 import { sumOf } from '../../../proto/sum.ts';
-import { CheckpointBlocks } from '../groups/group-blocks.ts';
+import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
 import { senderIn } from './unique-ids.ts';

@@ -1,4 +1,4 @@
-import type { SipKey } from '../dispatch/sip-hash.ts';
+import type { SipKey } from '../packed/sip-hash.ts';
 import {
   type BlockObserver,
   SortedTable,

@@ -1,5 +1,5 @@
 import type { IDedupRule } from '../../../proto/log/log-messages.ts';
-import { type SipKey, sipHash } from '../dispatch/sip-hash.ts';
+import { type SipKey, sipHash } from '../packed/sip-hash.ts';
 import { SortedTable, sortPositions, TableBlock, type TableRow } from '../packed/sorted-table.ts';
 import type { KnownId } from './dedup-table.ts';
 

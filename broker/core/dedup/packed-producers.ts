@@ -1,5 +1,5 @@
 import { sumOf } from '../../../proto/sum.ts';
-import type { SipKey } from '../dispatch/sip-hash.ts';
+import type { SipKey } from '../packed/sip-hash.ts';
 import { SortedTable } from '../packed/sorted-table.ts';
 import { hashId } from './packed-dedup-ids.ts';
 

@@ -1,5 +1,5 @@
 import type { IMessage, IRevivedJob } from '../../../proto/log/log-messages.ts';
-import { CheckpointBlocks } from '../groups/group-blocks.ts';
+import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { BlockObserver, TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';
 import { PrefixFilter } from './prefix-filter.ts';

@@ -34,7 +34,7 @@ import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
 import { DeliveryGroup } from './delivery-group.ts';
 import { isStateTablePart, StateTableBlocks } from './exception-parts.ts';
 import { encodePart, hashParts, restoreTablePart } from './fold-parts.ts';
-import { type MessageEndObserver, PrunableEntries } from './garbage.ts';
+import { type MessageEndObserver, PrunableEntries } from '../log/prunable-entries.ts';
 import { applyBackfill } from './group-backfill.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';

@@ -16,7 +16,7 @@ import type { UniqueIds } from '../dedup/unique-ids.ts';
 import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { asEarlierRule, noRules, type PostponeRule } from '../postpone/postpone-rule.ts';
 import type { ExpiringMessage } from './expiry-set.ts';
-import type { MessageEndObserver } from './garbage.ts';
+import type { MessageEndObserver } from '../log/prunable-entries.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import { GroupStateTables } from './group-state-tables.ts';
 import { HandedOverLeases } from './handed-over-leases.ts';

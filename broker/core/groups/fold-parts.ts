@@ -7,7 +7,7 @@ import type { ScheduleTable } from '../schedules/schedule-table.ts';
 import type { TopicStream } from '../topics/topic-stream.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 import type { StateTableBlocks } from './exception-parts.ts';
-import type { CheckpointBlocks } from './group-blocks.ts';
+import type { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import { encodeGroupState } from './group-state.ts';
 
 /** The members of a `GroupFold` that a checkpoint stores in parts. */

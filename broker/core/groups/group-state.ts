@@ -4,7 +4,7 @@ import { EndedIntervals, IntervalSet } from '../packed/interval-set.ts';
 import { decodePostponeRule, encodePostponeRule } from '../postpone/postpone-rule.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
 import type { StateTableBlocks } from './exception-parts.ts';
-import type { MessageEndObserver } from './garbage.ts';
+import type { MessageEndObserver } from '../log/prunable-entries.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { GroupStateTables, type StateTableKind, stateTableKinds } from './group-state-tables.ts';
 import { decodeIncident } from './incident-records.ts';

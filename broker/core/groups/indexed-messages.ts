@@ -9,7 +9,7 @@ import {
 } from '../packed/sorted-table.ts';
 import { indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 import { DeliveryOrder } from './delivery-order.ts';
-import { CheckpointBlocks } from './group-blocks.ts';
+import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import type { GroupOptions } from './group-options.ts';
 import type { MessageStateTable, StateRow } from './message-state-table.ts';

@@ -2,7 +2,7 @@
 // deleted as empty.
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
-import type { ScheduleRunner } from '../schedules/schedule-runs.ts';
+import type { ScheduleRunner } from './schedule-runner.ts';
 import { encodeTopicDefinition } from '../topics/topic-stream.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';

@@ -11,7 +11,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { ByteTally } from '../memory/memory-budget.ts';
 import { Postponer } from '../postpone/postponer.ts';
 import { Stager } from '../postpone/stager.ts';
-import { ScheduleRunner } from '../schedules/schedule-runs.ts';
+import { ScheduleRunner } from './schedule-runner.ts';
 import type { TrafficStats } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
 import { cancelUniqueJob, cancelUniqueJobs } from './cancelling.ts';

@@ -10,7 +10,7 @@ import { sqsIgnoresMaxAttempts } from '../../core/catalog/access/dead-letter-per
 import type { GroupKind, GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { isNonceOf } from '../../core/dispatch/leases/lease-nonce.ts';
 import { type LeaseClaim, parseLease } from '../../core/dispatch/leases/lease-token.ts';
-import type { SipKey } from '../../core/dispatch/sip-hash.ts';
+import type { SipKey } from '../../core/packed/sip-hash.ts';
 import type { BrowsedRow } from '../../runtime/queries/partition-query.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';

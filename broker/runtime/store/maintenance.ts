@@ -7,7 +7,7 @@ import type {
 import { BrokerError } from '../../core/broker-error.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { mustMoveAgain } from '../../core/groups/dead-letter-moves.ts';
-import type { PruneBatch } from '../../core/groups/garbage.ts';
+import type { PruneBatch } from '../../core/log/prunable-entries.ts';
 import type { HistoryLimits } from '../../core/log/history-sampler.ts';
 import type { TrimPoint } from '../../core/log/log-history.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';

@@ -19,7 +19,7 @@
 // 1. The floor passes it, and the partition's state does not need it (`raiseFloor`). Acks go this
 //    way, and so do nearly all messages.
 // 2. A queue's message ends when it is already below the floor. The state records that in
-//    `garbage.ts`, and the next checkpoint deletes it (`deleteGarbage`).
+//    `prunable-entries.ts`, and the next checkpoint deletes it (`deleteGarbage`).
 // 3. A topic's message is stored once for the topic, its subscriptions and the MQTT sessions, so
 //    one reader's ack proves nothing. There are no reference counts. The state records the released
 //    ranges, and a sweep later asks for each message in them whether anybody still needs it
@@ -40,7 +40,7 @@ import type {
   StorageAdapter,
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
-import type { PruneBatch } from '../../core/groups/garbage.ts';
+import type { PruneBatch } from '../../core/log/prunable-entries.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { type SipKey, sipHash } from '../sip-hash.ts';
+import { type SipKey, sipHash } from '../../packed/sip-hash.ts';
 
 /**
  * The contents of a lease token: all that an ack or nack needs, so a later leader can accept it. A

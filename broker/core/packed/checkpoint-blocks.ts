@@ -1,5 +1,5 @@
 import type { IOrderBlock } from '../../../proto/log/log-messages.ts';
-import { type BlockObserver, TableBlock } from '../packed/sorted-table.ts';
+import { type BlockObserver, TableBlock } from './sorted-table.ts';
 
 /**
  * The blocks of one kind of table that a partition's groups have. A checkpoint writes only the

@@ -1,7 +1,7 @@
 import type { IIncident } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
-import type { DeliveryGroup } from './delivery-group.ts';
 import type { PrunableEntries } from '../log/prunable-entries.ts';
+import type { DeliveryGroup } from './delivery-group.ts';
 import {
   noIncidents,
   type StoredIncident,

@@ -6,8 +6,8 @@ import type {
   IMessage,
 } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import type { PrunableEntries } from '../log/prunable-entries.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
+import type { PrunableEntries } from '../log/prunable-entries.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';
 import { Inbox, type ReceivedQos2 } from './inbox.ts';
 

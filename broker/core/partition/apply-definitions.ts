@@ -2,10 +2,10 @@
 // deleted as empty.
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
-import type { ScheduleRunner } from './schedule-runner.ts';
 import { encodeTopicDefinition } from '../topics/topic-stream.ts';
 import type { LeaderContext } from './leader-context.ts';
 import type { InputOf } from './partition-input.ts';
+import type { ScheduleRunner } from './schedule-runner.ts';
 
 /**
  * Copies catalog changes into the partition's log, and responds with the number of entries after

@@ -11,7 +11,6 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { ByteTally } from '../memory/memory-budget.ts';
 import { Postponer } from '../postpone/postponer.ts';
 import { Stager } from '../postpone/stager.ts';
-import { ScheduleRunner } from './schedule-runner.ts';
 import type { TrafficStats } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
 import { cancelUniqueJob, cancelUniqueJobs } from './cancelling.ts';
@@ -42,6 +41,7 @@ import type {
 import { PublishHandler } from './publishing.ts';
 import { ReceiveHandler } from './receive-handler.ts';
 import { IncidentWriter } from './recording.ts';
+import { ScheduleRunner } from './schedule-runner.ts';
 import { SeekHandler } from './seeking.ts';
 import { endLeases, LeaseExpiry, leaseHoldersOf, settleLeases, takeBackLease } from './settling.ts';
 import { TimingRecorder } from './timekeeping.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { GroupState } from '../../../proto/log/log-messages.ts';
-import { PrunableEntries } from '../log/prunable-entries.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
+import { PrunableEntries } from '../log/prunable-entries.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const nack = { kind: 'nack', delayMs: 60_000, error: 'down' } as const;

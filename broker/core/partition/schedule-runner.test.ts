@@ -2,10 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Message } from '../../../proto/log/log-messages.ts';
 import { decodeDefinition } from '../groups/group-definition.ts';
-import { applyOne, TestLeader } from './test/test-leader.ts';
 import { planRun } from '../schedules/plan-run.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedules/schedule-record.ts';
 import { lastSent } from '../schedules/schedule-table.ts';
+import { applyOne, TestLeader } from './test/test-leader.ts';
 
 const queue = 1;
 const id = 2;

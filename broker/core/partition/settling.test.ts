@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { PrunableEntries } from '../log/prunable-entries.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
+import { PrunableEntries } from '../log/prunable-entries.ts';
 import { recoveryEpochAbove } from '../recovery/timeline.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';

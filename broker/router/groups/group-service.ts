@@ -27,8 +27,8 @@ import {
 } from '../../core/catalog/catalog-record.ts';
 import { formatLease, parseLease } from '../../core/dispatch/leases/lease-token.ts';
 import { retryBackoffMs } from '../../core/dispatch/retry-policy.ts';
-import type { SipKey } from '../../core/packed/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/groups/group-options.ts';
+import type { SipKey } from '../../core/packed/sip-hash.ts';
 import type {
   RefusedOutcome,
   SettleAction,

@@ -1,5 +1,5 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { passedOverMax } from '../groups/delivery-lane.ts';
+import { passedOverMax } from '../groups/order/delivery-lane.ts';
 import type { OffsetIndex, OffsetRun } from '../groups/offset-index.ts';
 import { type DeliveryCandidate, OffsetWindow } from './offset-window.ts';
 

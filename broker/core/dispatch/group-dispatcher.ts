@@ -2,7 +2,7 @@ import { HighChurnMap } from '../../../proto/busy-map.ts';
 import { assert } from '../assert.ts';
 import { type DataPartitionState, messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { ChosenMessage } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
 import type { OffsetRun } from '../groups/offset-index.ts';
 import { readyMatchRequestOf } from '../postpone/match-request.ts';
 import type { PostponeRule } from '../postpone/postpone-rule.ts';

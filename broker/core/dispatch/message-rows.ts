@@ -3,7 +3,7 @@ import { Entry } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { ChosenMessage } from '../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
 import type { PickedMessage } from './leases/grant-lease.ts';
 import type { EndingMessage } from './leases/lease.ts';
 

@@ -1,7 +1,7 @@
 import type { IFilled } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
-import type { OrderIndexes } from './indexed-messages.ts';
+import type { OrderIndexes } from './order/order-index.ts';
 import type { OffsetIndex } from './offset-index.ts';
 
 interface Indexes {

@@ -7,7 +7,7 @@
 // no message is left.
 import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import type { IntervalSet } from '../packed/interval-set.ts';
-import type { OrderIndex } from './indexed-messages.ts';
+import type { OrderIndex } from './order/order-index.ts';
 import type { MessageStateTable } from './message-state-table.ts';
 
 /** The parts of a `DeliveryGroup` that an entry must fit. */

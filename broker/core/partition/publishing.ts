@@ -8,7 +8,7 @@ import { hasCopyKey } from '../dedup/moved-job-ids.ts';
 import type { SequenceVerdict } from '../dedup/producer-sequences.ts';
 import { PendingSenders } from '../dedup/sender-tables.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { isIndexed, orderFieldsOf } from '../groups/indexed-messages.ts';
+import { isIndexed, orderFieldsOf } from '../groups/order/order-index.ts';
 import { topicRefusal } from '../routing/topic-filter.ts';
 import { decideCorrection, lockOriginal, mustCorrectLater } from './corrections.ts';
 import type { TrafficCounter } from './counting.ts';

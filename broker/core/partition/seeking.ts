@@ -10,7 +10,7 @@ import type { ReadRow } from '../dispatch/message-rows.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
 import { backlogStart, isSeekStalled } from '../groups/group-seek.ts';
-import { orderFieldsOf } from '../groups/indexed-messages.ts';
+import { orderFieldsOf } from '../groups/order/order-index.ts';
 import { skippableMessages } from '../topics/time-skip.ts';
 import { LeaderPart } from './leader-part.ts';
 import type { InputOf } from './partition-input.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { decodeGroupState, encodeGroupState } from '../groups/group-state.ts';
+import { decodeGroupState, encodeGroupState } from '../groups/checkpoint/group-state-codec.ts';
 import { PrunableEntries } from '../log/prunable-entries.ts';
 import { recoveryEpochAbove } from '../recovery/timeline.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';

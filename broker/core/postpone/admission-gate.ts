@@ -1,7 +1,7 @@
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { firstOf } from '../first-items.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { ChoiceContext, ChosenMessage } from '../groups/delivery-lane.ts';
+import type { ChoiceContext, ChosenMessage } from '../groups/order/delivery-lane.ts';
 import { hasConditions } from './postpone-rule.ts';
 import { isStaged } from './postponed-messages.ts';
 import { RuleConditions } from './rule-conditions.ts';

@@ -1,5 +1,5 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { OrderedMessage } from '../groups/delivery-lane.ts';
+import type { OrderedMessage } from '../groups/order/delivery-lane.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
 import { SortedTable, type TableRow } from '../packed/sorted-table.ts';
 import { postponedAt } from './postponed-messages.ts';

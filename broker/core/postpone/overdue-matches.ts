@@ -9,7 +9,7 @@ import { sumOf } from '../../../proto/sum.ts';
 import { parseRate } from '../../../proto/text/parse-rate.ts';
 import type { Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { usesKeys } from '../groups/delivery-lane.ts';
+import { usesKeys } from '../groups/order/delivery-lane.ts';
 import type { LeaderContext } from '../partition/leader-context.ts';
 import { postponedShare } from './due-times.ts';
 import { hasConditions } from './postpone-rule.ts';

@@ -9,7 +9,7 @@
 // wait for workers.
 import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { usesKeys } from '../../groups/delivery-lane.ts';
+import { usesKeys } from '../../groups/order/delivery-lane.ts';
 import { readyCount } from '../../postpone/postponed-messages.ts';
 import { RateMeter, rateWindowMs } from '../rate-meter.ts';
 import {

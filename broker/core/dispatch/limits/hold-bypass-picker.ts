@@ -1,5 +1,5 @@
 import { firstOf } from '../../first-items.ts';
-import type { ChosenMessage } from '../../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import { isScheduled } from '../../postpone/postponed-messages.ts';
 import { type GroupWithLeases, keyCapacity, type LimitContext } from './delivery-limits.ts';
 import type { BypassMessage, Hold } from './holds.ts';

@@ -2,7 +2,7 @@ import { workerName } from '../../../../proto/diagnosis/worker-name.ts';
 import type { HoldResult, HoldScope } from '../../../../proto/holds.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import type { ChosenMessage } from '../../groups/delivery-lane.ts';
+import type { ChosenMessage } from '../../groups/order/delivery-lane.ts';
 import type { Lease } from '../leases/lease.ts';
 
 /** Stands for a whole group in place of the hash of a key. */

@@ -1,18 +1,18 @@
-import { limits } from '../../../proto/limits.ts';
-import type { IFilledMessage, IMessage, IRetry } from '../../../proto/log/log-messages.ts';
-import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
+import { limits } from '../../../../proto/limits.ts';
+import type { IFilledMessage, IMessage, IRetry } from '../../../../proto/log/log-messages.ts';
+import { CheckpointBlocks } from '../../packed/checkpoint-blocks.ts';
 import {
   type BlockObserver,
   blockRowsMax,
   SortedTable,
   type TableBlock,
   type TableRow,
-} from '../packed/sorted-table.ts';
+} from '../../packed/sorted-table.ts';
 import { indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 import { DeliveryOrder } from './delivery-order.ts';
-import type { GroupDefinition } from './group-definition.ts';
-import type { GroupOptions } from './group-options.ts';
-import type { MessageStateTable, StateRow } from './message-state-table.ts';
+import type { GroupDefinition } from '../group-definition.ts';
+import type { GroupOptions } from '../group-options.ts';
+import type { MessageStateTable, StateRow } from '../message-state-table.ts';
 
 export interface IndexedMessage extends OrderedMessage {
   readonly size: number;

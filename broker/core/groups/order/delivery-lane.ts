@@ -6,11 +6,11 @@
 // meanwhile. So the round robin advances only in `delivered`, and `putBack` makes a message
 // deliverable again.
 
-import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
-import { firstOf } from '../first-items.ts';
-import { SortedTable, sortPositions, type TableRow } from '../packed/sorted-table.ts';
-import type { GroupOptions } from './group-options.ts';
+import { limits } from '../../../../proto/limits.ts';
+import { sumOf } from '../../../../proto/sum.ts';
+import { firstOf } from '../../first-items.ts';
+import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
+import type { GroupOptions } from '../group-options.ts';
 
 /**
  * The states of a message in the index of keys and priorities. `ready` includes leased messages and

@@ -1,10 +1,10 @@
-import { findBlock } from '../../../proto/binary-search.ts';
-import { PartState } from '../../../proto/log/log-messages.ts';
-import { assert } from '../assert.ts';
-import type { StatePart } from '../log/state-machine.ts';
-import type { DeliveryGroup } from './delivery-group.ts';
-import { type StateTableKind, stateTableKinds } from './group-state-tables.ts';
-import { MessageStateTable } from './message-state-table.ts';
+import { findBlock } from '../../../../proto/binary-search.ts';
+import { PartState } from '../../../../proto/log/log-messages.ts';
+import { assert } from '../../assert.ts';
+import type { StatePart } from '../../log/state-machine.ts';
+import type { DeliveryGroup } from '../delivery-group.ts';
+import { type StateTableKind, stateTableKinds } from '../group-state-tables.ts';
+import { MessageStateTable } from '../message-state-table.ts';
 
 /** The keys of these parts begin here. Other kinds of parts have higher or much lower keys. */
 const firstPart = 2 ** 48;

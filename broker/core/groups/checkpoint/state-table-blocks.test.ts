@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Random } from '../../test/simulation/random.ts';
-import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
-import { DataPartitionState } from './data-partition-state.ts';
-import { isStateTablePart } from './exception-parts.ts';
+import { Random } from '../../../test/simulation/random.ts';
+import { OneQueueLeader } from '../../partition/test/one-queue-leader.ts';
+import { DataPartitionState } from '../data-partition-state.ts';
+import { isStateTablePart } from './state-table-blocks.ts';
 
 function allowSmallBlocks({ state: { stateTableBlocks } }: OneQueueLeader): void {
   stateTableBlocks.isAllowed = () => true;

@@ -1,14 +1,14 @@
-import { PartState } from '../../../proto/log/log-messages.ts';
-import type { PackedDedupIds } from '../dedup/packed-dedup-ids.ts';
-import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
-import type { Inboxes } from '../mqtt/inboxes.ts';
-import type { RetainedIndex } from '../mqtt/retained-index.ts';
-import type { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
-import type { ScheduleTable } from '../schedules/schedule-table.ts';
-import type { TopicStream } from '../topics/topic-stream.ts';
-import type { DeliveryGroup } from './delivery-group.ts';
-import type { StateTableBlocks } from './exception-parts.ts';
-import { encodeGroupState } from './group-state.ts';
+import { PartState } from '../../../../proto/log/log-messages.ts';
+import type { PackedDedupIds } from '../../dedup/packed-dedup-ids.ts';
+import { hashBytes, hashNumber } from '../../log/hash-bytes.ts';
+import type { Inboxes } from '../../mqtt/inboxes.ts';
+import type { RetainedIndex } from '../../mqtt/retained-index.ts';
+import type { CheckpointBlocks } from '../../packed/checkpoint-blocks.ts';
+import type { ScheduleTable } from '../../schedules/schedule-table.ts';
+import type { TopicStream } from '../../topics/topic-stream.ts';
+import type { DeliveryGroup } from '../delivery-group.ts';
+import type { StateTableBlocks } from './state-table-blocks.ts';
+import { encodeGroupState } from './group-state-codec.ts';
 
 /** The members of a `GroupFold` that a checkpoint stores in parts. */
 interface Parts {

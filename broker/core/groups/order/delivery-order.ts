@@ -8,7 +8,7 @@
 // So such a group keeps a few numbers about each message in memory, in two layers. Payloads stay on
 // disk.
 //
-// 1. The `OrderIndex` (`indexed-messages.ts`) has one row per message: the hash of its key, its
+// 1. The `OrderIndex` (`order-index.ts`) has one row per message: the hash of its key, its
 //    priority, its state and its round. It is part of the partition state, so checkpoints store it.
 //    A message that needs none of this gets no row.
 // 2. The `DeliveryOrder` sorts these rows for the question "which one is next?". Every change of a
@@ -30,11 +30,11 @@
 // Each rule of postponement has a lane of its own beside the main one, so that priorities and round
 // robin hold among its matches too.
 
-import { sumOf } from '../../../proto/sum.ts';
-import { firstOf } from '../first-items.ts';
-import { SortedTable, sortPositions, type TableRow } from '../packed/sorted-table.ts';
+import { sumOf } from '../../../../proto/sum.ts';
+import { firstOf } from '../../first-items.ts';
+import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
-import type { GroupOptions } from './group-options.ts';
+import type { GroupOptions } from '../group-options.ts';
 
 /**
  * Decides which message a group delivers next, by priority, per-key order and round robin among

@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import { passedOverMax } from '../groups/order/delivery-lane.ts';
 import type { OffsetIndex, OffsetRun } from '../groups/offset-index.ts';
+import { passedOverMax } from '../groups/order/delivery-lane.ts';
 import { type DeliveryCandidate, OffsetWindow } from './offset-window.ts';
 
 /** The most message offsets that one read of the message index returns. */

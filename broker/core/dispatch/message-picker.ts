@@ -1,10 +1,10 @@
 import type { HighChurnMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
-import type { DeliveryOrder } from '../groups/order/delivery-order.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
 import type { OffsetIndex } from '../groups/offset-index.ts';
+import type { ChosenMessage } from '../groups/order/delivery-lane.ts';
+import type { DeliveryOrder } from '../groups/order/delivery-order.ts';
 import type { AdmissionGate } from '../postpone/admission-gate.ts';
 import { isStaged } from '../postpone/postponed-messages.ts';
 import { BacklogReader } from './backlog-reader.ts';

@@ -32,16 +32,16 @@ import { scheduleOf } from '../schedules/schedule-record.ts';
 import { ScheduleTable } from '../schedules/schedule-table.ts';
 import { SubscriptionRoutes } from '../topics/subscription-routes.ts';
 import { decodeTopicDefinition, TopicStream } from '../topics/topic-stream.ts';
-import { DeliveryGroup } from './delivery-group.ts';
-import { isStateTablePart, StateTableBlocks } from './checkpoint/state-table-blocks.ts';
 import { encodePart, hashParts, restoreTablePart } from './checkpoint/checkpoint-parts.ts';
+import { decodeGroupState } from './checkpoint/group-state-codec.ts';
+import { isStateTablePart, StateTableBlocks } from './checkpoint/state-table-blocks.ts';
+import { DeliveryGroup } from './delivery-group.ts';
 import { applyBackfill } from './group-backfill.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
-import { decodeGroupState } from './checkpoint/group-state-codec.ts';
 import { IncidentTable } from './incident-table.ts';
-import { isIndexed, OrderIndexes, orderFieldsOf } from './order/order-index.ts';
 import { type OffsetBlock, OffsetIndex } from './offset-index.ts';
+import { isIndexed, OrderIndexes, orderFieldsOf } from './order/order-index.ts';
 import { retainedBytesMaxOf, retainedBytesOf } from './retained-bytes.ts';
 
 /**

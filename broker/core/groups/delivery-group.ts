@@ -21,7 +21,6 @@ import type { GroupDefinition } from './group-definition.ts';
 import { GroupStateTables } from './group-state-tables.ts';
 import { HandedOverLeases } from './handed-over-leases.ts';
 import { noIncidents } from './incident-records.ts';
-import type { OrderIndex } from './order/order-index.ts';
 import { MessageLifetimes } from './message-lifetimes.ts';
 import { MessageStateTable, type StateRow } from './message-state-table.ts';
 import {
@@ -34,6 +33,7 @@ import {
   type MessageAmount,
   openParts,
 } from './miscount-repair.ts';
+import type { OrderIndex } from './order/order-index.ts';
 import { noneReclaimed, withTakeBack } from './reclaimed-messages.ts';
 import type { StateSize } from './state-size.ts';
 

@@ -1,8 +1,8 @@
 import type { IFilled } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
-import type { OrderIndexes } from './order/order-index.ts';
 import type { OffsetIndex } from './offset-index.ts';
+import type { OrderIndexes } from './order/order-index.ts';
 
 interface Indexes {
   readonly offsetIndex: OffsetIndex;

@@ -7,8 +7,8 @@
 // no message is left.
 import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import type { IntervalSet } from '../packed/interval-set.ts';
-import type { OrderIndex } from './order/order-index.ts';
 import type { MessageStateTable } from './message-state-table.ts';
+import type { OrderIndex } from './order/order-index.ts';
 
 /** The parts of a `DeliveryGroup` that an entry must fit. */
 interface Group

@@ -3,8 +3,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import type { LeaseGrant } from '../dispatch/leases/lease.ts';
-import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import { decodeGroupState, encodeGroupState } from '../groups/checkpoint/group-state-codec.ts';
+import { defaultGroupOptions, type GroupOptions } from '../groups/group-options.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { applyOne, TestLeader } from './test/test-leader.ts';
 

@@ -1,6 +1,6 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
-import type { OrderedMessage } from '../groups/order/delivery-lane.ts';
 import type { StateRow } from '../groups/message-state-table.ts';
+import type { OrderedMessage } from '../groups/order/delivery-lane.ts';
 import { SortedTable, type TableRow } from '../packed/sorted-table.ts';
 import { postponedAt } from './postponed-messages.ts';
 

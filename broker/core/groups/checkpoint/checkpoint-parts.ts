@@ -7,8 +7,8 @@ import type { CheckpointBlocks } from '../../packed/checkpoint-blocks.ts';
 import type { ScheduleTable } from '../../schedules/schedule-table.ts';
 import type { TopicStream } from '../../topics/topic-stream.ts';
 import type { DeliveryGroup } from '../delivery-group.ts';
-import type { StateTableBlocks } from './state-table-blocks.ts';
 import { encodeGroupState } from './group-state-codec.ts';
+import type { StateTableBlocks } from './state-table-blocks.ts';
 
 /** The members of a `GroupFold` that a checkpoint stores in parts. */
 interface Parts {

@@ -4,12 +4,12 @@ import type { MessageEndObserver } from '../../log/prunable-entries.ts';
 import { EndedIntervals, IntervalSet } from '../../packed/interval-set.ts';
 import { decodePostponeRule, encodePostponeRule } from '../../postpone/postpone-rule.ts';
 import { DeliveryGroup, type Seek } from '../delivery-group.ts';
-import type { StateTableBlocks } from './state-table-blocks.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from '../group-definition.ts';
 import { GroupStateTables, type StateTableKind, stateTableKinds } from '../group-state-tables.ts';
 import { decodeIncident } from '../incident-records.ts';
 import { MessageLifetimes } from '../message-lifetimes.ts';
 import { MessageStateTable } from '../message-state-table.ts';
+import type { StateTableBlocks } from './state-table-blocks.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
 export function encodeGroupState(

@@ -33,8 +33,8 @@
 import { sumOf } from '../../../../proto/sum.ts';
 import { firstOf } from '../../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
-import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 import type { GroupOptions } from '../group-options.ts';
+import { DeliveryLane, indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
 
 /**
  * Decides which message a group delivers next, by priority, per-key order and round robin among

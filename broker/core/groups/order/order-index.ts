@@ -8,11 +8,11 @@ import {
   type TableBlock,
   type TableRow,
 } from '../../packed/sorted-table.ts';
-import { indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
-import { DeliveryOrder } from './delivery-order.ts';
 import type { GroupDefinition } from '../group-definition.ts';
 import type { GroupOptions } from '../group-options.ts';
 import type { MessageStateTable, StateRow } from '../message-state-table.ts';
+import { indexedStates, type OrderedMessage, usesKeys } from './delivery-lane.ts';
+import { DeliveryOrder } from './delivery-order.ts';
 
 export interface IndexedMessage extends OrderedMessage {
   readonly size: number;

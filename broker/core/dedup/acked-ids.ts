@@ -6,7 +6,7 @@
 //
 // An ack moves the job's dedup id from `UniqueIds` to `KeptIds`, together with the log offset of
 // the ack. Each replica has the same table, but its own start of history: a snapshot has none.
-// The leader therefore checks at each send that it can still read the result (unique-sends.ts).
+// The leader therefore checks at each send that it can still read the result (unique-jobs.ts).
 // This check also lets the table drop stale ids in small steps, because a trim may end a million.
 //
 // Invariant: an id is not kept while an unfinished job holds it.

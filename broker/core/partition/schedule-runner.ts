@@ -1,9 +1,9 @@
 import { messageOfRun } from '../schedules/schedule-record.ts';
 import type { LeaderContext } from './leader-context.ts';
 import { LeaderPart } from './leader-part.ts';
-import type { OverflowHandler } from './overflow.ts';
+import type { OverflowHandler } from './overflow/overflow-handler.ts';
 import type { InputOf } from './partition-input.ts';
-import type { PublishHandler } from './publishing.ts';
+import type { PublishHandler } from './publish/publish-handler.ts';
 
 /**
  * Appends the runs of schedules at a partition's leader. A run is appended only for the schedule's

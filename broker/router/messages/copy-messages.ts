@@ -14,7 +14,7 @@ import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { asUncorrected, copyKeyPrefix, jobOriginOf } from '../../core/dedup/moved-job-ids.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import { isRefusedForNow } from '../../core/partition/publishing.ts';
+import { isRefusedForNow } from '../../core/partition/publish/publish-handler.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -10,7 +10,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { authorized } from '../../core/catalog/access/resource-access.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
-import { notUnique } from '../../core/partition/cancelling.ts';
+import { notUnique } from '../../core/partition/operations/cancel-jobs.ts';
 import type { PrefixedJob, PrefixedJobs } from '../../runtime/queries/prefix-query.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { checkFields } from '../input-checks.ts';

@@ -13,7 +13,7 @@ import type {
   PublishMessage,
   PublishOutcome,
 } from '../../core/partition/partition-input.ts';
-import { escapedSlash } from '../../core/partition/publishing.ts';
+import { escapedSlash } from '../../core/partition/publish/publish-handler.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { isAddress, topicRefusal, withPrivatePrefix } from '../../core/routing/topic-filter.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';

@@ -23,7 +23,7 @@ import {
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
-import { payingPublisher } from '../../core/partition/over-quota.ts';
+import { payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import {
   canonicalFiltersOf,
   isAddress,

@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
-import { payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
+import { payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import type {
   ProducerIdentity,
   PublishOutcome,

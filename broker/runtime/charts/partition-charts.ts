@@ -3,8 +3,8 @@ import { crc32 } from 'node:zlib';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { failedAttemptsOf } from '../../core/partition/activity.ts';
-import { liveAmountReplacedBy } from '../../core/partition/limited-groups.ts';
+import { failedAttemptsOf } from '../../core/partition/diagnosis/traffic-stats.ts';
+import { liveAmountReplacedBy } from '../../core/partition/overflow/backlog-limits.ts';
 import {
   addFailure,
   addMarker,

@@ -6,7 +6,7 @@ import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.
 import type { Lease } from '../../core/dispatch/leases/lease.ts';
 import { needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { TrafficMeters } from '../../core/partition/activity.ts';
+import type { TrafficMeters } from '../../core/partition/diagnosis/traffic-stats.ts';
 import { isScheduled } from '../../core/postpone/postponed-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { endWaitersOf } from '../messages/message-ends.ts';

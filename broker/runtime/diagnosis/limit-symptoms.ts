@@ -6,7 +6,7 @@ import type { Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
 import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
 import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import type { LimitReport } from '../../core/partition/limit-report.ts';
+import type { LimitReport } from '../../core/partition/diagnosis/limit-report.ts';
 import { postponedAt } from '../../core/postpone/postponed-messages.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';

@@ -2,7 +2,7 @@
 // memory, so the ids of the candidates are read from the log.
 import { Entry } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
-import { ownershipPredicate } from '../../core/partition/cancelling.ts';
+import { ownershipPredicate } from '../../core/partition/operations/cancel-jobs.ts';
 import type { PrefixedJob, PrefixedJobs, PrefixedJobsQuery } from '../queries/prefix-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { batchSize } from '../queries/time-sliced-reader.ts';

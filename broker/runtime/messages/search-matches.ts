@@ -3,7 +3,7 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { isInState } from '../../core/partition/delete-messages.ts';
+import { isInState } from '../../core/partition/operations/delete-messages.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearchInSteps } from '../../core/search/parse-search.ts';
 import type { FoundMessage, QueryOf, QueryResults } from '../queries/partition-query.ts';

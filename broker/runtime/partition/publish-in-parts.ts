@@ -4,7 +4,7 @@ import type {
   PublishOutcome,
   ReplyValue,
 } from '../../core/partition/partition-input.ts';
-import { isRefusedForNow } from '../../core/partition/publishing.ts';
+import { isRefusedForNow } from '../../core/partition/publish/publish-handler.ts';
 import type { QueueRunner, RequestInputs } from './partition-runner.ts';
 
 /**

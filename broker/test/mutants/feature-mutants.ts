@@ -293,7 +293,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'stop: leases come back after a crash',
     find: 'group.leaseHandover.handedOver.length > 0',
     replace: 'false',
-    killer: { test: 'handing-over.test' },
+    killer: { test: 'lease-handover.test' },
   },
   {
     name: 'workers: one invalid settlement fails its whole batch',
@@ -341,24 +341,24 @@ export const featureMutants: readonly Mutant[] = [
     name: 'unique ids: a leased message is replaced',
     find: '!this.#leader.locks.isBeingRemoved(dispatcher, offset) && !dispatcher.leases.has(offset)',
     replace: '!this.#leader.locks.isBeingRemoved(dispatcher, offset)',
-    killer: { test: 'unique-sends.test' },
+    killer: { test: 'unique-jobs.test' },
   },
   {
     name: 'unique ids: a message overtakes the leased one with its id',
     find: 'if (isBehind(group, offset)) { continue; }',
     replace: '',
-    killer: { test: 'unique-sends.test' },
+    killer: { test: 'unique-jobs.test' },
   },
   {
     name: 'unique ids: a deposed leader calls a send a duplicate',
     find: 'if (queue) { unconfirmed.add(outcome); }',
     replace: '',
-    killer: { test: 'unique-sends.test' },
+    killer: { test: 'unique-jobs.test' },
   },
   {
     name: 'unique ids: a replaced message is delivered until the commit',
     find: 'else { this.unique.withhold(message, offset); }',
     replace: '',
-    killer: { test: 'unique-sends.test' },
+    killer: { test: 'unique-jobs.test' },
   },
 ];

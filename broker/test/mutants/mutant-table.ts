@@ -193,7 +193,7 @@ export const mutants: readonly Mutant[] = [
     name: 'seek: leases survive a seek',
     find: "this.leader.endLeasesWith(dispatcher.leases.values(), 'seek', offset);",
     replace: "this.leader.endLeasesWith([], 'seek', offset);",
-    killer: { test: '/seeking.gate' },
+    killer: { test: '/seek-handler.gate' },
   },
   {
     name: 'deletion: a queue accepts messages until its seal is committed',

@@ -132,6 +132,6 @@ export const postponingMutants: readonly Mutant[] = [
     name: 'locks: a hand-over does not stop deliveries',
     find: 'return this.isLocked(group) || this.#isHandingOver;',
     replace: 'return this.isLocked(group);',
-    killer: { test: 'handing-over.test' },
+    killer: { test: 'lease-handover.test' },
   },
 ];

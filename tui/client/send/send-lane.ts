@@ -10,7 +10,7 @@
 // open. And with a slow disk or a distant node, each send would first wait for the response to the
 // one before. So while responses are slow, a further request opens every few milliseconds, up to
 // the node's limit (`lane-throttle.ts`). If one overtakes another, the leader holds it back
-// (`request-order.ts`). After a failure, the requests are repeated one at a time, oldest first.
+// (`reorder-buffer.ts`). After a failure, the requests are repeated one at a time, oldest first.
 // Older nodes always get one request at a time.
 //
 //     waiting ──number──▶ in an open request ──receipt or final error──▶ done

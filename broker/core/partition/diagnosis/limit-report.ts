@@ -1,0 +1,54 @@
+// A leader's report on the limits and the held jobs of a group, for the diagnosis.
+import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
+import { type HeldJob, probeMs } from '../../diagnosis/attempts/held-jobs.ts';
+import { LeaseTable } from '../../dispatch/leases/lease-table.ts';
+import { heldCount, keysOverLimit } from '../../dispatch/limits/delivery-limits.ts';
+import type { DeliveryGroup } from '../../groups/delivery-group.ts';
+import { readyCount } from '../../postpone/postponed-messages.ts';
+import type { LeaderContext } from '../leader-context.ts';
+
+export interface LimitReport {
+  readonly limit: DeliveryLimit;
+  /** Whether a limit has just turned a polling consumer away. */
+  readonly isPolled: boolean;
+  /** Whether messages are leased, and no consumer asks for more. */
+  readonly areConsumersBusy: boolean;
+  /** The hash of the key of which `maxLeasedPerKey` keeps back the most, if that is the limit. */
+  readonly fullKey: number | undefined;
+  readonly heldJobs: readonly HeldJob[];
+  /** The number of ready messages on hold. */
+  readonly heldReady: number;
+}
+
+export function reportLimits(
+  leader: LeaderContext,
+  group: DeliveryGroup,
+  now: number,
+): LimitReport {
+  const { bottleneckTracker, locks, rateLimits } = leader;
+  const limited = leader.dispatchers.get(group.id) ?? { group, leases: new LeaseTable(group) };
+
+  const heldJobs = leader.heldJobs.waiting(group, now);
+  const justHeld = heldJobs.filter(
+    ({ heldUntil, dueAt }) => now - heldUntil < probeMs || dueAt <= now,
+  );
+  const context = { now, locks, rateLimits, justHeld: new Set(justHeld.map(({ key }) => key)) };
+
+  const isOnHold = heldJobs.length > 0 || rateLimits.holds.byGroup.has(group.id);
+  const waitsOnlyForHold = isOnHold && readyCount(group, limited.leases) === 0;
+  const limit = waitsOnlyForHold ? 'hold' : bottleneckTracker.limitOf(limited, context);
+
+  const overLimit = limit === 'maxLeasedPerKey' ? keysOverLimit(limited, context) : [];
+  const [fullest] = overLimit.sort((a, b) => b.excess - a.excess);
+  const isAsked =
+    leader.waitingFor(group.id).length > 0 || bottleneckTracker.isBetweenPolls(group, now);
+
+  return {
+    limit,
+    isPolled: bottleneckTracker.isPolled(group, now),
+    areConsumersBusy: limited.leases.size > 0 && !isAsked,
+    fullKey: fullest?.key,
+    heldJobs,
+    heldReady: heldCount(limited, context),
+  };
+}

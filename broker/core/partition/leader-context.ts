@@ -33,9 +33,9 @@ import type { RuleMatchRequest } from '../postpone/match-request.ts';
 import { GroupLocks } from './group-locks.ts';
 import { FailureStreaks } from './leases/failure-streaks.ts';
 import { BacklogLimits } from './overflow/backlog-limits.ts';
-import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
 import type { PartitionEffect, ReadRequester, ReplyValue } from './partition-input.ts';
 import { PendingOperations } from './pending-operations.ts';
+import { DebounceDeadlines } from './publish/debounce-deadlines.ts';
 import { RowReads } from './row-reads.ts';
 import {
   expiredEntry,

@@ -11,26 +11,37 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { ByteTally } from '../memory/memory-budget.ts';
 import { Postponer } from '../postpone/postponer.ts';
 import { Stager } from '../postpone/stager.ts';
-import type { TrafficStats } from './diagnosis/traffic-stats.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './apply-definitions.ts';
-import { cancelUniqueJob, cancelUniqueJobs } from './operations/cancel-jobs.ts';
 import { CommitEvents } from './commit-events.ts';
+import { IncidentWriter } from './diagnosis/incident-writer.ts';
+import { type LimitReport, reportLimits } from './diagnosis/limit-report.ts';
+import { TimingRecorder } from './diagnosis/timing-recorder.ts';
 import { TrafficCounter } from './diagnosis/traffic-counter.ts';
-import { DeadLetterExpiry } from './expiry/dead-letter-expiry.ts';
+import type { TrafficStats } from './diagnosis/traffic-stats.ts';
 import { DispatchRunner, handleReadResult, runWokenDispatchers } from './dispatch-runner.ts';
 import { DueMessages } from './due-messages.ts';
-import { LeaseAdoption } from './leases/lease-adoption.ts';
+import { DeadLetterExpiry } from './expiry/dead-letter-expiry.ts';
 import { MessageExpiry } from './expiry/message-expiry.ts';
+import { TopicRetention } from './expiry/topic-retention.ts';
 import { FeedNotifier } from './feed-notifier.ts';
-import { Backfill } from './operations/backfill.ts';
 import type { LockQueueName } from './group-locks.ts';
-import { GroupOperations } from './operations/group-operations.ts';
-import { LeaseHandover } from './leases/lease-handover.ts';
 import { HoldManager } from './holds/hold-manager.ts';
 import { InboxOperations } from './inbox-operations.ts';
 import { LeaderContext, type PartitionLimits } from './leader-context.ts';
 import type { LeaderPart } from './leader-part.ts';
-import { type LimitReport, reportLimits } from './diagnosis/limit-report.ts';
+import { LeaseAdoption } from './leases/lease-adoption.ts';
+import { LeaseHandover } from './leases/lease-handover.ts';
+import {
+  endLeases,
+  LeaseExpiry,
+  leaseHoldersOf,
+  settleLeases,
+  takeBackLease,
+} from './leases/settle-leases.ts';
+import { Backfill } from './operations/backfill.ts';
+import { cancelUniqueJob, cancelUniqueJobs } from './operations/cancel-jobs.ts';
+import { GroupOperations } from './operations/group-operations.ts';
+import { SeekHandler } from './operations/seek-handler.ts';
 import { OverflowHandler } from './overflow/overflow-handler.ts';
 import type {
   InputOf,
@@ -40,18 +51,7 @@ import type {
 } from './partition-input.ts';
 import { PublishHandler } from './publish/publish-handler.ts';
 import { ReceiveHandler } from './receive-handler.ts';
-import { IncidentWriter } from './diagnosis/incident-writer.ts';
 import { ScheduleRunner } from './schedule-runner.ts';
-import { SeekHandler } from './operations/seek-handler.ts';
-import {
-  endLeases,
-  LeaseExpiry,
-  leaseHoldersOf,
-  settleLeases,
-  takeBackLease,
-} from './leases/settle-leases.ts';
-import { TimingRecorder } from './diagnosis/timing-recorder.ts';
-import { TopicRetention } from './expiry/topic-retention.ts';
 
 /** Creates the parts of a partition's leader. They act in the order of the result. */
 function createParts(

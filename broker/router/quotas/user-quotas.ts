@@ -6,8 +6,8 @@ import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.
 import { payerOf, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { quotaRefusal, type UserSummary, userView } from '../../core/catalog/quotas.ts';
-import type { Payer } from '../../core/partition/publish/quota-check.ts';
 import type { RefusedOutcome } from '../../core/partition/partition-input.ts';
+import type { Payer } from '../../core/partition/publish/quota-check.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { StoredPart } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';

@@ -3,12 +3,12 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
-import { payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import type {
   ProducerIdentity,
   PublishOutcome,
   RefusedOutcome,
 } from '../../core/partition/partition-input.ts';
+import { payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import type { SendResult } from '../messages/message-types.ts';

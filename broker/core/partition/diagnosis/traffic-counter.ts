@@ -7,11 +7,11 @@ import {
 } from '../../../../proto/log/log-messages.ts';
 import { RateMeter } from '../../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
-import { TrafficStats } from './traffic-stats.ts';
 import type { DeadLetterExpiry } from '../expiry/dead-letter-expiry.ts';
 import type { HoldManager } from '../holds/hold-manager.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
+import { TrafficStats } from './traffic-stats.ts';
 
 /**
  * Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and

@@ -14,8 +14,8 @@ import {
 import type { DeliveryCandidate } from '../../dispatch/offset-window.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { isScheduled } from '../../postpone/postponed-messages.ts';
-import { backlogDrainMs } from './backlog-drain-time.ts';
 import type { LeaderContext } from '../leader-context.ts';
+import { backlogDrainMs } from './backlog-drain-time.ts';
 import { type PublishedBetween, PublishTimeBounds } from './publish-time-bounds.ts';
 
 /** The time between two searches of a hold. Each one looks this far ahead. */

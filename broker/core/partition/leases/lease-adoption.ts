@@ -36,10 +36,10 @@ import type { OffsetRun } from '../../groups/offset-index.ts';
 import { isRecoveryBetween } from '../../recovery/timeline.ts';
 import { runDispatcher } from '../dispatch-runner.ts';
 import type { GroupLocks } from '../group-locks.ts';
-import { adoptLease } from './lease-handover.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../partition-input.ts';
+import { adoptLease } from './lease-handover.ts';
 
 /** The check of one request's tokens. */
 interface Check {

@@ -1,10 +1,10 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
-import { adoptLease } from './lease-handover.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import type { InputOf, SettleItem } from '../partition-input.ts';
 import { returnedEntry } from '../settle-entries.ts';
+import { adoptLease } from './lease-handover.ts';
 
 /**
  * Resumes the expired leases that a late request acks or extends. A log entry takes back their

@@ -21,8 +21,8 @@ import type {
   SettleOutcome,
   TakeBackOutcome,
 } from '../partition-input.ts';
-import { resumeLeases } from './resume-leases.ts';
 import { AckCollector, deadEntry, type FailedLease, returnedEntry } from '../settle-entries.ts';
+import { resumeLeases } from './resume-leases.ts';
 import { refuseStaleLease } from './stale-leases.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;

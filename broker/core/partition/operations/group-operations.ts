@@ -7,13 +7,13 @@ import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { StateRow } from '../../groups/message-state-table.ts';
 import { lastReclaimedAttempt } from '../../groups/reclaimed-messages.ts';
-import { deleteMessages } from './delete-messages.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
 import type { InputOf } from '../partition-input.ts';
-import type { SeekHandler } from './seek-handler.ts';
-import { settledEntry } from '../settle-entries.ts';
 import type { UniqueJobs } from '../publish/unique-jobs.ts';
+import { settledEntry } from '../settle-entries.ts';
+import { deleteMessages } from './delete-messages.ts';
+import type { SeekHandler } from './seek-handler.ts';
 
 type StateTable = DeliveryGroup['returned'];
 type Operation = InputOf<

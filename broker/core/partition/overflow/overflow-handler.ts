@@ -6,9 +6,9 @@ import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import type { MessageAmount } from '../../groups/miscount-repair.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
 import { LeaderPart } from '../leader-part.ts';
-import { type BacklogLimit, liveAmountReplacedBy } from './backlog-limits.ts';
 import type { InputOf, OverQuota, PublishMessage, RefusedOutcome } from '../partition-input.ts';
 import { settledEntry } from '../settle-entries.ts';
+import { type BacklogLimit, liveAmountReplacedBy } from './backlog-limits.ts';
 
 /** The most messages read at a time to find the oldest ones of a full group. */
 const readMax = 500;

@@ -10,13 +10,10 @@ import { PendingSenders } from '../../dedup/sender-tables.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { isIndexed, orderFieldsOf } from '../../groups/order/order-index.ts';
 import { topicRefusal } from '../../routing/topic-filter.ts';
-import { decideCorrection, lockOriginal, mustCorrectLater } from './message-corrections.ts';
 import type { TrafficCounter } from '../diagnosis/traffic-counter.ts';
-import { UniqueIdGate } from './unique-id-gate.ts';
 import type { InboxOperations } from '../inbox-operations.ts';
 import type { LeaderContext } from '../leader-context.ts';
 import { LeaderPart } from '../leader-part.ts';
-import { refuseOverQuota } from './quota-check.ts';
 import { limitRefusal, type OverflowHandler } from '../overflow/overflow-handler.ts';
 import type {
   AcceptedOutcome,
@@ -27,7 +24,10 @@ import type {
   PublishOutcome,
   RefusedOutcome,
 } from '../partition-input.ts';
+import { decideCorrection, lockOriginal, mustCorrectLater } from './message-corrections.ts';
+import { refuseOverQuota } from './quota-check.ts';
 import { ReorderBuffer } from './reorder-buffer.ts';
+import { UniqueIdGate } from './unique-id-gate.ts';
 import { UniqueJobs } from './unique-jobs.ts';
 
 /** The refusal of a whole publish because of one of its queues or topics. */

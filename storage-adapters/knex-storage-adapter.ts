@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { HighChurnMap } from '../proto/busy-map.ts';
+import { HighChurnMap } from '../proto/shared/high-churn-map.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { packBatches } from './log-segment.ts';
 import {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
-import { countBefore } from '../proto/binary-search.ts';
-import { sumOf } from '../proto/sum.ts';
+import { countBefore } from '../proto/shared/binary-search.ts';
+import { sumOf } from '../proto/shared/sum.ts';
 import { entryMismatch, rowChecksum, type StoredChecksum } from './row-checksum.ts';
 import { type AppendBatch, type LogRow, StorageError } from './storage-adapter.ts';
 

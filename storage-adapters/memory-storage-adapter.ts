@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { countBefore } from '../proto/binary-search.ts';
+import { countBefore } from '../proto/shared/binary-search.ts';
 import { withBoot } from './boot-history.ts';
 import {
   afterAppend,

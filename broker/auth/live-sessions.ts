@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { HighChurnMap } from '../../proto/busy-map.ts';
+import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';

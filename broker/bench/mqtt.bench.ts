@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connectAsync } from 'mqtt';
 import codec, { type IConnectPacket, type Packet } from 'mqtt-packet';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { type BenchBroker, mqttUrlOf, startBroker } from './bench-broker.ts';
 import type { Benchmark, Finding, Row, Scale } from './benchmark.ts';

@@ -2,7 +2,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { type Chasqui, connect } from '../../tui/client/client.ts';
 import type { NodeSettings } from '../main.ts';
 import { slowly, waitUntil } from '../test/rig/wait-until.ts';

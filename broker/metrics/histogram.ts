@@ -1,4 +1,4 @@
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import type { MetricDefinition } from './metric-table.ts';
 
 /** The observations of one set of labels. */

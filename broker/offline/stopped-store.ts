@@ -1,4 +1,4 @@
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';

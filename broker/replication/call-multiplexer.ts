@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../proto/busy-map.ts';
+import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { CongestionWindow } from './congestion-window.ts';
 import { PartJoiner } from './frame-codec.ts';

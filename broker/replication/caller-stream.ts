@@ -5,7 +5,7 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { HighChurnMap } from '../../proto/busy-map.ts';
+import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { PeerUnreachable } from '../cluster/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { CallMultiplexer } from './call-multiplexer.ts';

@@ -6,7 +6,7 @@
 // give the same advice. The reference page is made from the rows too. The rows are in
 // queue-failures.ts, queue-warnings.ts and node-causes.ts, or in the files that these import.
 
-import type { ReplicaCatchUp } from '../catch-up.ts';
+import type { ReplicaCatchUp } from '../shared/replica-catch-up.ts';
 import type { CauseEffect, HarmClass } from './cause-effects.ts';
 import type { CredentialExpiry, HealthProblem, NodeProblem } from './cluster/node-problems.ts';
 import type { FailureCause } from './comparison/failure-causes.ts';

@@ -5,7 +5,7 @@
 // rules judge the sum of these reports.
 
 import type { Permission } from '../access-table.ts';
-import { sumOf } from '../sum.ts';
+import { sumOf } from '../shared/sum.ts';
 import type { Advice, AdvisedCommand, Reason } from './cause-definition.ts';
 import type { HarmClass } from './cause-effects.ts';
 import { deviceAdvice, permissionAdvice, type RefusalReason } from './client-advice.ts';

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { replicationFactorMax } from '../copies.ts';
+import { replicationFactorMax } from '../shared/replication-factor.ts';
 import { limits } from '../limits.ts';
 import { nodeNamePattern } from '../text/pattern-descriptions.ts';
 import {

@@ -1,6 +1,6 @@
 // Splits valid JSON into its fields or items. It checks nothing, which makes it several times as
 // fast as `JsonReader`.
-import type { Steps } from '../steps.ts';
+import type { Steps } from '../shared/stepwise-work.ts';
 import { stepBytes, stringText } from './json-reader.ts';
 import { trimmedJson } from './json-text.ts';
 

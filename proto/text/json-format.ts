@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '../bytes.ts';
+import { encodeUtf8 } from '../shared/bytes.ts';
 import { jsonTokensOf } from './json-text.ts';
 
 /**

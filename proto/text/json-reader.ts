@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../bytes.ts';
-import type { Steps } from '../steps.ts';
+import { decodeUtf8 } from '../shared/bytes.ts';
+import type { Steps } from '../shared/stepwise-work.ts';
 import { afterSpace } from './json-text.ts';
 
 /** The bytes of a payload that one step of a search reads. */

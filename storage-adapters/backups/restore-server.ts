@@ -1,7 +1,7 @@
 import { addAbortListener } from 'node:events';
 import { statSync } from 'node:fs';
 import { migrations, tablesOfStore } from '../../migrations/migrations.ts';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
 import { PostgresServer } from '../dialects/postgres-server.ts';

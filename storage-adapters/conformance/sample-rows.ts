@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { retainedChecksum } from '../retained-checksum.ts';
 import type {
   AppendBatch,

@@ -1,6 +1,6 @@
 import { mayHoldSecret } from '../../proto/log/encode-entries.ts';
 import { catalogPartition } from '../../proto/log/partition-hash.ts';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { SegmentReader, type StoredSegment } from '../log-segment.ts';
 import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
 import type { ServerConnection } from './database-server.ts';

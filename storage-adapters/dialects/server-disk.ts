@@ -18,7 +18,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { type Query, selectFirst } from '../queries/query.ts';
 import type { DiskFacts, StorageStats } from '../storage-adapter.ts';
 import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';

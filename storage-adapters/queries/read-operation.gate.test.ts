@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { limits } from '../../proto/limits.ts';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { emptySlice, sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import { packBatches } from '../log-segment.ts';
 import { openStorage } from '../open-storage.ts';

@@ -8,7 +8,7 @@
 // A segment has at most 4,000 bytes or a single entry, so its heads never exceed 4,000 bytes. A limit
 // on their rows is therefore a limit on the bytes. The read then selects the whole segments by key,
 // in batches of a known size.
-import { countBefore } from '../../proto/binary-search.ts';
+import { countBefore } from '../../proto/shared/binary-search.ts';
 import { sql } from '../generated/sql.ts';
 import { type StoredHeads, type StoredSegment, segmentBytesOf } from '../log-segment.ts';
 import { selectEach } from './batched-selects.ts';

@@ -17,7 +17,7 @@ import type { FailureCause } from '../../proto/diagnosis/comparison/failure-caus
 import { missingComparisonText } from '../../proto/diagnosis/comparison/missing-comparison.ts';
 import { failedCountText } from '../../proto/diagnosis/format-text.ts';
 import { messageCountOf, shortSentenceOf } from '../../proto/diagnosis/groups/verdict.ts';
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
 
 /** The part of a cause that lies in one queue or subscription, according to its verdict. */

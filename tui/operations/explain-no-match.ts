@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../proto/bytes.ts';
+import { decodeUtf8 } from '../../proto/shared/bytes.ts';
 import { payloadJson } from '../../proto/text/json-in-base64.ts';
 import {
   guessJsonTerm,

@@ -1,7 +1,7 @@
 // The words about moves and lagging replicas that `cluster status`, the waiting commands and the
 // screen share.
-import { isStalled, remainingBytesOf } from '../../proto/catch-up.ts';
-import { sumOf } from '../../proto/sum.ts';
+import { isStalled, remainingBytesOf } from '../../proto/shared/replica-catch-up.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import { listText } from '../../proto/text/join-words.ts';
 import type { Cluster } from '../client/client.ts';
 import {

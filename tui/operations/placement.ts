@@ -1,5 +1,5 @@
 // The nodes that hold the partitions of a queue, subscription or topic.
-import type { StopReason } from '../../proto/catch-up.ts';
+import type { StopReason } from '../../proto/shared/replica-catch-up.ts';
 import type { Cluster } from '../client/client.ts';
 import type { ReportedNode } from './cluster-report.ts';
 

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../proto/bytes.ts';
+import { decodeUtf8 } from '../../proto/shared/bytes.ts';
 import { msgpack } from './decoder-libraries.ts';
 import { checkLengths } from './msgpack-lengths.ts';
 import { FloatSizes } from './short-floats.ts';

@@ -1,4 +1,4 @@
-import { sumOf } from '../../proto/sum.ts';
+import { sumOf } from '../../proto/shared/sum.ts';
 import type { KeyMeaning } from './key-bindings.ts';
 import type { Area, Box, Size } from './terminal/box.ts';
 import type { TextEdit } from './terminal/text-field.ts';

@@ -1,6 +1,6 @@
-import { decodeUtf8, encodeUtf8 } from '../../proto/bytes.ts';
+import { decodeUtf8, encodeUtf8 } from '../../proto/shared/bytes.ts';
 import { limits } from '../../proto/limits.ts';
-import { runAllSteps } from '../../proto/steps.ts';
+import { runAllSteps } from '../../proto/shared/stepwise-work.ts';
 import { childrenOf } from '../../proto/text/json-children.ts';
 import {
   jsonInPayload,

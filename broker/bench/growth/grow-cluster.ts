@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { Chasqui } from '../../../tui/client/client.ts';
 import type { Operator } from '../../test/recovery/with-operator.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';

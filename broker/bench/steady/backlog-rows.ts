@@ -8,7 +8,7 @@ import { extname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { queue } from '../bench-broker.ts';
 import type { Scale } from '../benchmark.ts';
 import { Latency, measure } from '../measure.ts';

@@ -3,7 +3,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { GCProfiler, type GCProfilerResult, type HeapSpaceStatistics } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 
 /** The garbage of a node's main thread. */
 export interface Garbage {

@@ -1,6 +1,6 @@
 // The rows of `steady` in which the queues stay empty. The brokers take turns.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { queue } from '../bench-broker.ts';
 import type { Row, Scale } from '../benchmark.ts';
 import { Latency, measure, median, readKilobytes, type WorkResult } from '../measure.ts';

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import { connect as connectAmqp } from 'amqplib';
 import { connectAsync as connectMqtt, type IClientOptions } from 'mqtt';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { Chasqui, ReceivedMessage } from '../../../tui/client/client.ts';
 import type { NodeSettings } from '../../main.ts';
 import { freePorts } from '../../test/rig/free-ports.ts';

@@ -1,4 +1,4 @@
-import { countBefore } from '../../../proto/binary-search.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { everyUser, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import {
   type GrantRecord,

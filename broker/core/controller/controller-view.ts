@@ -1,4 +1,4 @@
-import { replacedAfterMs } from '../../../proto/catch-up.ts';
+import { replacedAfterMs } from '../../../proto/shared/replica-catch-up.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { LiveNode, LogReport } from './elect-leader.ts';

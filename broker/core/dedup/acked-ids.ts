@@ -12,7 +12,7 @@
 // Invariant: an id is not kept while an unfinished job holds it.
 import { limits } from '../../../proto/limits.ts';
 import type { IEarlyTrim, ISettled } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { CheckpointBlocks } from '../packed/checkpoint-blocks.ts';
 import type { TableBlock, TableRow } from '../packed/sorted-table.ts';
 import { hashOf, IdTable, idIn } from './id-table.ts';

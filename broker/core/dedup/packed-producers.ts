@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { SipKey } from '../packed/sip-hash.ts';
 import { SortedTable } from '../packed/sorted-table.ts';
 import { hashId } from './packed-dedup-ids.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   PackedProducers,
   type ProducerHistory,

@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 
 /** The number of buckets between a time and its double. A reported time is off by at most 9 %. */
 const bucketsPerDoubling = 4;

@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 
 /**
  * Items with a deadline, in buckets of `bucketMs`. Adding and removing take constant time. An item

@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { assert } from '../assert.ts';
 import { type DataPartitionState, messageSize } from '../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';

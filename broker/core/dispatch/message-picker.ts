@@ -1,4 +1,4 @@
-import type { HighChurnMap } from '../../../proto/busy-map.ts';
+import type { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';

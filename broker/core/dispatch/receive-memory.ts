@@ -1,4 +1,4 @@
-import type { HighChurnMap } from '../../../proto/busy-map.ts';
+import type { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { ActionSink } from './dispatch-context.ts';
 import type { MemoryReservation, WaitingConsumer } from './leases/lease.ts';

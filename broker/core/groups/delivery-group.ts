@@ -9,7 +9,7 @@ import {
   type ISettled,
   Outcome,
 } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert } from '../assert.ts';
 import type { KeptIdsCut } from '../dedup/acked-ids.ts';
 import type { UniqueIds } from '../dedup/unique-ids.ts';

@@ -1,5 +1,5 @@
 import type { IGroupState } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { countBefore } from '../../../proto/binary-search.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { packOffsets } from '../packed/offset-pack.ts';
 
 /** A batch of successive message offsets from the index of a group. */

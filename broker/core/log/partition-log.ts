@@ -1,6 +1,6 @@
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { Entry, type IEntry, ReplicaState } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert, fail } from '../assert.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
 import { LogHistory } from './log-history.ts';

@@ -2,7 +2,7 @@
 // partition.
 
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,

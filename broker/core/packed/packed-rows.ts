@@ -1,4 +1,4 @@
-import { countBefore } from '../../../proto/binary-search.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { VarintWriter } from './varint.ts';
 
 export type Column = Float64Array | Uint32Array | Uint16Array | Uint8Array;

@@ -1,5 +1,5 @@
-import { countBefore, findBlock } from '../../../proto/binary-search.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { countBefore, findBlock } from '../../../proto/shared/binary-search.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { VarintReader, VarintWriter } from './varint.ts';
 
 /** A table row of non-negative integers. Its first values are its key. */

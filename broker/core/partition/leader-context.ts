@@ -474,7 +474,7 @@ export class LeaderContext implements DispatchContext {
   /** Returns the dispatchers that `wake` has named since the last call. */
   takeAwake(): ReadonlySet<GroupDispatcher> {
     const awake = this.#awake;
-    // `clear` would make garbage in the old generation. busy-map.ts says why.
+    // `clear` would make garbage in the old generation. high-churn-map.ts says why.
     if (awake.size > 0) {
       this.#awake = new Set();
     }

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { EndingMessage, Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { MessageResult } from './partition-input.ts';

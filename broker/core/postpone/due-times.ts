@@ -1,5 +1,5 @@
 // The due time of a match is the latest time at which it becomes ready.
-import { undatedAt } from '../../../proto/postponement.ts';
+import { undatedAt } from '../../../proto/shared/postponement.ts';
 import { parseRatePerSecond } from '../../../proto/text/parse-rate.ts';
 import { hasConditions, type PostponeRule } from './postpone-rule.ts';
 

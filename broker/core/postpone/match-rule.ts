@@ -1,5 +1,5 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { Steps } from '../../../proto/steps.ts';
+import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';
 import { messageSize } from '../groups/data-partition-state.ts';
 import { formatMessageId } from '../routing/message-id.ts';

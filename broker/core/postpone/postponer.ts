@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IFilledMessage, type IMessage } from '../../../proto/log/log-messages.ts';
-import { undatedAt } from '../../../proto/postponement.ts';
+import { undatedAt } from '../../../proto/shared/postponement.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { ReadRow } from '../dispatch/message-rows.ts';

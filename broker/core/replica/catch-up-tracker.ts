@@ -1,4 +1,4 @@
-import type { CatchUpStop, ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import type { CatchUpStop, ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import { FollowerCatchUp } from './follower-catch-up.ts';
 import type { FollowerTracker } from './follower-tracker.ts';
 import type { InSyncView } from './in-sync-set.ts';

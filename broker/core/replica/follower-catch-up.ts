@@ -1,4 +1,4 @@
-import type { CatchUpProgress } from '../../../proto/catch-up.ts';
+import type { CatchUpProgress } from '../../../proto/shared/replica-catch-up.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { SnapshotProgress } from './replica-input.ts';
 

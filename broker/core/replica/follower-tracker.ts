@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { assert } from '../assert.ts';
 import { batchBytesOf, batchEndOf, type RowBatch } from '../log/row-batch.ts';
 import type { InSyncMember } from './partition-record.ts';

@@ -1,4 +1,4 @@
-import type { CatchUpStop } from '../../../proto/catch-up.ts';
+import type { CatchUpStop } from '../../../proto/shared/replica-catch-up.ts';
 import { EpochStarts } from '../log/epoch-starts.ts';
 import { CatchUpTracker } from './catch-up-tracker.ts';
 import { DivergedReplicas } from './diverged-replicas.ts';

@@ -1,4 +1,4 @@
-import { minInSyncAfterRaise } from '../../../proto/copies.ts';
+import { minInSyncAfterRaise } from '../../../proto/shared/replication-factor.ts';
 
 /**
  * The cluster's settings for the replicas of its partitions. Both numbers can rise, and neither

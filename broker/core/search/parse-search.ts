@@ -1,7 +1,7 @@
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { runAllSteps } from '../../../proto/steps.ts';
+import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
 import { decimalOf } from '../../../proto/text/decimal.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { parseByteSize } from '../../../proto/text/parse-size.ts';

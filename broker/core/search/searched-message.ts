@@ -1,6 +1,6 @@
 import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
-import type { Steps } from '../../../proto/steps.ts';
+import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 
 /** The state of a message in one queue or subscription. A message of a topic has none. */
 export interface SearchedDelivery {

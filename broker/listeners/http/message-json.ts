@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { FeedMessage, FeedView } from '../../router/feed/feed-types.ts';
 import type { SearchedPage } from '../../router/lists/list-types.ts';

@@ -4,7 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { BudgetReservation, MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { NodeMemory } from '../../runtime/node-memory.ts';
 

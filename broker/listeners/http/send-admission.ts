@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { MessageToSend } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
 

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { BlockingBudget, Reservation, ResponseReader } from '../../runtime/blocking-budget.ts';
 import { SlowReaderDetector } from '../slow-reader-detector.ts';
 import type { PayerOf } from './pipelined-requests.ts';

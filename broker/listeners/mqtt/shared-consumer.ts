@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { GroupConsumer } from '../../router/groups/group-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';

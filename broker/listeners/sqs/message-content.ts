@@ -5,7 +5,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { payloadProblem } from '../../router/input-checks.ts';
 import type { MessageContent, StoredMessage } from '../../router/messages/message-types.ts';
 import { isObject, parseObject, RequestFields } from './decode-request.ts';

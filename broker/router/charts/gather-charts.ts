@@ -2,7 +2,7 @@ import { type ChartMeasure, chartSpans } from '../../../proto/diagnosis/chart-sp
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
 import type { History } from '../../../proto/http/history.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';

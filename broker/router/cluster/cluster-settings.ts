@@ -1,4 +1,4 @@
-import { tooFewNodesText } from '../../../proto/copies.ts';
+import { tooFewNodesText } from '../../../proto/shared/replication-factor.ts';
 import { type ClusterSettings, ClusterSettingsPatch } from '../../../proto/http/cluster.ts';
 import { limits } from '../../../proto/limits.ts';
 import { moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';

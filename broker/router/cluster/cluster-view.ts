@@ -1,4 +1,4 @@
-import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type {
   CredentialExpiry,
   NodeProblem,

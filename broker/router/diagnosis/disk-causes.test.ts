@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { StopReason } from '../../../proto/catch-up.ts';
+import type { StopReason } from '../../../proto/shared/replica-catch-up.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { nodeCauses } from './node-causes.ts';
 

@@ -4,7 +4,7 @@ import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';

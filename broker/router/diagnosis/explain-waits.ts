@@ -5,7 +5,7 @@ import {
 import { postponeRuleIn } from '../../../proto/diagnosis/groups/postponed-messages.ts';
 import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareWaits } from '../../core/diagnosis/waits/compare-waits.ts';
 import {

@@ -3,7 +3,7 @@ import { failedCountText } from '../../../proto/diagnosis/format-text.ts';
 import { recentDeadMs } from '../../../proto/diagnosis/groups/failed-attempts.ts';
 import { type Reason, type Severity, severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 

@@ -19,8 +19,8 @@ import type {
   BrokerCausesQuery,
 } from '../../../proto/http/broker-causes.ts';
 import { limits } from '../../../proto/limits.ts';
-import { runAllSteps } from '../../../proto/steps.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

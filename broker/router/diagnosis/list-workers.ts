@@ -1,5 +1,5 @@
 import { workerName } from '../../../proto/diagnosis/worker-name.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   hasLeft,
   type MergedWorker,

@@ -1,5 +1,5 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { isNotFound } from '../catalog-service.ts';

@@ -8,8 +8,8 @@ import {
 } from '../../../proto/http/search-matches.ts';
 import { limits } from '../../../proto/limits.ts';
 import { matchesFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { mergePartitionRules } from '../../../proto/postponement.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { mergePartitionRules } from '../../../proto/shared/postponement.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
 import { ruleSearchProblem } from '../../../proto/text/rule-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -8,7 +8,7 @@ import { jobOriginsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IJobOrigin, type IMessage } from '../../../proto/log/log-messages.ts';
 import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { copyHeadersOf, copyIdOf } from '../../../proto/moved-messages.ts';
+import { copyHeadersOf, copyIdOf } from '../../../proto/shared/moved-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';

@@ -1,5 +1,5 @@
 import { missedKeepAlivesMin, type RefusalFacts } from '../../../proto/diagnosis/client-causes.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { SymptomTracker } from '../diagnosis/symptom-tracker.ts';
 import { type Device, KnownDevices } from './known-devices.ts';

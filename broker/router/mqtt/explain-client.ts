@@ -1,5 +1,5 @@
 // Explains why an MQTT client gets no messages, in sentences for people.
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   firstLevel,
   matchesMqttFilter,

@@ -1,6 +1,6 @@
 import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { payerOf, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { countBefore } from '../../../proto/binary-search.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';

@@ -1,7 +1,7 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import type { QueryResults } from '../queries/partition-query.ts';
 import { chartCopyQuery } from '../queries/piggybacked-queries.ts';

@@ -5,7 +5,7 @@
 import { crc32 } from 'node:zlib';
 import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
 import { errorLine, errorPattern, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { VarintReader } from '../../core/packed/varint.ts';
 
 /**

@@ -1,7 +1,7 @@
 // Counts the causes in all groups of a partition, for the list of the broker's causes.
 
 import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { FailedState } from '../../core/diagnosis/failures/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { QuerySource } from '../queries/query-source.ts';

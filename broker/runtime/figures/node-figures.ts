@@ -1,6 +1,6 @@
-import { isStalled, plannedReplicas } from '../../../proto/catch-up.ts';
+import { isStalled, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { addStateSize, emptyStateSize } from '../../core/groups/state-size.ts';
 import { scheduledCount } from '../../core/postpone/postponed-messages.ts';
 import type { Membership } from '../membership/membership.ts';

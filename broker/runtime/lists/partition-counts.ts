@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isOpen } from '../../core/groups/incident-records.ts';
 import { encodePostponeRule, type PostponeRule } from '../../core/postpone/postpone-rule.ts';

@@ -1,4 +1,4 @@
-import { countBefore } from '../../../proto/binary-search.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { type GroupHealth, healthOf } from '../../../proto/diagnosis/groups/group-health.ts';
 import { severityScore, troubleScore } from '../../../proto/diagnosis/groups/verdict.ts';
 import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';

@@ -1,4 +1,4 @@
-import { shownDueTime } from '../../../proto/postponement.ts';
+import { shownDueTime } from '../../../proto/shared/postponement.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { isScheduled, isStaged, postponedAt } from '../../core/postpone/postponed-messages.ts';

@@ -2,7 +2,7 @@
 
 import type { CountRange } from '../../../proto/http/update-preview.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import {

@@ -4,7 +4,7 @@ import {
   Outcome,
   PurgeScope,
 } from '../../../proto/log/log-messages.ts';
-import { shownDueTime } from '../../../proto/postponement.ts';
+import { shownDueTime } from '../../../proto/shared/postponement.ts';
 import type { MessageEvent } from '../queries/partition-query.ts';
 
 export const droppedReasons: Readonly<Record<number, string>> = {

@@ -1,5 +1,5 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
-import { shownDueTime } from '../../../proto/postponement.ts';
+import { shownDueTime } from '../../../proto/shared/postponement.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { type DataPartitionState, messageSize } from '../../core/groups/data-partition-state.ts';

@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { AppendedEntries } from '../../core/log/partition-log.ts';
 import type { Journal } from '../store/journal.ts';
 import { type After, afterOn, type Clock } from '../time/clock.ts';

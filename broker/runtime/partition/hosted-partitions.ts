@@ -1,5 +1,5 @@
 import { createHmac, randomInt } from 'node:crypto';
-import type { ReplicaCatchUp } from '../../../proto/catch-up.ts';
+import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import { isLowOnSpace, limits } from '../../../proto/limits.ts';
 import {
   exceptionPartsFeatureLevel,

@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';

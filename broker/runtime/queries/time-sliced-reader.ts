@@ -24,7 +24,7 @@
 // its own, because deliveries wait for the result.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
-import type { Steps } from '../../../proto/steps.ts';
+import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';

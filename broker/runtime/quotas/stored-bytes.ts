@@ -1,6 +1,6 @@
 import type { IRetainedBlock } from '../../../proto/log/log-messages.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { messageSize } from '../../core/groups/data-partition-state.ts';
 import type { DefinitionIdentity } from '../../core/groups/group-definition.ts';
 import { type Payer, payerKey, payingPublisher } from '../../core/partition/publish/quota-check.ts';

@@ -1,7 +1,7 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   type AppendBatch,
   type StorageAdapter,

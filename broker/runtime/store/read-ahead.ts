@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { ReadLimit, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { Clock } from '../time/clock.ts';

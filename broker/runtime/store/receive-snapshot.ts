@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { emergencyBytes, emergencyFloorBytes } from '../../core/replica/writable-space.ts';

@@ -1,5 +1,5 @@
-import { countBefore } from '../../../proto/binary-search.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { LargeRowCache, largeRowBytes } from './large-row-cache.ts';
 
 // The positions of a batch's fields in the ring. `ends` has a number for each entry, which says

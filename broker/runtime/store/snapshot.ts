@@ -1,6 +1,6 @@
 import { ReplicaState } from '../../../proto/log/log-messages.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { addRows, emptyRowSummary } from '../../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,

@@ -1,5 +1,5 @@
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { BacklogWatchers } from '../../core/partition/leader-context.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';

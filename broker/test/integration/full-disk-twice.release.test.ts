@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { queuePaths, statsPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { QueueRestClient } from '../rig/queue-rest-client.ts';
 import { missingSmallDisk, withSmallDisk } from '../rig/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';

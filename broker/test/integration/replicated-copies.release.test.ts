@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { connect } from '../../../tui/client/client.ts';
 import { compileLibrary, missingPreload } from '../rig/preloaded-library.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';

@@ -4,7 +4,7 @@
 // suffice, they become a partial set, and the command still fails.
 import { rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { bytesText } from '../../../tui/text/number-text.ts';
 import { openCluster, requireInstalled, requireNoRestore, type ServerCluster } from '../cluster.ts';
 import { PreflightError, ProvisionError } from '../errors.ts';

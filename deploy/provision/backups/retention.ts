@@ -1,7 +1,7 @@
 // Decides which sets a backup may delete. All lists of sets begin with the newest.
 import { accessSync, constants, lstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { type BackupSet, backupPathIn, hasForeignFiles } from './backup-set.ts';
 
 /** The second set helps if the newest one already has the mistake that a restore should undo. */

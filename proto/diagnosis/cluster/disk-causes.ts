@@ -1,6 +1,6 @@
 // The causes for a disk that fills up. cause-definition.ts explains a row.
 
-import { partitionsStoppedOn, replacedAfterMs } from '../../catch-up.ts';
+import { partitionsStoppedOn, replacedAfterMs } from '../../shared/replica-catch-up.ts';
 import { isLowOnSpace, lacksDiskSpace, limits } from '../../limits.ts';
 import { pausedReplicasFeatureLevel } from '../../log/feature-level.ts';
 import { catalogPartition } from '../../log/partition-hash.ts';

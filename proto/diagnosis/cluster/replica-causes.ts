@@ -1,7 +1,7 @@
 // The causes for partitions that lack a leader or replicas, and the operator's choices about the
 // safety of data. cause-definition.ts explains a row.
 
-import { plannedReplicas } from '../../catch-up.ts';
+import { plannedReplicas } from '../../shared/replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { partitionListText } from './stalled-replicas.ts';

@@ -1,7 +1,7 @@
 // The cause for moves and lagging replicas that do not gain on their leaders. cause-definition.ts explains
 // a row.
 
-import { isStalled, remainingBytesOf, stalledAfterMs } from '../../catch-up.ts';
+import { isStalled, remainingBytesOf, stalledAfterMs } from '../../shared/replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { formatAge } from '../format-text.ts';

@@ -1,7 +1,7 @@
 // The limit that keeps a group's ready messages back. Its leader names it
 // (`broker/core/dispatch/limits/bottleneck-tracker.ts`), and the findings about waits only repeat that.
 
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { isBacklog } from './lateness.ts';
 
 /** A limit of delivery. It is `workers` if delivery would serve a further consumer. */

@@ -5,7 +5,7 @@
 // alone it would keep one burst in a quiet queue for ever. Waiting messages alone would come and go
 // with every retry that succeeds. An attempt that makes a dead letter counts in the share, but it
 // begins no such minute, because dead letters are a cause of their own.
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { causeIdOf, groupByCause } from '../error-pattern.ts';
 import { expiryErrorOf, sqsConsumerPrefix } from '../sqs-workers.ts';
 import type { GroupHealth, Symptoms } from './group-health.ts';

@@ -1,9 +1,9 @@
 // The facts by which a queue or subscription is judged. Its leaders report them, and `healthOf`
 // puts them together.
 
-import { mergePartitionRules, type PartitionRule } from '../../postponement.ts';
+import { mergePartitionRules, type PartitionRule } from '../../shared/postponement.ts';
 import type { Filler } from '../../quotas.ts';
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';
 import type { AttemptStats } from './attempt-stats.ts';
 import { type LimitSymptoms, mergeLimits } from './delivery-limits.ts';

@@ -1,6 +1,6 @@
 // Whether the leases of a queue or subscription grow, and which worker holds most of them.
 
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 
 /** The leases of a group in one partition. */
 export interface LeaseTrend {

@@ -1,6 +1,6 @@
 // The findings about messages that expire or are dropped. cause-definition.ts explains a row.
 
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { defineQueueCause } from '../cause-definition.ts';
 import { formatAge, formatCount } from '../format-text.ts';
 import { allowedFailures } from './allowances.ts';

@@ -9,7 +9,7 @@
 
 import { limits } from '../../limits.ts';
 import { sampledPriorityFeatureLevel } from '../../log/feature-level.ts';
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { parseRatePerSecond } from '../../text/parse-rate.ts';
 import { type Advice, type AdviceInput, fullAdviceText } from '../cause-definition.ts';
 import {

@@ -1,6 +1,6 @@
 // Judges a queue or subscription by the rows of its causes.
 
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import {
   type CauseAllowance,
   type CauseFacts,

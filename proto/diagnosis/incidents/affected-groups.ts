@@ -1,7 +1,7 @@
 // The order and the totals of the queues and subscriptions that a cause affects.
 
 import type { AffectedGroup, BrokerCause } from '../../http/broker-causes.ts';
-import { sumOf } from '../../sum.ts';
+import { sumOf } from '../../shared/sum.ts';
 import type { Severity } from '../cause-definition.ts';
 
 /** A cause without its totals. `severity` is the least one that it has without any queue. */

@@ -3,7 +3,7 @@
 
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../http/broker-causes.ts';
 import { limits } from '../../limits.ts';
-import { runAllSteps, type Steps } from '../../steps.ts';
+import { runAllSteps, type Steps } from '../../shared/stepwise-work.ts';
 import { joinWords } from '../../text/join-words.ts';
 import {
   byHarm,

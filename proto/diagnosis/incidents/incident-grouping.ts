@@ -8,7 +8,7 @@
 // of different queues merge if they have the same error, culprit or cause outside the queue.
 
 import type { AffectedGroup, BrokerCause } from '../../http/broker-causes.ts';
-import type { Steps } from '../../steps.ts';
+import type { Steps } from '../../shared/stepwise-work.ts';
 import { type CauseEffect, effects } from '../cause-effects.ts';
 import { errorPhrase } from '../format-text.ts';
 import { isLeaseExpiryError } from '../groups/failed-attempts.ts';

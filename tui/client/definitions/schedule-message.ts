@@ -1,7 +1,7 @@
 // Normalizes the message of a schedule, so that the one in a file can be compared with the one on a
 // broker.
 
-import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';

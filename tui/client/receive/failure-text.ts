@@ -1,4 +1,4 @@
-import { decodeUtf8, encodeUtf8, utf8Length } from '../../../proto/bytes.ts';
+import { decodeUtf8, encodeUtf8, utf8Length } from '../../../proto/shared/bytes.ts';
 import { limits } from '../../../proto/limits.ts';
 
 const errorsMax = 4;

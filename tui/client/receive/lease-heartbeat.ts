@@ -1,5 +1,5 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
-import { encodeUtf8 } from '../../../proto/bytes.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
+import { encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { Settled, SettleRefused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';

@@ -1,4 +1,4 @@
-import { decodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { type ByteRange, findValues } from '../../../proto/text/json-text.ts';
 
 /** The payload fields of a message in the REST API. */

@@ -1,4 +1,4 @@
-import { isAnyArrayBuffer } from '../../../proto/bytes.ts';
+import { isAnyArrayBuffer } from '../../../proto/shared/bytes.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';

@@ -1,4 +1,4 @@
-import { decodeUtf8, joinBytes } from '../../../proto/bytes.ts';
+import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { parseWithBigints } from '../../../proto/text/json-format.ts';

@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';

@@ -4,7 +4,7 @@ import {
   encodeBase64,
   encodeUtf8,
   isAnyArrayBuffer,
-} from '../../../proto/bytes.ts';
+} from '../../../proto/shared/bytes.ts';
 import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';

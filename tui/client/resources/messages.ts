@@ -1,4 +1,4 @@
-import { randomId } from '../../../proto/bytes.ts';
+import { randomId } from '../../../proto/shared/bytes.ts';
 import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import type {
   CorrectionJson,

@@ -13,7 +13,7 @@
 // the next one would follow it. The node would get ever more requests, and confirm none in time. So
 // once a request has run out of time, such messages fail unsent, until the lane has caught up.
 import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { callAfter } from '../transport/timers.ts';
 import type { InflightRequest } from './inflight-request.ts';
 import { countThatFits, msLeft, type PendingMessage } from './pending-message.ts';

@@ -1,4 +1,9 @@
-import { encodeUtf8, isAnyArrayBuffer, joinBytes, utf8Length } from '../../../proto/bytes.ts';
+import {
+  encodeUtf8,
+  isAnyArrayBuffer,
+  joinBytes,
+  utf8Length,
+} from '../../../proto/shared/bytes.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {

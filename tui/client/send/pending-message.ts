@@ -1,4 +1,4 @@
-import { utf8Length } from '../../../proto/bytes.ts';
+import { utf8Length } from '../../../proto/shared/bytes.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';

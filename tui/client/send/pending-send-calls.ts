@@ -10,7 +10,7 @@
 // The timeout of a send with `wait` is meant for its job, and may be hours. So from `close()` on,
 // such a send gets only the client's timeout, even while handlers still run.
 
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { callAfter, withTimeout } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 

@@ -1,4 +1,4 @@
-import { randomId } from '../../../proto/bytes.ts';
+import { randomId } from '../../../proto/shared/bytes.ts';
 import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/message-results.ts';
 import type { Refused } from '../../../proto/http/messages.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';

@@ -1,6 +1,6 @@
-import { encodeBase64, joinPieces, utf8Length } from '../../../proto/bytes.ts';
+import { encodeBase64, joinPieces, utf8Length } from '../../../proto/shared/bytes.ts';
 import type { Receipt, ReceiptRun, Refused, SendResults } from '../../../proto/http/messages.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { hasResults, type MessageResponse } from '../transport/message-call.ts';
 import type { EncodedMessage } from './outgoing-message.ts';

@@ -35,13 +35,13 @@
 // `send-lanes.ts` therefore moves the waiting messages of other partitions to lanes of their own,
 // once a request has been open for a second.
 
-import { randomId } from '../../../proto/bytes.ts';
+import { randomId } from '../../../proto/shared/bytes.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { digestOfNumbered } from '../../../proto/log/message-digest.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { Aborter, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';

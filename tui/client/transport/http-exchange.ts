@@ -1,5 +1,5 @@
 import type { Dispatcher } from 'undici/index.js';
-import { joinBytes } from '../../../proto/bytes.ts';
+import { joinBytes } from '../../../proto/shared/bytes.ts';
 import type { ConnectionPool, PoolRequest } from '../connections/connection-pool.ts';
 import type { AbortSignalLike } from './aborter.ts';
 import { callAfter, onAbort } from './timers.ts';

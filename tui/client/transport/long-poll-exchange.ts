@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
 import { Aborter, type AbortSignalLike } from './aborter.ts';

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { HttpResponse } from './http-exchange.ts';

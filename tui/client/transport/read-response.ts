@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { errorOfProblem, isProblem } from '../chasqui-error.ts';
 import type { HttpResponse } from './http-exchange.ts';
 import { proxyFailure, unknownPathFailure } from './proxy-response.ts';

@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
 import { failureText } from '../receive/failure-text.ts';

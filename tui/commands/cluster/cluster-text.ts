@@ -1,4 +1,4 @@
-import { countOpenMoves, plannedReplicas } from '../../../proto/catch-up.ts';
+import { countOpenMoves, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { nodesByZone } from '../../../proto/diagnosis/cluster/zone-risks.ts';
 import { listText } from '../../../proto/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';

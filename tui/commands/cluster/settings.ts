@@ -2,7 +2,7 @@ import {
   minInSyncAfterRaise,
   replicationFactorMax,
   tooFewNodesText,
-} from '../../../proto/copies.ts';
+} from '../../../proto/shared/replication-factor.ts';
 import { limits } from '../../../proto/limits.ts';
 import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClusterSettings } from '../../client/client.ts';

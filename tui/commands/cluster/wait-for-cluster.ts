@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { isStalled } from '../../../proto/catch-up.ts';
+import { isStalled } from '../../../proto/shared/replica-catch-up.ts';
 import { healthProblemOf } from '../../operations/cluster-findings.ts';
 import {
   type ClusterReport,

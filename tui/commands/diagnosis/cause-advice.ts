@@ -8,7 +8,7 @@ import {
   listedCausesMax,
 } from '../../../proto/diagnosis/comparison/failure-causes.ts';
 import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { duplicatesSentence } from '../../text/duplicates-text.ts';
 import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/number-text.ts';

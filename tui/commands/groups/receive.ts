@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { onOneLine } from '../../../proto/text/json-format.ts';
 import type { Delivery } from '../../client/client.ts';
 import { Fetcher, payloadBytes } from '../../client/internal.ts';

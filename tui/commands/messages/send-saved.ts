@@ -1,7 +1,7 @@
 // `--saved`: sends a file of messages that the terminal UI has saved.
 import { stat } from 'node:fs/promises';
 import { limits } from '../../../proto/limits.ts';
-import { copyHeadersOf } from '../../../proto/moved-messages.ts';
+import { copyHeadersOf } from '../../../proto/shared/moved-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';

@@ -1,5 +1,5 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { MqttClient } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { type PageRequest, paginate } from '../../operations/paginate.ts';

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { escapeForTerminal } from '../../../proto/text/escape-bare.ts';
 import { onOneLine } from '../../../proto/text/json-format.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';

@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
 import type {
   BrowsedMessage,

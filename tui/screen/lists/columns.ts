@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { shortNumberText, shortRateText, thousandsText } from '../../text/number-text.ts';
 import { fitLine, type Line, span } from '../terminal/styled-line.ts';
 import { fitText, textWidth, truncateName, truncateText } from '../terminal/text-width.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CallOptions } from '../../client/client.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import type { PollResult } from '../polls.ts';

@@ -1,4 +1,4 @@
-import { sumOf } from '../../../proto/sum.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
 import { toAscii } from './ascii.ts';
 import type { TerminalStyle } from './terminal-style.ts';
 import { graphemes, safeRowText, textWidth, truncateText, wrapWords } from './text-width.ts';

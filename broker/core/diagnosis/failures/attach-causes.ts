@@ -2,7 +2,7 @@ import type { FailureCause } from '../../../../proto/diagnosis/comparison/failur
 import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
 import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
 import { findingRankOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { MergedWorkers } from '../workers/merge-worker-reports.ts';
 import type { WorkerProblem } from '../workers/unhealthy-workers.ts';
 import type { CausesByState } from './compare-failures.ts';

@@ -4,8 +4,8 @@ import {
   type SharedValue,
 } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
-import type { Steps } from '../../../../proto/steps.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { causeText, commonText, remarkText, sharedText } from '../finding-text.ts';
 import { countHaving, unpackTraits } from '../traits/message-terms.ts';
 import { failuresMin } from '../traits/significance.ts';

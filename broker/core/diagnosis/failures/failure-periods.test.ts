@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runAllSteps } from '../../../../proto/steps.ts';
+import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { between, type Random, shareOf } from '../test/random-queues.ts';

@@ -3,7 +3,7 @@
 // Both are one question: is a run of acks too long for chance, at the rate at which the failures
 // around it came? If so, the failures before that run are an earlier incident. If the run lasts
 // until now, the incident is over.
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { falseAlarmChance } from '../traits/significance.ts';
 import type { MergedWorkers, Trial } from '../workers/merge-worker-reports.ts';
 import type { FailedState } from './shared-traits.ts';

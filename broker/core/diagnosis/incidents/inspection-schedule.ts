@@ -1,6 +1,6 @@
 // The examiner's schedule: when the next survey and each inspection are due, and whether the node
 // has time for them. Times are monotonic ms.
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { IncidentKind } from '../../groups/incident-records.ts';
 
 /**

@@ -1,7 +1,7 @@
 // Samples a simulated queue as its leader would, and compares its messages.
 import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import { runAllSteps } from '../../../../proto/steps.ts';
+import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';

@@ -1,6 +1,6 @@
 // Counts each trait in two sets of messages: values and present fields, and also ranges, types and
 // missing fields.
-import type { Steps } from '../../../../proto/steps.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { countHaving, isFieldTerm, type MessageTerms, rangeOf } from './message-terms.ts';
 import { rangesOf } from './number-ranges.ts';
 

@@ -1,6 +1,6 @@
-import { decodeUtf8 } from '../../../../proto/bytes.ts';
+import { decodeUtf8 } from '../../../../proto/shared/bytes.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import type { Steps } from '../../../../proto/steps.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import { childrenOf } from '../../../../proto/text/json-children.ts';
 import {

@@ -1,6 +1,6 @@
 // The test that keeps the diagnosis silent about patterns that chance would explain.
 
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 
 /**
  * A few outcomes that were close together in time. Failures are compared with successes only within

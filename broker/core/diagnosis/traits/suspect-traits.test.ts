@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runAllSteps } from '../../../../proto/steps.ts';
+import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { type MessageTerms, unpackTraits } from './message-terms.ts';
 import { findSuspectTraits, isBeyondChance } from './suspect-traits.ts';
 

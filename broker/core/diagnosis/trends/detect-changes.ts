@@ -7,7 +7,7 @@
 
 import { instantOf } from '../../../../proto/diagnosis/format-text.ts';
 import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import {
   backlogGrowthPeriod,
   backlogSwingOf,

@@ -2,7 +2,7 @@
 // every few seconds. The work of any period is then the difference of two readings, so old readings
 // can be thinned out without merging them.
 
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 
 /** The totals of a group at one time, counted from the start of its series. */
 export interface WorkReading {

@@ -1,5 +1,5 @@
 // Finds the traits that explain a rise of the arrivals.
-import type { Steps } from '../../../../proto/steps.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { termsOf } from '../../../../proto/text/search-term.ts';
 import {
   hasTrait,

@@ -7,7 +7,7 @@
 import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import { noiseMs } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { hasTrait, lacksTrait, type MessageTerms, priorityOf } from '../traits/message-terms.ts';
 import { coverageMin } from '../traits/suspect-traits.ts';
 import type { SampledRun, Shortage } from './wait-sample.ts';

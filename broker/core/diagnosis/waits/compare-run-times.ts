@@ -6,8 +6,8 @@
 // much more common.
 
 import { noiseMs } from '../../../../proto/diagnosis/groups/load-changes.ts';
-import type { Steps } from '../../../../proto/steps.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { hasTrait, isValueTerm, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';
 import { medianOf } from '../traits/number-ranges.ts';
 import { failuresMin } from '../traits/significance.ts';

@@ -8,7 +8,7 @@ import {
   type WaitFinding,
 } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
 import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
-import type { Steps } from '../../../../proto/steps.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import {
   commonText,
   floodText,

@@ -5,7 +5,7 @@ import { changesIn } from '../../../../proto/diagnosis/groups/load-changes.ts';
 import type { ReportedRule } from '../../../../proto/diagnosis/groups/postponed-messages.ts';
 import type { Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
 import type { WorkerIdentity } from '../../../../proto/diagnosis/worker-name.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { RecordedAttempt } from '../attempts/attempt-history.ts';
 import { spreadIndexes } from '../failures/failure-sample.ts';
 import type { Traits } from '../traits/message-traits.ts';

@@ -6,7 +6,7 @@ import {
   workerKey,
   workerLabel,
 } from '../../../../proto/diagnosis/worker-name.ts';
-import type { Steps } from '../../../../proto/steps.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { fieldOf, isValueTerm } from '../traits/message-terms.ts';
 import { findSuspectTraits, type SuspectTrait } from '../traits/suspect-traits.ts';
 import type { ComparedRun } from '../waits/compare-run-times.ts';

@@ -3,7 +3,7 @@
 // A candidate is a pool, or any number of the workers that fail most. There are far more sets of
 // the second kind, so one of them fits more easily by chance. Each candidate therefore pays for the
 // number of sets that were as likely a choice.
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { contrastMin, failuresMin, type OutcomeRound, pValueOf } from '../traits/significance.ts';
 import { type MergedWorker, messagesIn, type Trial } from './merge-worker-reports.ts';
 import type { WorkerPool } from './worker-pools.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { SickWorker } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { runAllSteps } from '../../../../proto/steps.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';
 import { between, type Random, shareOf } from '../test/random-queues.ts';

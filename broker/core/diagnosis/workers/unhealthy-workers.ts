@@ -3,7 +3,7 @@
 import type { SickWorker } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
 import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
 import { formatAge, formatCount, instantOf } from '../../../../proto/diagnosis/format-text.ts';
-import type { Steps } from '../../../../proto/steps.ts';
+import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { lastFailurePeriod } from '../failures/failure-periods.ts';
 import { comparedCausesMax } from '../failures/failure-sample.ts';
 import { failuresMin, falseAlarmChance } from '../traits/significance.ts';

@@ -1,4 +1,4 @@
-import { HighChurnMap } from '../../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../../proto/shared/high-churn-map.ts';
 import type { UniqueIdHolder } from '../../dedup/unique-ids.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { waitedUnder } from '../../postpone/postponed-messages.ts';

@@ -2,7 +2,7 @@
 // delivery asks it how many messages may go, and `bottleneck-tracker.ts` asks it which limit is in the way.
 import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { firstOf } from '../../first-items.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { readyCount } from '../../postpone/postponed-messages.ts';

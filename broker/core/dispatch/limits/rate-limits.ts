@@ -1,4 +1,4 @@
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { parseRate } from '../../../../proto/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { DeadlineBuckets } from '../deadline-buckets.ts';

@@ -7,7 +7,7 @@
 // deliverable again.
 
 import { limits } from '../../../../proto/limits.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { firstOf } from '../../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import type { GroupOptions } from '../group-options.ts';

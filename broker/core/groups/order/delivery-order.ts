@@ -30,7 +30,7 @@
 // Each rule of postponement has a lane of its own beside the main one, so that priorities and round
 // robin hold among its matches too.
 
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { firstOf } from '../../first-items.ts';
 import { SortedTable, sortPositions, type TableRow } from '../../packed/sorted-table.ts';
 import type { GroupOptions } from '../group-options.ts';

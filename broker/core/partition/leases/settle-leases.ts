@@ -2,7 +2,7 @@ import { expiryErrorOf, isSqsConsumer } from '../../../../proto/diagnosis/sqs-wo
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { IEntry } from '../../../../proto/log/log-messages.ts';
-import { shownDueTime } from '../../../../proto/postponement.ts';
+import { shownDueTime } from '../../../../proto/shared/postponement.ts';
 import { backoffMs } from '../../backoff.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import type { Lease, LeaseHolder } from '../../dispatch/leases/lease.ts';

@@ -4,7 +4,7 @@ import {
   type ISettled,
   PurgeScope,
 } from '../../../../proto/log/log-messages.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { EndingMessage } from '../../dispatch/leases/lease.ts';
 import { type DataPartitionState, messageSize } from '../../groups/data-partition-state.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';

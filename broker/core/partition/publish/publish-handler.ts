@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { lifetimesFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import type { IDedupRule, IMessage, ISenderRule } from '../../../../proto/log/log-messages.ts';
-import { retryContradiction } from '../../../../proto/retry-options.ts';
+import { retryContradiction } from '../../../../proto/shared/check-retry-options.ts';
 import { DedupTable } from '../../dedup/dedup-table.ts';
 import { hasCopyKey } from '../../dedup/moved-job-ids.ts';
 import type { SequenceVerdict } from '../../dedup/producer-sequences.ts';

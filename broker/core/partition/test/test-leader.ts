@@ -1,5 +1,5 @@
 import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
-import { runAllSteps } from '../../../../proto/steps.ts';
+import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import { assert } from '../../assert.ts';
 import type { DefinitionChange } from '../../catalog/definition-changes.ts';
 import { DataPartitionState } from '../../groups/data-partition-state.ts';

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { crc32 } from 'node:zlib';
 import type { FastifyReply } from 'fastify';
 import { limits } from '../../../../proto/limits.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/blocking-budget.ts';

@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { HighChurnMap } from '../../../../proto/busy-map.ts';
+import { HighChurnMap } from '../../../../proto/shared/high-churn-map.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';

@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { countOpenMoves } from '../../../../proto/catch-up.ts';
+import { countOpenMoves } from '../../../../proto/shared/replica-catch-up.ts';
 import {
   Cluster,
   ClusterEvents,

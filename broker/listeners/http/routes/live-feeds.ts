@@ -10,7 +10,7 @@ import {
   LatestQuery,
 } from '../../../../proto/http/feeds.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { parseTime } from '../../../../proto/text/parse-time.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';

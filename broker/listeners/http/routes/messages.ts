@@ -7,7 +7,7 @@ import {
   MessageEnds,
 } from '../../../../proto/http/message-results.ts';
 import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';
 import { messageStatusJson } from '../message-json.ts';

@@ -1,4 +1,4 @@
-import { isStalled } from '../../../../proto/catch-up.ts';
+import { isStalled } from '../../../../proto/shared/replica-catch-up.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import {
   keptReplicasText,

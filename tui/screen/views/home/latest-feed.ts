@@ -1,4 +1,4 @@
-import { sumOf } from '../../../../proto/sum.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { FeedMessageJson } from '../../../client/client.ts';
 import { timeOfDayText } from '../../../text/number-text.ts';
 import { messageMatcher, type ShownMessage, toMessage } from '../../messages/message.ts';

@@ -3,7 +3,7 @@ import { extname } from 'node:path';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { HighChurnMap } from './busy-map.ts';
+import { HighChurnMap } from './high-churn-map.ts';
 
 test('a busy map has the entries of a Map, in the same order', () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(20)), { minLength: 200, maxLength: 400 });

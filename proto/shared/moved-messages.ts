@@ -1,6 +1,6 @@
 // The copy that `queue move` makes of a message. A node makes it, or the command does for a cluster
 // below feature level 11.
-import { deadHeaderPrefix } from './options.ts';
+import { deadHeaderPrefix } from '../options.ts';
 
 /**
  * The dedup id of a copy. A message's id can repeat after a restore, so its time is added. A

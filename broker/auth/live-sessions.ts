@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { loginDetails } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
+import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, isKeyReplaced, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';

@@ -1,5 +1,5 @@
-import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
+import { HighChurnMap } from '../../proto/shared/high-churn-map.ts';
 import { CongestionWindow } from './congestion-window.ts';
 import { PartJoiner } from './frame-codec.ts';
 import { decodeOrThrow, Malformed } from './malformed-input.ts';

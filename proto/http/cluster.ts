@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
-import { replicationFactorMax } from '../shared/replication-factor.ts';
 import { limits } from '../limits.ts';
+import { replicationFactorMax } from '../shared/replication-factor.ts';
 import { nodeNamePattern } from '../text/pattern-descriptions.ts';
 import {
   Counter,

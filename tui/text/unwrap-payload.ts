@@ -1,5 +1,5 @@
-import { decodeUtf8, encodeUtf8 } from '../../proto/shared/bytes.ts';
 import { limits } from '../../proto/limits.ts';
+import { decodeUtf8, encodeUtf8 } from '../../proto/shared/bytes.ts';
 import { runAllSteps } from '../../proto/shared/stepwise-work.ts';
 import { childrenOf } from '../../proto/text/json-children.ts';
 import {

@@ -1,5 +1,5 @@
-import type { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { limits } from '../../../proto/limits.ts';
+import type { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { isSeekStalled } from '../groups/group-seek.ts';
 import type { OffsetIndex } from '../groups/offset-index.ts';

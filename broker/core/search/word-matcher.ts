@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
 import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json-in-base64.ts';
 import { JsonReader, stepBytes } from '../../../proto/text/json-reader.ts';

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify';
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MemoryBudget } from '../../core/memory/memory-budget.ts';

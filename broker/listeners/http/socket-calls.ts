@@ -1,5 +1,4 @@
 import type { FastifyRequest } from 'fastify';
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import {
   type DecodedCallFrame,
   decodeCallFrame,
@@ -10,6 +9,7 @@ import {
 import { callSocket, FrameError } from '../../../proto/calls/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';

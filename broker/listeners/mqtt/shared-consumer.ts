@@ -1,5 +1,5 @@
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { limits } from '../../../proto/limits.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { GroupConsumer } from '../../router/groups/group-consumer.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import type { SharedSubscription } from '../../router/mqtt/shared-subscriptions.ts';

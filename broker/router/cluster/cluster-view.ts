@@ -1,4 +1,3 @@
-import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type {
   CredentialExpiry,
   NodeProblem,
@@ -6,6 +5,7 @@ import type {
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { missingNodes } from '../../core/controller/expected-nodes.ts';
 import { writableBytes } from '../../core/replica/writable-space.ts';

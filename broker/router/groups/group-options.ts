@@ -1,7 +1,6 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log
 // stores.
 
-import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -13,6 +12,7 @@ import {
   mergeLabels,
   withImpliedOptions,
 } from '../../../proto/options.ts';
+import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
 import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';

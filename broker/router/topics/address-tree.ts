@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { countBefore } from '../../../proto/shared/binary-search.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { countBefore } from '../../../proto/shared/binary-search.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import {

@@ -1,5 +1,5 @@
-import { isStalled, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
+import { isStalled, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { addStateSize, emptyStateSize } from '../../core/groups/state-size.ts';
 import { scheduledCount } from '../../core/postpone/postponed-messages.ts';

@@ -1,5 +1,5 @@
-import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { CredentialExpiry } from '../../../proto/diagnosis/cluster/node-problems.ts';
+import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';

@@ -1,5 +1,4 @@
 import { createHmac, randomInt } from 'node:crypto';
-import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import { isLowOnSpace, limits } from '../../../proto/limits.ts';
 import {
   exceptionPartsFeatureLevel,
@@ -10,6 +9,7 @@ import {
   timeOrderFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
+import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';

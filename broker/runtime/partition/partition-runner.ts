@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogInput, CatalogLeader } from '../../core/catalog/catalog-leader.ts';

@@ -1,6 +1,6 @@
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   type AppendBatch,

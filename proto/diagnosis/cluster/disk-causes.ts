@@ -1,9 +1,9 @@
 // The causes for a disk that fills up. cause-definition.ts explains a row.
 
-import { partitionsStoppedOn, replacedAfterMs } from '../../shared/replica-catch-up.ts';
 import { isLowOnSpace, lacksDiskSpace, limits } from '../../limits.ts';
 import { pausedReplicasFeatureLevel } from '../../log/feature-level.ts';
 import { catalogPartition } from '../../log/partition-hash.ts';
+import { partitionsStoppedOn, replacedAfterMs } from '../../shared/replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type Advice, type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { formatCount } from '../format-text.ts';

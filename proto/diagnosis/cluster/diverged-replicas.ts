@@ -1,8 +1,8 @@
 // The cause for replicas that have confirmed messages which their leaders lack
 // (docs/internals/replication.md, rule 70). cause-definition.ts explains a row.
 
-import { partitionsStoppedOn } from '../../shared/replica-catch-up.ts';
 import { catalogPartition } from '../../log/partition-hash.ts';
+import { partitionsStoppedOn } from '../../shared/replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import { type ClusterHealth, defineNodeCause } from '../cause-definition.ts';
 import { partitionListText } from './stalled-replicas.ts';

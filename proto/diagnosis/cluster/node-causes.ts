@@ -1,8 +1,8 @@
 // The causes that lie in the nodes and the cluster. The worst comes first. Only this table judges
 // a cluster: nodes, commands and the screen show what it finds. cause-definition.ts explains a row.
 
-import { isStalled, plannedReplicas } from '../../shared/replica-catch-up.ts';
 import { hashText } from '../../log/partition-hash.ts';
+import { isStalled, plannedReplicas } from '../../shared/replica-catch-up.ts';
 import { listText } from '../../text/join-words.ts';
 import {
   type CauseFacts,

@@ -1,8 +1,8 @@
 // The facts by which a queue or subscription is judged. Its leaders report them, and `healthOf`
 // puts them together.
 
-import { mergePartitionRules, type PartitionRule } from '../../shared/postponement.ts';
 import type { Filler } from '../../quotas.ts';
+import { mergePartitionRules, type PartitionRule } from '../../shared/postponement.ts';
 import { sumOf } from '../../shared/sum.ts';
 import type { HealthProblem } from '../cluster/node-problems.ts';
 import type { AttemptStats } from './attempt-stats.ts';

@@ -1,9 +1,9 @@
 // Checks definitions that a person wrote, and converts their values to the form of the REST API.
 
 import { permissions } from '../../../proto/access-table.ts';
-import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { type OptionSpec, unsetWord, withoutPercentSign } from '../../../proto/option-spec.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
+import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
 import { grantPatternProblem } from '../../../proto/text/address-pattern.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';

@@ -1,8 +1,8 @@
 // Normalizes the message of a schedule, so that the one in a file can be compared with the one on a
 // broker.
 
-import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
+import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { payloadBytes } from '../receive/payload-bytes.ts';

@@ -1,5 +1,5 @@
-import { decodeUtf8, encodeUtf8, utf8Length } from '../../../proto/shared/bytes.ts';
 import { limits } from '../../../proto/limits.ts';
+import { decodeUtf8, encodeUtf8, utf8Length } from '../../../proto/shared/bytes.ts';
 
 const errorsMax = 4;
 const framesMax = 3;

@@ -1,7 +1,7 @@
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
-import { encodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { Settled, SettleRefused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
+import { encodeUtf8 } from '../../../proto/shared/bytes.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';

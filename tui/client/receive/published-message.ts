@@ -1,5 +1,5 @@
-import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
+import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { parseWithBigints } from '../../../proto/text/json-format.ts';
 import { knownOptions } from '../known-options.ts';

@@ -1,6 +1,6 @@
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
 import { Batcher } from '../send/batcher.ts';

@@ -1,3 +1,6 @@
+import type { MessageEnd } from '../../../proto/http/message-results.ts';
+import type { AckWithResult } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
 import {
   decodeBase64,
   decodeUtf8,
@@ -5,9 +8,6 @@ import {
   encodeUtf8,
   isAnyArrayBuffer,
 } from '../../../proto/shared/bytes.ts';
-import type { MessageEnd } from '../../../proto/http/message-results.ts';
-import type { AckWithResult } from '../../../proto/http/messages.ts';
-import { limits } from '../../../proto/limits.ts';
 import { isJsonContent, isNestedDeeper } from '../../../proto/text/json-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';

@@ -1,4 +1,3 @@
-import { randomId } from '../../../proto/shared/bytes.ts';
 import type { MessageEnd } from '../../../proto/http/message-results.ts';
 import type {
   CorrectionJson,
@@ -11,6 +10,7 @@ import type {
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
+import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import {
   callOptions,

@@ -1,9 +1,3 @@
-import {
-  encodeUtf8,
-  isAnyArrayBuffer,
-  joinBytes,
-  utf8Length,
-} from '../../../proto/shared/bytes.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
@@ -13,6 +7,12 @@ import {
   queueMessageOptions,
   topicMessageOptions,
 } from '../../../proto/options.ts';
+import {
+  encodeUtf8,
+  isAnyArrayBuffer,
+  joinBytes,
+  utf8Length,
+} from '../../../proto/shared/bytes.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { parseTime } from '../../../proto/text/parse-time.ts';

@@ -1,7 +1,7 @@
-import { utf8Length } from '../../../proto/shared/bytes.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
+import { utf8Length } from '../../../proto/shared/bytes.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
 /** The destination of messages: a queue or a topic. */

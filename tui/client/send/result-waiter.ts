@@ -1,8 +1,8 @@
-import { randomId } from '../../../proto/shared/bytes.ts';
 import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/message-results.ts';
 import type { Refused } from '../../../proto/http/messages.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
+import { randomId } from '../../../proto/shared/bytes.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
 import { knownOptions, type MethodUsage } from '../known-options.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';

@@ -1,5 +1,5 @@
-import { encodeBase64, joinPieces, utf8Length } from '../../../proto/shared/bytes.ts';
 import type { Receipt, ReceiptRun, Refused, SendResults } from '../../../proto/http/messages.ts';
+import { encodeBase64, joinPieces, utf8Length } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { hasResults, type MessageResponse } from '../transport/message-call.ts';

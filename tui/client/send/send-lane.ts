@@ -35,12 +35,12 @@
 // `send-lanes.ts` therefore moves the waiting messages of other partitions to lanes of their own,
 // once a request has been open for a second.
 
-import { randomId } from '../../../proto/shared/bytes.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { digestOfNumbered } from '../../../proto/log/message-digest.ts';
+import { randomId } from '../../../proto/shared/bytes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { Aborter, toAbortSignal } from '../transport/aborter.ts';

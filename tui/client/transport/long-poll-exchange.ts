@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { RemoteNode } from '../nodes/remote-node.ts';
 import { Aborter, type AbortSignalLike } from './aborter.ts';
 import { exchangeHttp, type HttpRequest, type HttpResponse } from './http-exchange.ts';

@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { HttpResponse } from './http-exchange.ts';
 import type { AttemptFailure } from './retry-rules.ts';

@@ -1,5 +1,5 @@
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { limits } from '../../../proto/limits.ts';
+import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
 import { ChasquiError, shareInstanceOf } from '../chasqui-error.ts';
 import { failureText } from '../receive/failure-text.ts';
 import type { LeaseHeartbeat } from '../receive/lease-heartbeat.ts';

@@ -1,5 +1,5 @@
-import { countOpenMoves, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { nodesByZone } from '../../../proto/diagnosis/cluster/zone-risks.ts';
+import { countOpenMoves, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { listText } from '../../../proto/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
 import { healthProblemOf } from '../../operations/cluster-findings.ts';

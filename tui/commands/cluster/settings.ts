@@ -1,10 +1,10 @@
+import { limits } from '../../../proto/limits.ts';
+import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   minInSyncAfterRaise,
   replicationFactorMax,
   tooFewNodesText,
 } from '../../../proto/shared/replication-factor.ts';
-import { limits } from '../../../proto/limits.ts';
-import { firstFeatureLevel, moreReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClusterSettings } from '../../client/client.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';
 import { durationText, sizeText } from '../../text/number-text.ts';

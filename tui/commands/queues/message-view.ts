@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type {
   BrowsedMessage,
   Delivery,

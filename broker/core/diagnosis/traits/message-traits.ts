@@ -1,5 +1,5 @@
-import { decodeUtf8 } from '../../../../proto/shared/bytes.ts';
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
+import { decodeUtf8 } from '../../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { jobNameHeader } from '../../../../proto/text/job-name.ts';
 import { childrenOf } from '../../../../proto/text/json-children.ts';

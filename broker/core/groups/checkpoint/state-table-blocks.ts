@@ -1,5 +1,5 @@
-import { findBlock } from '../../../../proto/shared/binary-search.ts';
 import { PartState } from '../../../../proto/log/log-messages.ts';
+import { findBlock } from '../../../../proto/shared/binary-search.ts';
 import { assert } from '../../assert.ts';
 import type { StatePart } from '../../log/state-machine.ts';
 import type { DeliveryGroup } from '../delivery-group.ts';

@@ -1,5 +1,4 @@
 import { Type } from 'typebox';
-import { countOpenMoves } from '../../../../proto/shared/replica-catch-up.ts';
 import {
   Cluster,
   ClusterEvents,
@@ -18,6 +17,7 @@ import {
 import { Stats, StatsQuery } from '../../../../proto/http/queues.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
+import { countOpenMoves } from '../../../../proto/shared/replica-catch-up.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import { routeDefiner } from '../define-route.ts';

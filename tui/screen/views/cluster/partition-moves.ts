@@ -1,5 +1,5 @@
-import { isStalled } from '../../../../proto/shared/replica-catch-up.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { isStalled } from '../../../../proto/shared/replica-catch-up.ts';
 import {
   keptReplicasText,
   laggingReplicas,

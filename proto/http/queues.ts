@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox';
 import { causes } from '../diagnosis/groups/verdict.ts';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
-import { groupSorts } from '../text/list-search.ts';
+import { groupSorts } from '../text/search/list-search.ts';
 import { Severity } from './broker-causes.ts';
 import {
   Counter,

@@ -1,6 +1,6 @@
 // A negated term with a typo excludes nothing, and its search then selects too much. So the
 // commands that change messages name such terms first.
-import { type ParsedTerm, termsOf, withoutNegation } from '../../proto/text/search-term.ts';
+import { type ParsedTerm, termsOf, withoutNegation } from '../../proto/text/search/search-term.ts';
 import type { CallOptions, Matches } from '../client/client.ts';
 import { type GroupMessages, matchPages } from '../client/internal.ts';
 import { hasErrorCode } from './has-error-code.ts';

@@ -10,7 +10,7 @@ import { type Reason, verdictOf } from '../../proto/diagnosis/groups/verdict.ts'
 import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import { type ListSort, parseListSearch } from '../../proto/text/list-search.ts';
+import { type ListSort, parseListSearch } from '../../proto/text/search/list-search.ts';
 import type {
   CallOptions,
   Chasqui,

@@ -1,7 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { addressOfName, matchesMqttFilter, nameOfAddress } from '../../../proto/text/mqtt-names.ts';
+import {
+  addressOfName,
+  matchesMqttFilter,
+  nameOfAddress,
+} from '../../../proto/text/topics/mqtt-names.ts';
 import { addressMatcher } from './address-matcher.ts';
 import {
   canonicalFiltersOf,

@@ -13,7 +13,7 @@ import {
   type ParsedTerm,
   pathStepsOf,
   termsOf,
-} from '../../../proto/text/search-term.ts';
+} from '../../../proto/text/search/search-term.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressMatcher } from '../routing/address-matcher.ts';
 import { withoutPrivatePrefix } from '../routing/topic-filter.ts';

@@ -5,7 +5,7 @@ import {
   decimalOf,
   decimalText,
 } from '../../../proto/text/decimal.ts';
-import type { ParsedTerm } from '../../../proto/text/search-term.ts';
+import type { ParsedTerm } from '../../../proto/text/search/search-term.ts';
 
 export type WholeTerm = ParsedTerm & { readonly value: string };
 

@@ -1,6 +1,6 @@
 import type { OutgoingJson } from '../../../proto/http/messages.ts';
 import { deliveryOptionsOf } from '../../../proto/options.ts';
-import { isJsonContent } from '../../../proto/text/json-text.ts';
+import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
 import { parseTime } from '../../../proto/text/parse-time.ts';
 import { type TraceName, traceHeadersOf } from '../../../proto/text/trace-headers.ts';
 import { contentTypeProblem, issuesMax, MessageBatch } from '../../router/input-checks.ts';

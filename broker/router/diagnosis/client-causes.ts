@@ -12,7 +12,7 @@ import {
 } from '../../../proto/diagnosis/client-causes.ts';
 import { causeIdOfName } from '../../../proto/diagnosis/cluster/node-causes.ts';
 import { queueRows } from '../../../proto/diagnosis/groups/verdict.ts';
-import { topicOfName } from '../../../proto/text/mqtt-names.ts';
+import { topicOfName } from '../../../proto/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';

@@ -12,7 +12,7 @@ import {
   type RefusalFacts,
   refusalsMin,
 } from '../../../proto/diagnosis/client-causes.ts';
-import { parseShare } from '../../../proto/text/mqtt-names.ts';
+import { parseShare } from '../../../proto/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { RefusedUser } from '../../core/catalog/catalog-record.ts';

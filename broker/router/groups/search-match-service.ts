@@ -11,7 +11,7 @@ import { matchesFeatureLevel, ruleIdFeatureLevel } from '../../../proto/log/feat
 import { mergePartitionRules } from '../../../proto/shared/postponement.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
-import { ruleSearchProblem } from '../../../proto/text/rule-search.ts';
+import { ruleSearchProblem } from '../../../proto/text/search/postpone-rule-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { AccessAction, Actor } from '../../core/catalog/access/authorize.ts';
 import { authorized } from '../../core/catalog/access/resource-access.ts';

@@ -9,7 +9,7 @@ import type {
 } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
-import type { ListSort } from '../../../proto/text/list-search.ts';
+import type { ListSort } from '../../../proto/text/search/list-search.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';

@@ -6,7 +6,7 @@ import {
   type ListSearch,
   oldestScore,
   parseListSearch,
-} from '../../../proto/text/list-search.ts';
+} from '../../../proto/text/search/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';

@@ -6,7 +6,7 @@ import type { GroupHealth, Symptoms } from '../../../proto/diagnosis/groups/grou
 import { type Reason, verdictOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { firstLevel } from '../../../proto/text/mqtt-names.ts';
+import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import {

@@ -6,7 +6,7 @@ import {
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../proto/text/mqtt-names.ts';
+} from '../../../proto/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ReadablePart } from '../../core/catalog/access/reader-permissions.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';

@@ -3,7 +3,7 @@
 // Otherwise the advice names what to fix first.
 
 import { deadHeaderPrefix } from '../../options.ts';
-import { searchTerm, termsOf } from '../../text/search-term.ts';
+import { searchTerm, termsOf } from '../../text/search/search-term.ts';
 import type { Advice, AdviceInput, AdvisedCommand } from '../cause-definition.ts';
 import type { FailureCause } from '../comparison/failure-causes.ts';
 import { isRemoteError, isThrottling } from '../error-pattern.ts';

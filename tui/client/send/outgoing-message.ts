@@ -14,7 +14,7 @@ import {
   utf8Length,
 } from '../../../proto/shared/bytes.ts';
 import { jobNameHeader } from '../../../proto/text/job-name.ts';
-import { isJsonContent } from '../../../proto/text/json-text.ts';
+import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
 import { parseTime } from '../../../proto/text/parse-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';

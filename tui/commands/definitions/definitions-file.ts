@@ -12,7 +12,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { importFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { escapeForTerminal } from '../../../proto/text/escape-bare.ts';
+import { escapeForTerminal } from '../../../proto/text/json/escape-for-terminal.ts';
 import {
   fileTextOf,
   invalidLineOf,

@@ -6,7 +6,7 @@ import {
   everyUser,
   isAddressPattern,
   topicOfPattern,
-} from '../../../proto/text/address-pattern.ts';
+} from '../../../proto/text/topics/address-pattern.ts';
 import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mosquitto-hash.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type DefinitionItem, type DefinitionKind, itemsOf, keyOf } from '../../client/internal.ts';

@@ -4,7 +4,10 @@ import {
 } from '../../../proto/diagnosis/groups/postponed-messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { parseRate, smoothRate } from '../../../proto/text/parse-rate.ts';
-import { ruleSearchProblem, ruleSearchWarning } from '../../../proto/text/rule-search.ts';
+import {
+  ruleSearchProblem,
+  ruleSearchWarning,
+} from '../../../proto/text/search/postpone-rule-search.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/group-description.ts';
 import {

@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { exceptionIn, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
-import { isNestedDeeper } from '../../../proto/text/json-text.ts';
+import { isNestedDeeper } from '../../../proto/text/json/json-scan.ts';
 import type { Backoff, Interruption, ReceivedMessage } from '../../client/client.ts';
 import { abandonMs, ackWithResult, backoffMs, callAfter } from '../../client/internal.ts';
 import { countText, durationText } from '../../text/number-text.ts';

@@ -1,4 +1,8 @@
-import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/text/mqtt-names.ts';
+import {
+  matchesMqttFilter,
+  nameOfAddress,
+  parseShare,
+} from '../../../proto/text/topics/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
 import { fetchResult } from '../../operations/result-of.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';

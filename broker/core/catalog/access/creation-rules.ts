@@ -2,7 +2,7 @@
 
 import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { accessDeniedText } from '../../../../proto/text/access-denied-text.ts';
-import { reservedTopic } from '../../../../proto/text/mqtt-names.ts';
+import { reservedTopic } from '../../../../proto/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { TopicRecord } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';

@@ -4,8 +4,8 @@
 // in quotation marks.
 // For the same reason, a new kind of term is a new field. `json.n:1..5` and `json.n:=5` have always
 // meant those texts.
-import { limits } from '../limits.ts';
-import { decimalOf, decimalText } from './decimal.ts';
+import { limits } from '../../limits.ts';
+import { decimalOf, decimalText } from '../decimal.ts';
 
 /** One term of a search, as typed. */
 export interface ParsedTerm {

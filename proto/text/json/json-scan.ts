@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../shared/bytes.ts';
+import { decodeUtf8 } from '../../shared/bytes.ts';
 
 /** A range of bytes from `start` to `end` (exclusive). */
 export interface ByteRange {

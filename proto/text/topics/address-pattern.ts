@@ -1,6 +1,6 @@
 // Address patterns give permissions to a part of a topic. They are MQTT filters, in which `%u`
 // stands for the user's name and `%c` for the MQTT client id.
-import { limits } from '../limits.ts';
+import { limits } from '../../limits.ts';
 import { firstLevel, reservedTopic, topicOfName } from './mqtt-names.ts';
 
 /** The user name that makes a grant apply to every user. */

@@ -2,10 +2,10 @@
 // an object with the task's name in `headers.task`, and that object's `body` is base64 of the
 // task's arguments. Searches, comparisons and the screen all see through such wrapping, by one
 // rule: base64 of a valid JSON object or list stands for that JSON.
-import { decodeBase64, decodeUtf8, encodeUtf8 } from '../shared/bytes.ts';
-import { runAllSteps, type Steps } from '../shared/stepwise-work.ts';
+import { decodeBase64, decodeUtf8, encodeUtf8 } from '../../shared/bytes.ts';
+import { runAllSteps, type Steps } from '../../shared/stepwise-work.ts';
 import { isJsonInSteps, isOpening, quoteByte, stringText } from './json-reader.ts';
-import { jsonTokensOf, trimmedJson } from './json-text.ts';
+import { jsonTokensOf, trimmedJson } from './json-scan.ts';
 
 /**
  * Whether the bytes from `at` on begin as base64 of `{` or `[` does. This cheap test rules out most

@@ -1,8 +1,8 @@
 // Splits valid JSON into its fields or items. It checks nothing, which makes it several times as
 // fast as `JsonReader`.
-import type { Steps } from '../shared/stepwise-work.ts';
+import type { Steps } from '../../shared/stepwise-work.ts';
 import { stepBytes, stringText } from './json-reader.ts';
-import { trimmedJson } from './json-text.ts';
+import { trimmedJson } from './json-scan.ts';
 
 const quote = 0x22;
 const backslash = 0x5c;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runAllSteps } from '../shared/stepwise-work.ts';
+import { runAllSteps } from '../../shared/stepwise-work.ts';
 import { childrenOf } from './json-children.ts';
 import { stepBytes } from './json-reader.ts';
 

@@ -1,6 +1,6 @@
 // Maps MQTT topic names to addresses. A name is its own address if its first level is a valid topic
 // name.
-import { limits } from '../limits.ts';
+import { limits } from '../../limits.ts';
 
 /**
  * The topic that holds all other MQTT names, such as `/devices/1`. No user can create a topic of

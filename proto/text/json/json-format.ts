@@ -1,5 +1,5 @@
-import { encodeUtf8 } from '../shared/bytes.ts';
-import { jsonTokensOf } from './json-text.ts';
+import { encodeUtf8 } from '../../shared/bytes.ts';
+import { jsonTokensOf } from './json-scan.ts';
 
 /**
  * Formats JSON text by changing only white space. Parsing it would round long numbers, drop

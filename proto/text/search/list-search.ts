@@ -1,4 +1,4 @@
-import { type GroupHealth, hasConsumers } from '../diagnosis/groups/group-health.ts';
+import { type GroupHealth, hasConsumers } from '../../diagnosis/groups/group-health.ts';
 import { nameMatcher } from './name-matcher.ts';
 
 /** The values by which queues and subscriptions can be sorted. */

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonText } from '../../broker/test/rig/json-text-arbitrary.ts';
-import { runAllSteps } from '../shared/stepwise-work.ts';
+import { jsonText } from '../../../broker/test/rig/json-text-arbitrary.ts';
+import { runAllSteps } from '../../shared/stepwise-work.ts';
 import { isJsonInSteps, stepBytes } from './json-reader.ts';
 
 function check(text: string): void {

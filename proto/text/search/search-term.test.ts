@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseSearch } from '../../broker/core/search/parse-search.ts';
-import type { IMessage } from '../log/log-messages.ts';
+import { parseSearch } from '../../../broker/core/search/parse-search.ts';
+import type { IMessage } from '../../log/log-messages.ts';
 import { guessJsonTerm, searchTerm } from './search-term.ts';
 
 const finds = (term: string, message: IMessage) =>

@@ -1,6 +1,6 @@
-import { decodeUtf8 } from '../shared/bytes.ts';
-import type { Steps } from '../shared/stepwise-work.ts';
-import { afterSpace } from './json-text.ts';
+import { decodeUtf8 } from '../../shared/bytes.ts';
+import type { Steps } from '../../shared/stepwise-work.ts';
+import { afterSpace } from './json-scan.ts';
 
 /** The bytes of a payload that one step of a search reads. */
 export const stepBytes = 16 * 1024;

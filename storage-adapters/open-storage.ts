@@ -1,10 +1,10 @@
-import type { DatabaseServer } from './dialects/database-server.ts';
+import type { DatabaseServer } from './dialects/server/database-server.ts';
 import type { StorageOptions } from './dialects/dialect.ts';
-import { MysqlServer } from './dialects/mysql-server.ts';
-import { PostgresServer } from './dialects/postgres-server.ts';
+import { MysqlServer } from './dialects/mysql/mysql-server.ts';
+import { PostgresServer } from './dialects/postgres/postgres-server.ts';
 import { ReadOnlySqlite } from './dialects/read-only-sqlite.ts';
-import { parseDatabaseAddress } from './dialects/server-address.ts';
-import { ServerDialect } from './dialects/server-dialect.ts';
+import { parseDatabaseAddress } from './dialects/server/server-address.ts';
+import { ServerDialect } from './dialects/server/server-dialect.ts';
 import { requireDatabase } from './dialects/sqlite-connection.ts';
 import { SqliteDialect } from './dialects/sqlite-dialect.ts';
 import { KnexStorageAdapter } from './knex-storage-adapter.ts';

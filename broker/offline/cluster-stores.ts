@@ -1,6 +1,9 @@
 // Prepares the stores of a local cluster, before its nodes start.
 import { isDatabaseUrl } from '../../proto/text/database-url.ts';
-import { countTables, createDatabase } from '../../storage-adapters/dialects/create-databases.ts';
+import {
+  countTables,
+  createDatabase,
+} from '../../storage-adapters/dialects/server/create-databases.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { readStoredCluster } from '../runtime/membership/stored-cluster.ts';

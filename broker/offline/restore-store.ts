@@ -17,7 +17,7 @@ import {
 } from '../../storage-adapters/backups/restore-server.ts';
 import { savedNameIn, swapMarkerOf } from '../../storage-adapters/backups/unfinished-restore.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';
-import { toStorageError } from '../../storage-adapters/dialects/server-errors.ts';
+import { toStorageError } from '../../storage-adapters/dialects/server/server-errors.ts';
 import { syncDirectory, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { serverOf } from '../../storage-adapters/open-storage.ts';
 import {

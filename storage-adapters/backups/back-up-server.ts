@@ -1,11 +1,15 @@
 import { addAbortListener } from 'node:events';
 import { tablesOfStore } from '../../migrations/migrations.ts';
 import { limits } from '../../proto/limits.ts';
-import type { DatabaseServer, ServerConnection, StoreSize } from '../dialects/database-server.ts';
-import { runTransaction, runUncommitted } from '../dialects/run-transaction.ts';
-import { readSize, reserveBytesFor, ServerDisk } from '../dialects/server-disk.ts';
-import { ServerError, toStorageError } from '../dialects/server-errors.ts';
-import { checkSchema, hasAllTables } from '../dialects/server-schema.ts';
+import type {
+  DatabaseServer,
+  ServerConnection,
+  StoreSize,
+} from '../dialects/server/database-server.ts';
+import { runTransaction, runUncommitted } from '../dialects/server/run-transaction.ts';
+import { readSize, reserveBytesFor, ServerDisk } from '../dialects/server/server-disk.ts';
+import { ServerError, toStorageError } from '../dialects/server/server-errors.ts';
+import { checkSchema, hasAllTables } from '../dialects/server/server-schema.ts';
 import { sql } from '../generated/sql.ts';
 import { invalid } from '../partition-rules.ts';
 import { readNodeIdentity } from '../queries/node-row.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Database as Connection } from 'better-sqlite3';
 import { tablesOfStore } from '../../migrations/migrations.ts';
-import { rowBytesOf } from '../dialects/run-transaction.ts';
+import { rowBytesOf } from '../dialects/server/run-transaction.ts';
 import { fromSqliteError, openWithoutChanges, shareLock } from '../dialects/sqlite-connection.ts';
 import type { Insertion, SqlValue } from '../queries/query.ts';
 import { mebibyte } from './backup-space-guard.ts';

@@ -1,5 +1,5 @@
 import Database, { type Database as Connection, type Statement } from 'better-sqlite3';
-import type { ServerConnection } from '../dialects/database-server.ts';
+import type { ServerConnection } from '../dialects/server/database-server.ts';
 import { fromSqliteError, migrateSqlite, pageSize } from '../dialects/sqlite-connection.ts';
 import { sql } from '../generated/sql.ts';
 import type { SqlRow } from '../queries/query.ts';

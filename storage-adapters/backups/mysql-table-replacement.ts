@@ -1,6 +1,6 @@
-import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
-import { hasKind, isRetryable, toServerError } from '../dialects/server-errors.ts';
-import { allTables, migrate } from '../dialects/server-schema.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
+import { hasKind, isRetryable, toServerError } from '../dialects/server/server-errors.ts';
+import { allTables, migrate } from '../dialects/server/server-schema.ts';
 import { migrateStore } from '../migrate-store.ts';
 import { createTables, type TableReplacement } from './table-replacement.ts';
 

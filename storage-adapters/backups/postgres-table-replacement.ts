@@ -1,6 +1,6 @@
 import type { Knex } from 'knex';
-import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
-import { allTables, migrate } from '../dialects/server-schema.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
+import { allTables, migrate } from '../dialects/server/server-schema.ts';
 import { migrateStore, migrationsTable } from '../migrate-store.ts';
 import { createTables, type TableReplacement } from './table-replacement.ts';
 

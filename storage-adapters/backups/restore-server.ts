@@ -2,14 +2,19 @@ import { addAbortListener } from 'node:events';
 import { statSync } from 'node:fs';
 import { migrations, tablesOfStore } from '../../migrations/migrations.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
-import { PostgresServer } from '../dialects/postgres-server.ts';
-import { rowBytesOf, runTransaction } from '../dialects/run-transaction.ts';
-import { floorBytes } from '../dialects/server-disk.ts';
-import { hasKind, isLockTimeout, ServerError, toStorageError } from '../dialects/server-errors.ts';
-import { ServerLock } from '../dialects/server-lock.ts';
-import { readSchema } from '../dialects/server-schema.ts';
+import { PostgresServer } from '../dialects/postgres/postgres-server.ts';
+import { rowBytesOf, runTransaction } from '../dialects/server/run-transaction.ts';
+import { floorBytes } from '../dialects/server/server-disk.ts';
+import {
+  hasKind,
+  isLockTimeout,
+  ServerError,
+  toStorageError,
+} from '../dialects/server/server-errors.ts';
+import { ServerLock } from '../dialects/server/server-lock.ts';
+import { readSchema } from '../dialects/server/server-schema.ts';
 import { sql } from '../generated/sql.ts';
 import { migrationsTable, requireReplaceable } from '../migrate-store.ts';
 import type { Query, Step } from '../queries/query.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { DatabaseServer, ServerConnection } from '../dialects/database-server.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import type { Dialect } from '../dialects/dialect.ts';
-import { runTransaction } from '../dialects/run-transaction.ts';
+import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
 import { LogWriter } from '../queries/log-writer.ts';
 import { beginBoot } from '../queries/node-row.ts';

@@ -3,7 +3,7 @@ import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
 import type { RegisterTest } from '../conformance/suite.ts';
-import { allTables } from '../dialects/server-schema.ts';
+import { allTables } from '../dialects/server/server-schema.ts';
 import { registerServerFailures } from './server-failures.ts';
 import type { mysqlServer, TestServer } from './server-stores.ts';
 import {

@@ -7,7 +7,7 @@ import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts
 import { serveSettings } from '../../../broker/test/deploy/serve-settings.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { parseDatabaseAddress } from '../../../storage-adapters/dialects/server-address.ts';
+import { parseDatabaseAddress } from '../../../storage-adapters/dialects/server/server-address.ts';
 import { connect } from '../../client/client.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';

@@ -24,7 +24,7 @@ import {
   sampleBatch,
   unlimited,
 } from '../../../storage-adapters/conformance/sample-rows.ts';
-import type { DatabaseServer } from '../../../storage-adapters/dialects/database-server.ts';
+import type { DatabaseServer } from '../../../storage-adapters/dialects/server/database-server.ts';
 import { serverOf } from '../../../storage-adapters/open-storage.ts';
 import { withStore } from '../../../storage-adapters/test/with-store.ts';
 import { spawnChasqui, spawnProgram } from '../test/spawn-chasqui.ts';

@@ -1,0 +1,9 @@
+import { registerSameResults } from '../../conformance/same-results.ts';
+import { mysqlStores } from '../../test/server-stores.ts';
+
+const { kind, test } = mysqlStores('mariadb');
+
+// Fewer runs than for SQLite, because each operation takes several round trips.
+registerSameResults(kind, { runs: 40, test });
+
+test.run();

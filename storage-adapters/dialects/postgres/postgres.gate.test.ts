@@ -1,0 +1,17 @@
+import { registerStoreTests } from '../../conformance/conformance.ts';
+import { registerLongLog } from '../../test/long-log.ts';
+import { registerPipelinedCommits } from '../../test/pipelined-commits.ts';
+import { registerRowAddress } from '../../test/postgres-row-address.ts';
+import { postgresStores } from '../../test/server-stores.ts';
+import { protocols, registerUnlistedErrors } from '../../test/unlisted-errors.ts';
+import { PostgresServer } from './postgres-server.ts';
+
+const { kind, server, test } = postgresStores();
+
+registerStoreTests(kind, test);
+registerLongLog('postgres', test, server, PostgresServer);
+registerPipelinedCommits(test, server);
+registerRowAddress(test, server);
+registerUnlistedErrors(test, server, protocols.postgres);
+
+test.run();

@@ -1,8 +1,8 @@
-import type { DatabaseServer } from './dialects/server/database-server.ts';
 import type { StorageOptions } from './dialects/dialect.ts';
 import { MysqlServer } from './dialects/mysql/mysql-server.ts';
 import { PostgresServer } from './dialects/postgres/postgres-server.ts';
 import { ReadOnlySqlite } from './dialects/read-only-sqlite.ts';
+import type { DatabaseServer } from './dialects/server/database-server.ts';
 import { parseDatabaseAddress } from './dialects/server/server-address.ts';
 import { ServerDialect } from './dialects/server/server-dialect.ts';
 import { requireDatabase } from './dialects/sqlite-connection.ts';

@@ -2,9 +2,9 @@ import { addAbortListener } from 'node:events';
 import { statSync } from 'node:fs';
 import { migrations, tablesOfStore } from '../../migrations/migrations.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { diskFreeBytesSync } from '../dialects/disk-space.ts';
 import { PostgresServer } from '../dialects/postgres/postgres-server.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { rowBytesOf, runTransaction } from '../dialects/server/run-transaction.ts';
 import { floorBytes } from '../dialects/server/server-disk.ts';
 import {

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import type { Dialect } from '../dialects/dialect.ts';
+import type { DatabaseServer, ServerConnection } from '../dialects/server/database-server.ts';
 import { runTransaction } from '../dialects/server/run-transaction.ts';
 import { KnexStorageAdapter } from '../knex-storage-adapter.ts';
 import { LogWriter } from '../queries/log-writer.ts';

@@ -16,8 +16,8 @@ import {
   sessionTimeoutSeconds,
 } from '../server/database-server.ts';
 import type { ServerFiles } from '../server/locate-server.ts';
-import { MysqlConnection, mysqlSocketOf } from './mysql-connection.ts';
 import { toServerError } from '../server/server-errors.ts';
+import { MysqlConnection, mysqlSocketOf } from './mysql-connection.ts';
 
 /**
  * The smallest acceptable `max_allowed_packet`. It must fit the largest row: the checkpoint of a

@@ -3,7 +3,6 @@ import { dirname } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { Client, ClientConfig, Connection } from 'pg';
-import { requireChannelBinding } from './channel-binding.ts';
 import {
   connectMs,
   DatabaseServer,
@@ -15,8 +14,9 @@ import {
   sessionTimeoutSeconds,
 } from '../server/database-server.ts';
 import type { ServerFiles } from '../server/locate-server.ts';
-import { PostgresConnection, postgresSocketOf, typeParsers } from './postgres-connection.ts';
 import { toServerError } from '../server/server-errors.ts';
+import { requireChannelBinding } from './channel-binding.ts';
+import { PostgresConnection, postgresSocketOf, typeParsers } from './postgres-connection.ts';
 
 const oldestVersion = 14;
 

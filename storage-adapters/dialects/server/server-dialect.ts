@@ -26,8 +26,8 @@ import {
   type StorageIdentity,
   type StorageStats,
 } from '../../storage-adapter.ts';
-import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import type { Dialect, StorageOptions } from '../dialect.ts';
+import type { DatabaseServer, ServerConnection, StoreSize } from './database-server.ts';
 import { IdempotentWrite } from './idempotent-write.ts';
 import { isOutage, isRetryableWhileOpen, OutageRetrier } from './outage-retrier.ts';
 import { ReusableSpace } from './reusable-space.ts';

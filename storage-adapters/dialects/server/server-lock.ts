@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StorageError } from '../../storage-adapter.ts';
-import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { standbyPollMs } from '../dialect.ts';
+import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { isRetryable, ServerError, toStorageError } from './server-errors.ts';
 
 /**

@@ -11,8 +11,8 @@ import {
 import { createLossTableSql, lossTables } from '../../queries/lost-write-rows.ts';
 import type { Query } from '../../queries/query.ts';
 import { StorageError } from '../../storage-adapter.ts';
-import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import type { StorageOptions } from '../dialect.ts';
+import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { runTransaction } from './run-transaction.ts';
 import { hasKind, ServerError, toServerError } from './server-errors.ts';
 

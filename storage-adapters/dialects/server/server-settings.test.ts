@@ -2,9 +2,9 @@ import { inspect } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { SqlRow } from '../../queries/query.ts';
-import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { MysqlServer } from '../mysql/mysql-server.ts';
 import { PostgresServer } from '../postgres/postgres-server.ts';
+import type { DatabaseServer, ServerConnection } from './database-server.ts';
 import { parseDatabaseAddress } from './server-address.ts';
 import { toServerError, toStorageError } from './server-errors.ts';
 

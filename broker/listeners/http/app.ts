@@ -11,15 +11,15 @@ import { identityHeader, identityText } from '../../../proto/http/broker-identit
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../server-setup.ts';
-import { describeApi } from './api-document.ts';
+import { describeApi } from './openapi/api-document.ts';
 import { allowOrigins } from './cors.ts';
 import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
 import { EventStreamRegistry } from './events/event-stream-registry.ts';
 import { FeedViewers } from './events/feed-viewers.ts';
 import { LongPolls } from './long-polls.ts';
-import { acceptPackedBatches } from './packed-body.ts';
+import { acceptPackedBatches } from './bodies/packed-batch.ts';
 import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
-import { addReferencePages } from './reference-pages.ts';
+import { addReferencePages } from './openapi/reference-pages.ts';
 import { failedCallOf, recordFailure } from './report-refusals.ts';
 import {
   buildExactValidator,
@@ -27,7 +27,7 @@ import {
   keepPayloadText,
   limitUploads,
   parseJsonBodies,
-} from './request-body.ts';
+} from './bodies/request-body.ts';
 import {
   addAuditLog,
   addLifecycleHooks,
@@ -56,7 +56,7 @@ import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { updatePreviewRoutes } from './routes/update-previews.ts';
 import { userRoutes } from './routes/users.ts';
-import { SocketRegistry } from './socket-upgrade.ts';
+import { SocketRegistry } from './socket/socket-upgrade.ts';
 import { staggerFirstRequests } from './stagger-first-requests.ts';
 import { limitResponses } from './unsent-responses.ts';
 

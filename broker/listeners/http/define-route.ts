@@ -9,7 +9,7 @@ import { type Static, type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { exactObject, QueueName, TopicName } from '../../../proto/http/common-schemas.ts';
 import type { Identity } from '../../auth/auth.ts';
-import { apiExamples } from './api-examples.ts';
+import { apiExamples } from './openapi/api-examples.ts';
 import type { RestRoute, RouteContext } from './request-handling.ts';
 
 /**

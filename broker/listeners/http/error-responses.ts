@@ -10,7 +10,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
 import { countFailed } from './heartbeat-rate-limit.ts';
-import { thoroughValidator, type Validate } from './request-body.ts';
+import { thoroughValidator, type Validate } from './bodies/request-body.ts';
 
 type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];

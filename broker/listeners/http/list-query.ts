@@ -4,7 +4,7 @@ import { nameMatcher } from '../../../proto/text/search/name-matcher.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import type { ListPage, ListRequest } from '../../router/lists/list-types.ts';
-import { withInstants } from './instant.ts';
+import { withInstants } from './bodies/timestamps.ts';
 
 /**
  * Converts the query string of a REST list request into filter and paging options. `owner=me` means

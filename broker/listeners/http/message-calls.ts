@@ -15,15 +15,15 @@ import type {
 import type { Reservation } from '../../runtime/blocking-budget.ts';
 import { RefusedCall } from './error-responses.ts';
 import { countIfStale, countUnlessHeartbeat } from './heartbeat-rate-limit.ts';
-import { withInstants } from './instant.ts';
-import { deliveriesJson, packDeliveries } from './message-json.ts';
+import { withInstants } from './bodies/timestamps.ts';
+import { deliveriesJson, packDeliveries } from './bodies/message-json.ts';
 import {
   type BatchContext,
   type BatchTarget,
   type BodyMessage,
   toMessagesToSend,
-} from './outgoing-messages.ts';
-import { toReceiptRuns } from './packed-body.ts';
+} from './bodies/messages-to-send.ts';
+import { toReceiptRuns } from './bodies/packed-batch.ts';
 import type { RouteContext } from './request-handling.ts';
 import { sendWhenAdmitted } from './send-admission.ts';
 import { tickToBuild } from './unsent-responses.ts';

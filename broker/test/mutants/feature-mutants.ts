@@ -66,13 +66,13 @@ export const featureMutants: readonly Mutant[] = [
     name: 'socket: a cancellation that crosses the answer leaves the messages leased',
     find: '(this.#open.get(id) ?? this.#cancellable.get(id))',
     replace: 'this.#open.get(id)',
-    killer: { test: 'http/socket-calls.gate' },
+    killer: { test: 'socket/socket-calls.gate' },
   },
   {
     name: 'socket: a call is not validated',
     find: "checkRequestPart('params', schemas.group, { name });",
     replace: '',
-    killer: { test: 'http/socket-calls.gate' },
+    killer: { test: 'socket/socket-calls.gate' },
   },
   {
     name: 'gathered sends: another request overtakes them',

@@ -7,7 +7,7 @@ import type { Reservation } from '../../../runtime/blocking-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { bytesTakenByOs } from '../../slow-reader-detector.ts';
 import { clientGone } from '../long-polls.ts';
-import { deliveryEvent } from '../message-json.ts';
+import { deliveryEvent } from '../bodies/message-json.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
 import { endEvent, heartbeat, streamFailureOf } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';

@@ -8,7 +8,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { Reservation } from '../../../runtime/blocking-budget.ts';
 import { clientGone } from '../long-polls.ts';
-import { feedEvent } from '../message-json.ts';
+import { feedEvent } from '../bodies/message-json.ts';
 import type { RouteContext } from '../request-handling.ts';
 import { tickToBuild, UnsentResponses } from '../unsent-responses.ts';
 import { endEvent, heartbeat, streamFailureOf, streamHeaders } from './event-format.ts';

@@ -21,7 +21,7 @@ import { countOpenMoves } from '../../../../proto/shared/replica-catch-up.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import { routeDefiner } from '../define-route.ts';
-import { withInstants } from '../instant.ts';
+import { withInstants } from '../bodies/timestamps.ts';
 
 const route = routeDefiner('cluster');
 

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../../test/rig/wait-until.ts';
-import { AckBatcher } from './held-acks.ts';
+import { waitUntil } from '../../../test/rig/wait-until.ts';
+import { AckBatcher } from './ack-batcher.ts';
 
 /**
  * Lets acks arrive in one tick, and returns how many have started at its end. No timer can fire

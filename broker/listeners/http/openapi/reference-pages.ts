@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { FastifyInstance } from 'fastify';
-import { BrokerError } from '../../core/broker-error.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
 
 /**
  * Settings that keep the REST API reference page offline: no web fonts, no telemetry, no hosted
@@ -35,7 +35,7 @@ Scalar.createApiReference('#app', { ...${JSON.stringify(configuration)}, ...plac
 </html>`;
 
 /** The build copies this file out of Scalar's package: see `deploy/build/build.cjs`. */
-const scriptFile = new URL('../../../scalar.js', import.meta.url);
+const scriptFile = new URL('../../../../scalar.js', import.meta.url);
 
 /**
  * Serves the API reference at `/docs/`. Its script has 4 MB and is read on first use: most nodes

@@ -4,17 +4,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { getHeapStatistics } from 'node:v8';
 import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { limits } from '../../../proto/limits.ts';
+import { limits } from '../../../../proto/limits.ts';
 import {
   type ByteRange,
   countParts,
   findValues,
   isNestedDeeper,
-} from '../../../proto/text/json/json-scan.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import type { MemoryBudget } from '../../core/memory/memory-budget.ts';
-import { invalidField } from '../../router/input-checks.ts';
-import type { PayerOf } from './pipelined-requests.ts';
+} from '../../../../proto/text/json/json-scan.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
+import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
+import { invalidField } from '../../../router/input-checks.ts';
+import type { PayerOf } from '../pipelined-requests.ts';
 import { withResultText } from './result-json.ts';
 
 /** Input up to this size counts in no budget while it arrives. */

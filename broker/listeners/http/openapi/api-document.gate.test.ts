@@ -14,10 +14,10 @@ import {
   subscriptionPaths,
   topicPaths,
   userPaths,
-} from '../../../proto/http/paths.ts';
-import { withPatternInWords } from '../../../proto/text/pattern-descriptions.ts';
-import { bodyChecker, pointer } from '../../test/rig/openapi-checker.ts';
-import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
+} from '../../../../proto/http/paths.ts';
+import { withPatternInWords } from '../../../../proto/text/pattern-descriptions.ts';
+import { bodyChecker, pointer } from '../../../test/rig/openapi-checker.ts';
+import { withHttpEdge } from '../../../test/rig/with-http-edge.ts';
 
 interface Content {
   schema: { examples?: unknown[] };

@@ -1,18 +1,18 @@
 import { isUtf8 } from 'node:buffer';
-import { sumOf } from '../../../proto/shared/sum.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
-import type { FeedMessage, FeedView } from '../../router/feed/feed-types.ts';
-import type { SearchedPage } from '../../router/lists/list-types.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
+import { isJsonContent } from '../../../../proto/text/json/json-scan.ts';
+import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
+import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type {
   BrowsedMessage,
   Delivery,
   MessageStatus,
   StoredMessage,
-} from '../../router/messages/message-types.ts';
-import type { FinishedMessage, FinishedPage } from '../../router/messages/read-finished.ts';
-import type { TopicMessage } from '../../router/topics/topic-types.ts';
-import { joinSmallParts, largePayloadBytes } from '../zero-copy-payloads.ts';
-import { instantFormatter, withInstants } from './instant.ts';
+} from '../../../router/messages/message-types.ts';
+import type { FinishedMessage, FinishedPage } from '../../../router/messages/read-finished.ts';
+import type { TopicMessage } from '../../../router/topics/topic-types.ts';
+import { joinSmallParts, largePayloadBytes } from '../../zero-copy-payloads.ts';
+import { instantFormatter, withInstants } from './timestamps.ts';
 
 // Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes
 // are copied into the response. Parsing and serialising it again measured eight times as slow (500

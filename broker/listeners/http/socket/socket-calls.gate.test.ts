@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { frameKinds } from '../../../proto/calls/call-frames.ts';
-import { callSocket } from '../../../proto/calls/call-socket.ts';
-import { type Chasqui, connect } from '../../../tui/client/client.ts';
-import { rejection } from '../../../tui/client/test/rejection.ts';
-import { withNodeAndClient } from '../../../tui/client/test/with-node.ts';
-import { messageOf, openSocket } from '../../test/rig/open-socket.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type TestNode, withNode } from '../../test/rig/with-node.ts';
+import { frameKinds } from '../../../../proto/calls/call-frames.ts';
+import { callSocket } from '../../../../proto/calls/call-socket.ts';
+import { type Chasqui, connect } from '../../../../tui/client/client.ts';
+import { rejection } from '../../../../tui/client/test/rejection.ts';
+import { withNodeAndClient } from '../../../../tui/client/test/with-node.ts';
+import { messageOf, openSocket } from '../../../test/rig/open-socket.ts';
+import { waitUntil } from '../../../test/rig/wait-until.ts';
+import { type TestNode, withNode } from '../../../test/rig/with-node.ts';
 
 const headersOf = (token: string) => ({
   authorization: `Bearer ${token}`,

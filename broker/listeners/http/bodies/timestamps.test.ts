@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { toInstant } from './instant.ts';
+import { toInstant } from './timestamps.ts';
 
 test('an instant reads as toISOString writes it', () => {
   const ms = fc.integer({ min: -62_167_219_200_000, max: 253_402_300_799_999 });

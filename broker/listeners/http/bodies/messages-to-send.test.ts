@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { limits } from '../../../proto/limits.ts';
-import { InvalidFields } from '../../router/input-checks.ts';
-import { type BodyMessage, toMessagesToSend } from './outgoing-messages.ts';
+import { limits } from '../../../../proto/limits.ts';
+import { InvalidFields } from '../../../router/input-checks.ts';
+import { type BodyMessage, toMessagesToSend } from './messages-to-send.ts';
 
 const now = Date.UTC(2030, 0, 1);
 /** A message as a client writes it, with the payload as a value. */

@@ -1,14 +1,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
-import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
-import type { ReceiptRun } from '../../../proto/http/messages.ts';
-import { limits } from '../../../proto/limits.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import { invalidField, payloadProblem } from '../../router/input-checks.ts';
-import type { SendResult } from '../../router/messages/message-types.ts';
-import type { Router } from '../../router/router.ts';
+import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
+import type { ReceiptRun } from '../../../../proto/http/messages.ts';
+import { limits } from '../../../../proto/limits.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
+import { invalidField, payloadProblem } from '../../../router/input-checks.ts';
+import type { SendResult } from '../../../router/messages/message-types.ts';
+import type { Router } from '../../../router/router.ts';
 import { parseAnyJson, partBytesMax, readBody, toParser } from './request-body.ts';
-import { startWhenAdmitted } from './send-admission.ts';
+import { startWhenAdmitted } from '../send-admission.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;

@@ -1,10 +1,10 @@
-import type { OutgoingJson } from '../../../proto/http/messages.ts';
-import { deliveryOptionsOf } from '../../../proto/options.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
-import { parseTime } from '../../../proto/text/parse-time.ts';
-import { type TraceName, traceHeadersOf } from '../../../proto/text/trace-headers.ts';
-import { contentTypeProblem, issuesMax, MessageBatch } from '../../router/input-checks.ts';
-import type { MessageToSend } from '../../router/messages/message-types.ts';
+import type { OutgoingJson } from '../../../../proto/http/messages.ts';
+import { deliveryOptionsOf } from '../../../../proto/options.ts';
+import { isJsonContent } from '../../../../proto/text/json/json-scan.ts';
+import { parseTime } from '../../../../proto/text/parse-time.ts';
+import { type TraceName, traceHeadersOf } from '../../../../proto/text/trace-headers.ts';
+import { contentTypeProblem, issuesMax, MessageBatch } from '../../../router/input-checks.ts';
+import type { MessageToSend } from '../../../router/messages/message-types.ts';
 
 /**
  * A message of a request body. `payload` holds the bytes of its JSON text, or in a packed batch a

@@ -3,15 +3,15 @@ import { request } from 'node:http';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
-import { buildWebSocketFrame, callSocket, opcodes } from '../../../proto/calls/call-socket.ts';
-import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
-import { CallResponseReader } from '../../../proto/calls/response-reader.ts';
-import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
-import { type Chasqui, connect } from '../../../tui/client/client.ts';
-import { type Body, messageOf, openSocket } from '../../test/rig/open-socket.ts';
-import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type TestNode, withNode } from '../../test/rig/with-node.ts';
+import { type FrameHead, frameKinds } from '../../../../proto/calls/call-frames.ts';
+import { buildWebSocketFrame, callSocket, opcodes } from '../../../../proto/calls/call-socket.ts';
+import { packedBatchType } from '../../../../proto/calls/packed-batch.ts';
+import { CallResponseReader } from '../../../../proto/calls/response-reader.ts';
+import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
+import { type Chasqui, connect } from '../../../../tui/client/client.ts';
+import { type Body, messageOf, openSocket } from '../../../test/rig/open-socket.ts';
+import { waitUntil } from '../../../test/rig/wait-until.ts';
+import { type TestNode, withNode } from '../../../test/rig/with-node.ts';
 
 type Kind = 'send' | 'sendJson' | 'receive' | 'settle';
 

@@ -1,9 +1,9 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { callSocket } from '../../../proto/calls/call-socket.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import { addRoute, type RestRoute, type RouteContext } from './request-handling.ts';
+import { callSocket } from '../../../../proto/calls/call-socket.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
+import { addRoute, type RestRoute, type RouteContext } from '../request-handling.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
 import { acceptWebSocket } from './web-socket.ts';
 

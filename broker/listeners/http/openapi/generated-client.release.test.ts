@@ -7,9 +7,9 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import * as assert from 'uvu/assert';
-import { clientGenerator } from '../../test/install-system-packages.ts';
-import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
-import { type TestNode, withNode } from '../../test/rig/with-node.ts';
+import { clientGenerator } from '../../../test/install-system-packages.ts';
+import { missingPackage, testUnless } from '../../../test/rig/test-unless.ts';
+import { type TestNode, withNode } from '../../../test/rig/with-node.ts';
 
 const test = testUnless(missingPackage('@hey-api/openapi-ts@0.99.0'));
 

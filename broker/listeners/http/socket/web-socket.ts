@@ -10,9 +10,9 @@ import {
   FrameError,
   opcodes,
   WebSocketReader,
-} from '../../../proto/calls/call-socket.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import { createPingResponder } from '../ping-responder.ts';
+} from '../../../../proto/calls/call-socket.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
+import { createPingResponder } from '../../ping-responder.ts';
 
 /**
  * How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it.

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import type { NodeMemory } from '../../runtime/node-memory.ts';
-import { admitsInput, freeInputBytes } from './request-body.ts';
+import type { NodeMemory } from '../../../runtime/node-memory.ts';
+import { admitsInput, freeInputBytes } from '../bodies/request-body.ts';
 
 /** The input that Node still reads from a paused socket. */
 const pausedInputBytes = 128 * 1024;

@@ -1,15 +1,15 @@
-import type * as access from '../../../proto/http/access.ts';
-import type * as clients from '../../../proto/http/clients.ts';
-import type * as nodes from '../../../proto/http/cluster.ts';
-import type * as feeds from '../../../proto/http/feeds.ts';
-import type * as results from '../../../proto/http/message-results.ts';
-import type * as messages from '../../../proto/http/messages.ts';
-import type * as queues from '../../../proto/http/queues.ts';
-import type * as schedules from '../../../proto/http/schedules.ts';
-import type * as subscriptions from '../../../proto/http/subscriptions.ts';
-import type * as topics from '../../../proto/http/topics.ts';
-import type * as users from '../../../proto/http/users.ts';
-import { groupOptions, withDefaults } from '../../../proto/options.ts';
+import type * as access from '../../../../proto/http/access.ts';
+import type * as clients from '../../../../proto/http/clients.ts';
+import type * as nodes from '../../../../proto/http/cluster.ts';
+import type * as feeds from '../../../../proto/http/feeds.ts';
+import type * as results from '../../../../proto/http/message-results.ts';
+import type * as messages from '../../../../proto/http/messages.ts';
+import type * as queues from '../../../../proto/http/queues.ts';
+import type * as schedules from '../../../../proto/http/schedules.ts';
+import type * as subscriptions from '../../../../proto/http/subscriptions.ts';
+import type * as topics from '../../../../proto/http/topics.ts';
+import type * as users from '../../../../proto/http/users.ts';
+import { groupOptions, withDefaults } from '../../../../proto/options.ts';
 
 /** Builds a timestamp for the API examples from a time of day, on a fixed date. */
 const at = (time: string): string => `2026-03-14T${time}.000Z`;

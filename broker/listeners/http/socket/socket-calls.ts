@@ -5,34 +5,34 @@ import {
   encodeCallFrame,
   type FrameHead,
   frameKinds,
-} from '../../../proto/calls/call-frames.ts';
-import { callSocket, FrameError } from '../../../proto/calls/call-socket.ts';
-import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
-import { limits } from '../../../proto/limits.ts';
-import { HighChurnMap } from '../../../proto/shared/high-churn-map.ts';
-import { sumOf } from '../../../proto/shared/sum.ts';
-import type { Identity } from '../../auth/auth.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import type { CallOrigin } from '../../router/diagnosis/refused-program-tracker.ts';
-import type { Reservation } from '../../runtime/blocking-budget.ts';
-import { GroupParams } from './define-route.ts';
-import { checkRequestPart, reportFailure, toProblem } from './error-responses.ts';
-import { countFailed } from './heartbeat-rate-limit.ts';
-import { AckBatcher } from './held-acks.ts';
-import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
-import { readPackedBatch } from './packed-body.ts';
-import { recordFailure } from './report-refusals.ts';
-import { parseAnyJson, parseSendBody, readBody, type Validate } from './request-body.ts';
+} from '../../../../proto/calls/call-frames.ts';
+import { callSocket, FrameError } from '../../../../proto/calls/call-socket.ts';
+import { ReceiveRequest, SendMessages, SettleRequest } from '../../../../proto/http/messages.ts';
+import { limits } from '../../../../proto/limits.ts';
+import { HighChurnMap } from '../../../../proto/shared/high-churn-map.ts';
+import { sumOf } from '../../../../proto/shared/sum.ts';
+import type { Identity } from '../../../auth/auth.ts';
+import { BrokerError } from '../../../core/broker-error.ts';
+import type { CallOrigin } from '../../../router/diagnosis/refused-program-tracker.ts';
+import type { Reservation } from '../../../runtime/blocking-budget.ts';
+import { GroupParams } from '../define-route.ts';
+import { checkRequestPart, reportFailure, toProblem } from '../error-responses.ts';
+import { countFailed } from '../heartbeat-rate-limit.ts';
+import { AckBatcher } from './ack-batcher.ts';
+import { type CallResult, type ReceiveCall, receive, send, settle } from '../message-calls.ts';
+import { readPackedBatch } from '../bodies/packed-batch.ts';
+import { recordFailure } from '../report-refusals.ts';
+import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/request-body.ts';
 import {
   bearerToken,
   identifyByToken,
   type RouteContext,
   requestIdOf,
-} from './request-handling.ts';
-import { SendHeaders } from './routes/send.ts';
-import { startWhenAdmitted } from './send-admission.ts';
+} from '../request-handling.ts';
+import { SendHeaders } from '../routes/send.ts';
+import { startWhenAdmitted } from '../send-admission.ts';
 import { SocketMemory } from './socket-memory.ts';
-import { UnsentResponses } from './unsent-responses.ts';
+import { UnsentResponses } from '../unsent-responses.ts';
 import { ServerWebSocket } from './web-socket.ts';
 
 /** The number of responses with leased messages that a client can still cancel. */

@@ -11,16 +11,7 @@ import { identityHeader, identityText } from '../../../proto/http/broker-identit
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../server-setup.ts';
-import { describeApi } from './openapi/api-document.ts';
-import { allowOrigins } from './cors.ts';
-import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
-import { EventStreamRegistry } from './events/event-stream-registry.ts';
-import { FeedViewers } from './events/feed-viewers.ts';
-import { LongPolls } from './long-polls.ts';
 import { acceptPackedBatches } from './bodies/packed-batch.ts';
-import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
-import { addReferencePages } from './openapi/reference-pages.ts';
-import { failedCallOf, recordFailure } from './report-refusals.ts';
 import {
   buildExactValidator,
   keepOnePayloadText,
@@ -28,6 +19,15 @@ import {
   limitUploads,
   parseJsonBodies,
 } from './bodies/request-body.ts';
+import { allowOrigins } from './cors.ts';
+import { handleErrors, respondToBrokenRequest, sendFailure } from './error-responses.ts';
+import { EventStreamRegistry } from './events/event-stream-registry.ts';
+import { FeedViewers } from './events/feed-viewers.ts';
+import { LongPolls } from './long-polls.ts';
+import { describeApi } from './openapi/api-document.ts';
+import { addReferencePages } from './openapi/reference-pages.ts';
+import { type PayerOf, PipelinedRequests } from './pipelined-requests.ts';
+import { failedCallOf, recordFailure } from './report-refusals.ts';
 import {
   addAuditLog,
   addLifecycleHooks,

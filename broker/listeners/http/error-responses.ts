@@ -9,8 +9,8 @@ import { nameProblem, withPatternInWords } from '../../../proto/text/pattern-des
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
-import { countFailed } from './heartbeat-rate-limit.ts';
 import { thoroughValidator, type Validate } from './bodies/request-body.ts';
+import { countFailed } from './heartbeat-rate-limit.ts';
 
 type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];

@@ -7,8 +7,8 @@ import { limits } from '../../../proto/limits.ts';
 import { MemoryBudget } from '../../core/memory/memory-budget.ts';
 import type { Router } from '../../router/router.ts';
 import { accessToken, alice, scriptedRouter, withHttpEdge } from '../../test/rig/with-http-edge.ts';
-import { LongPolls } from './long-polls.ts';
 import { limitUploads } from './bodies/request-body.ts';
+import { LongPolls } from './long-polls.ts';
 
 /** Runs `body` with an app that allows one megabyte of concurrent uploads. */
 async function withUploadBudget(body: (url: string) => Promise<void>): Promise<void> {

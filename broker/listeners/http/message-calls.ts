@@ -13,9 +13,6 @@ import type {
   SettleResult,
 } from '../../router/messages/message-types.ts';
 import type { Reservation } from '../../runtime/blocking-budget.ts';
-import { RefusedCall } from './error-responses.ts';
-import { countIfStale, countUnlessHeartbeat } from './heartbeat-rate-limit.ts';
-import { withInstants } from './bodies/timestamps.ts';
 import { deliveriesJson, packDeliveries } from './bodies/message-json.ts';
 import {
   type BatchContext,
@@ -24,6 +21,9 @@ import {
   toMessagesToSend,
 } from './bodies/messages-to-send.ts';
 import { toReceiptRuns } from './bodies/packed-batch.ts';
+import { withInstants } from './bodies/timestamps.ts';
+import { RefusedCall } from './error-responses.ts';
+import { countIfStale, countUnlessHeartbeat } from './heartbeat-rate-limit.ts';
 import type { RouteContext } from './request-handling.ts';
 import { sendWhenAdmitted } from './send-admission.ts';
 import { tickToBuild } from './unsent-responses.ts';

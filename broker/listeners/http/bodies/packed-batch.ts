@@ -7,8 +7,8 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import { invalidField, payloadProblem } from '../../../router/input-checks.ts';
 import type { SendResult } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
-import { parseAnyJson, partBytesMax, readBody, toParser } from './request-body.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
+import { parseAnyJson, partBytesMax, readBody, toParser } from './request-body.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;

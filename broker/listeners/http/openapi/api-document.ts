@@ -24,9 +24,9 @@ import * as topics from '../../../../proto/http/topics.ts';
 import * as updatePreview from '../../../../proto/http/update-preview.ts';
 import * as users from '../../../../proto/http/users.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { apiExamples } from './api-examples.ts';
 import { exampleOf } from '../define-route.ts';
 import { toProblem } from '../error-responses.ts';
+import { apiExamples } from './api-examples.ts';
 import { toCodegenSchema } from './codegen-schemas.ts';
 
 const mebibyte = 1024 * 1024;

@@ -20,8 +20,8 @@ import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { countOpenMoves } from '../../../../proto/shared/replica-catch-up.ts';
 import type { ClusterView, PartitionView } from '../../../router/cluster/cluster-view.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
 
 const route = routeDefiner('cluster');
 

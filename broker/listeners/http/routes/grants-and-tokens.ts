@@ -1,8 +1,8 @@
 import * as schemas from '../../../../proto/http/access.ts';
 import { PermissionsQuery, Rights, UserParams } from '../../../../proto/http/users.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toListJson } from '../list-query.ts';
 
 const route = routeDefiner('access');

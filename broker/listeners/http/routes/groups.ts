@@ -16,15 +16,15 @@ import {
 import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { GroupCalls } from '../../../router/groups/group-types.ts';
-import { apiExamples } from '../openapi/api-examples.ts';
+import { browsePageJson, finishedPageJson } from '../bodies/message-json.ts';
+import { withInstants } from '../bodies/timestamps.ts';
 import { MessageId, routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
 import { streamHeaders } from '../events/event-format.ts';
 import type { StreamOptions } from '../events/event-stream.ts';
-import { withInstants } from '../bodies/timestamps.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
-import { browsePageJson, finishedPageJson } from '../bodies/message-json.ts';
+import { apiExamples } from '../openapi/api-examples.ts';
 import { countReserved, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import type { RestRoute, RouteContext } from '../request-handling.ts';
 

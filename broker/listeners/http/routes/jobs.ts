@@ -1,8 +1,8 @@
 import * as schemas from '../../../../proto/http/jobs.ts';
+import { endJson } from '../bodies/result-json.ts';
+import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { disconnectSignalOf } from '../disconnect-signal.ts';
-import { withInstants } from '../bodies/timestamps.ts';
-import { endJson } from '../bodies/result-json.ts';
 
 const route = routeDefiner('queues');
 

@@ -16,11 +16,11 @@ import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { apiExamples } from '../openapi/api-examples.ts';
+import { feedPageJson, latestMessagesJson } from '../bodies/message-json.ts';
+import { withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
-import { withInstants } from '../bodies/timestamps.ts';
-import { feedPageJson, latestMessagesJson } from '../bodies/message-json.ts';
+import { apiExamples } from '../openapi/api-examples.ts';
 import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import type { RouteContext } from '../request-handling.ts';
 

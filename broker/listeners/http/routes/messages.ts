@@ -9,10 +9,10 @@ import {
 import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';
 import { messageStatusJson } from '../bodies/message-json.ts';
-import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 import { endJson, endsJson } from '../bodies/result-json.ts';
+import { MessageId, messageIdPattern, routeDefiner } from '../define-route.ts';
+import { pollWithinBudget, readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 
 const route = routeDefiner('messages');
 const resultReaders = 'the sender of the message, or a user who may read the messages of its queue';

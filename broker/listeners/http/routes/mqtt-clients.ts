@@ -1,7 +1,7 @@
 import * as schemas from '../../../../proto/http/clients.ts';
 import type { ClientView } from '../../../router/mqtt/client-types.ts';
-import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 
 const route = routeDefiner('clients');

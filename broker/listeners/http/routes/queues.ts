@@ -1,6 +1,6 @@
 import * as schemas from '../../../../proto/http/queues.ts';
-import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 import { announceProcess } from './groups.ts';
 

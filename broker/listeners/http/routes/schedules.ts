@@ -3,10 +3,10 @@ import * as schemas from '../../../../proto/http/schedules.ts';
 import { isJsonContent } from '../../../../proto/text/json/json-scan.ts';
 import { InvalidFields } from '../../../router/input-checks.ts';
 import type { ScheduleMessage, ScheduleView } from '../../../router/schedules/schedule-types.ts';
-import { routeDefiner } from '../define-route.ts';
-import { toInstant, withInstants } from '../bodies/timestamps.ts';
-import { toListQuery } from '../list-query.ts';
 import { type BodyMessage, toMessagesToSend } from '../bodies/messages-to-send.ts';
+import { toInstant, withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
+import { toListQuery } from '../list-query.ts';
 
 const route = routeDefiner('schedules');
 const fullErrors = ['queue_full', 'limit_reached', 'quota_exceeded'] as const;

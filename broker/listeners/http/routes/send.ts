@@ -16,13 +16,13 @@ import {
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { invalidField } from '../../../router/input-checks.ts';
-import { MessageId, routeDefiner } from '../define-route.ts';
-import { isPacked, send } from '../message-calls.ts';
 import {
   type BatchTarget,
   type BodyMessage,
   toMessagesToSend,
 } from '../bodies/messages-to-send.ts';
+import { MessageId, routeDefiner } from '../define-route.ts';
+import { isPacked, send } from '../message-calls.ts';
 import { restOrigin } from '../report-refusals.ts';
 import type { RouteContext } from '../request-handling.ts';
 

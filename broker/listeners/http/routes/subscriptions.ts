@@ -1,8 +1,8 @@
 import * as schemas from '../../../../proto/http/subscriptions.ts';
 import { parseTime } from '../../../../proto/text/parse-time.ts';
 import type { SubscriptionView } from '../../../router/lists/view-types.ts';
-import { routeDefiner } from '../define-route.ts';
 import { toInstant, withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 import { announceProcess } from './groups.ts';
 

@@ -7,10 +7,10 @@ import { filterHint } from '../../../../proto/text/topics/topic-filter.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';
-import { routeDefiner } from '../define-route.ts';
-import { withInstants } from '../bodies/timestamps.ts';
-import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../bodies/message-json.ts';
+import { withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
+import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { readWithinBudget, responseBytesMax } from '../read-within-budget.ts';
 
 const route = routeDefiner('topics');

@@ -1,7 +1,7 @@
 import * as schemas from '../../../../proto/http/users.ts';
 import type { IssuedTokens } from '../../../auth/auth.ts';
-import { routeDefiner } from '../define-route.ts';
 import { withInstants } from '../bodies/timestamps.ts';
+import { routeDefiner } from '../define-route.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
 import { restOrigin } from '../report-refusals.ts';
 import { bearerToken } from '../request-handling.ts';

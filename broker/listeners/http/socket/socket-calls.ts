@@ -15,14 +15,13 @@ import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { CallOrigin } from '../../../router/diagnosis/refused-program-tracker.ts';
 import type { Reservation } from '../../../runtime/blocking-budget.ts';
+import { readPackedBatch } from '../bodies/packed-batch.ts';
+import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/request-body.ts';
 import { GroupParams } from '../define-route.ts';
 import { checkRequestPart, reportFailure, toProblem } from '../error-responses.ts';
 import { countFailed } from '../heartbeat-rate-limit.ts';
-import { AckBatcher } from './ack-batcher.ts';
 import { type CallResult, type ReceiveCall, receive, send, settle } from '../message-calls.ts';
-import { readPackedBatch } from '../bodies/packed-batch.ts';
 import { recordFailure } from '../report-refusals.ts';
-import { parseAnyJson, parseSendBody, readBody, type Validate } from '../bodies/request-body.ts';
 import {
   bearerToken,
   identifyByToken,
@@ -31,8 +30,9 @@ import {
 } from '../request-handling.ts';
 import { SendHeaders } from '../routes/send.ts';
 import { startWhenAdmitted } from '../send-admission.ts';
-import { SocketMemory } from './socket-memory.ts';
 import { UnsentResponses } from '../unsent-responses.ts';
+import { AckBatcher } from './ack-batcher.ts';
+import { SocketMemory } from './socket-memory.ts';
 import { ServerWebSocket } from './web-socket.ts';
 
 /** The number of responses with leased messages that a client can still cancel. */

@@ -1,11 +1,7 @@
 import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type * as Prometheus from '@prometheus-io/client';
-import type {
-  QueueMetricsQuery,
-  QueueStats,
-  TroubleStats,
-} from '../runtime/figures/queue-figures.ts';
+import type { QueueMetricsQuery, QueueStats, TroubleStats } from '../runtime/stats/queue-stats.ts';
 import type { NodeStats } from '../runtime/node-runtime.ts';
 import type { CredentialExpiryMonitor } from '../runtime/time/credential-expiry-monitor.ts';
 import { Histogram } from './histogram.ts';

@@ -60,7 +60,7 @@ import {
 } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
-import type { QueueStats } from '../../runtime/figures/queue-figures.ts';
+import type { QueueStats } from '../../runtime/stats/queue-stats.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import { CpuMeter } from '../../runtime/queries/cpu-meter.ts';
 import type { CatalogService } from '../catalog-service.ts';

@@ -8,7 +8,7 @@ import {
   type QueueStats,
   type TroubleStats,
   visibilityPredicate,
-} from '../../runtime/figures/queue-figures.ts';
+} from '../../runtime/stats/queue-stats.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { ledRunners, runnerOf } from './survey-groups.ts';
 

@@ -1,6 +1,6 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { queueStats } from '../../runtime/figures/queue-figures.ts';
+import { queueStats } from '../../runtime/stats/queue-stats.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 
 export const ann = { user: 'ann', admin: false };

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
 import { NodeMetrics } from '../../metrics/node-metrics.ts';
-import { queueStats } from '../../runtime/figures/queue-figures.ts';
+import { queueStats } from '../../runtime/stats/queue-stats.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';

@@ -21,11 +21,11 @@ import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { persistCharts } from './runtime/charts/persist-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
-import { queueStats } from './runtime/stats/queue-stats.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { processCpuMs } from './runtime/queries/cpu-meter.ts';
 import { RecordsDistrusted } from './runtime/recovery/cluster-admission.ts';
 import { awaitedMembersText } from './runtime/recovery/wait-reason-text.ts';
+import { queueStats } from './runtime/stats/queue-stats.ts';
 import {
   prepareDataDirectory,
   removeNodeFiles,

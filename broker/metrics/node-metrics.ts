@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type * as Prometheus from '@prometheus-io/client';
-import type { QueueMetricsQuery, QueueStats, TroubleStats } from '../runtime/stats/queue-stats.ts';
 import type { NodeStats } from '../runtime/node-runtime.ts';
+import type { QueueMetricsQuery, QueueStats, TroubleStats } from '../runtime/stats/queue-stats.ts';
 import type { CredentialExpiryMonitor } from '../runtime/time/credential-expiry-monitor.ts';
 import { Histogram } from './histogram.ts';
 import { type MetricDefinition, nodeMetricTable, queueMetricTable } from './metric-table.ts';

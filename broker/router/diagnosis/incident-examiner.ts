@@ -60,9 +60,9 @@ import {
 } from '../../core/groups/incident-records.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';
 import { TroubleTracker } from '../../runtime/diagnosis/trouble-tracker.ts';
-import type { QueueStats } from '../../runtime/stats/queue-stats.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import { CpuMeter } from '../../runtime/queries/cpu-meter.ts';
+import type { QueueStats } from '../../runtime/stats/queue-stats.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askGroups, reasonsOf } from '../lists/resource-views.ts';

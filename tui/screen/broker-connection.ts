@@ -3,7 +3,7 @@ import { trafficSecondsMax } from '../../proto/text/search/list-search.ts';
 import type { Chasqui } from '../client/client.ts';
 import { ChasquiError, type ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
-import { type ClusterReport, fetchClusterReport } from '../operations/cluster-report.ts';
+import { type ClusterReport, fetchClusterReport } from '../operations/cluster/cluster-report.ts';
 import { fetchTotals } from '../operations/lists-and-totals.ts';
 import { addConnectionFlags, type CommandTarget } from '../text/suggested-commands.ts';
 import { type PollResult, Polls } from './polls.ts';

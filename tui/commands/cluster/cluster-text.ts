@@ -2,8 +2,8 @@ import { nodesByZone } from '../../../proto/diagnosis/cluster/zone-risks.ts';
 import { countOpenMoves, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
 import { listText } from '../../../proto/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
-import { healthProblemOf } from '../../operations/cluster-findings.ts';
-import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
+import { healthProblemOf } from '../../operations/cluster/cluster-findings.ts';
+import type { ClusterReport, ReportedNode } from '../../operations/cluster/cluster-report.ts';
 import {
   keptReplicasText,
   moveNodesText,
@@ -11,7 +11,7 @@ import {
   moveProgressText,
   movesOf,
   replicaProgressText,
-} from '../../operations/move-progress.ts';
+} from '../../operations/cluster/move-progress.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
 import { details } from '../print/output-view.ts';
 import { drainText } from './drain-progress.ts';

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import type { ClusterReport, ReportedNode } from '../../operations/cluster-report.ts';
+import type { ClusterReport, ReportedNode } from '../../operations/cluster/cluster-report.ts';
 import { runCommandLine, startCommandLine } from '../test/with-commands.ts';
 import { clusterStatusText } from './cluster-text.ts';
 import { drainObstacle } from './drain-progress.ts';

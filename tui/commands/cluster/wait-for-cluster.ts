@@ -1,18 +1,18 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isStalled } from '../../../proto/shared/replica-catch-up.ts';
-import { healthProblemOf } from '../../operations/cluster-findings.ts';
+import { healthProblemOf } from '../../operations/cluster/cluster-findings.ts';
 import {
   type ClusterReport,
   fetchClusterReport,
   type ReportedNode,
-} from '../../operations/cluster-report.ts';
+} from '../../operations/cluster/cluster-report.ts';
 import {
   laggingReplicas,
   moveNodesText,
   moveProgressText,
   movesOf,
   remainingText,
-} from '../../operations/move-progress.ts';
+} from '../../operations/cluster/move-progress.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import {

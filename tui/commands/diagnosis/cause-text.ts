@@ -10,14 +10,14 @@ import {
   groupKey,
 } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
-import { totalsText } from '../../operations/broker-causes.ts';
-import { fetchComparedVerdict } from '../../operations/compared-verdict.ts';
+import { totalsText } from '../../operations/diagnosis/broker-causes.ts';
+import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
 import {
   adviceOfBroker,
   findCauseInGroup,
   groupNameOf,
   withGroupFindings,
-} from '../../operations/examine-group.ts';
+} from '../../operations/diagnosis/group-findings.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';

@@ -1,6 +1,6 @@
 import { verdictOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../client/client.ts';
-import { fetchComparedVerdict } from '../../operations/compared-verdict.ts';
+import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { noIncidentText } from '../../text/incident-text.ts';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { ChasquiError, connect, type Incident, type WhyOptions } from '../../client/client.ts';
 import { problem, type ScriptedRequest } from '../../client/test/scripted-node.ts';
 import { withCluster } from '../../client/test/with-cluster.ts';
-import { fetchComparedVerdict } from '../../operations/compared-verdict.ts';
+import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
 import { inTimeZone } from '../../screen/test/in-time-zone.ts';
 import { incidentText } from '../../text/incident-text.ts';
 import { runCommandLine } from '../test/with-commands.ts';

@@ -1,7 +1,7 @@
 // The option `--past` of the `why` commands.
 
 import type { BrokerIncident, Incident } from '../../client/client.ts';
-import { groupNameOf } from '../../operations/examine-group.ts';
+import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
 import { incidentLines, incidentText, noIncidentText } from '../../text/incident-text.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';

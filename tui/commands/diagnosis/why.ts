@@ -5,8 +5,8 @@ import type {
   BrokerCausesQuery,
   BrokerIncident,
 } from '../../client/client.ts';
-import { fetchBrokerCauses } from '../../operations/broker-causes.ts';
-import { fetchCurrentIncidents } from '../../operations/current-incidents.ts';
+import { fetchBrokerCauses } from '../../operations/diagnosis/broker-causes.ts';
+import { fetchCurrentIncidents } from '../../operations/diagnosis/current-incidents.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand, isHumanReadable } from '../command.ts';

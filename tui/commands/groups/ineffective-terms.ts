@@ -1,4 +1,7 @@
-import { ineffectiveTermsText, type SearchedGroup } from '../../operations/idle-terms.ts';
+import {
+  ineffectiveTermsText,
+  type SearchedGroup,
+} from '../../operations/messages/ineffective-search-terms.ts';
 import type { CommandContext } from '../command.ts';
 import type { GroupKind } from './group-kind.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { encodeSavedLine, parseSavedLine } from '../../operations/saved-messages.ts';
+import { encodeSavedLine, parseSavedLine } from '../../operations/messages/message-file-format.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const json = 'application/json';

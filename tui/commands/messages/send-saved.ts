@@ -9,7 +9,7 @@ import {
   parseSavedLine,
   type SavedMessage,
   savedLineBytesMax,
-} from '../../operations/saved-messages.ts';
+} from '../../operations/messages/message-file-format.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

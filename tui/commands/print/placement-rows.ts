@@ -1,6 +1,10 @@
 // The rows of `info` that name the leaders and replicas of a queue, subscription or topic.
 import type { Cluster } from '../../client/client.ts';
-import { type Partitioned, partitionsOf, placementTexts } from '../../operations/placement.ts';
+import {
+  type Partitioned,
+  partitionsOf,
+  placementTexts,
+} from '../../operations/cluster/replica-placement.ts';
 import { type CommandContext, isHumanReadable } from '../command.ts';
 
 /** The time after which `info` prints its other rows without the cluster's status. */

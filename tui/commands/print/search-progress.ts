@@ -1,7 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
 import type { BrowsePage } from '../../client/client.ts';
 import type { PayloadJson } from '../../client/internal.ts';
-import { explainNoMatch, type FetchSearchPage } from '../../operations/explain-no-match.ts';
+import {
+  explainNoMatch,
+  type FetchSearchPage,
+} from '../../operations/messages/explain-no-match.ts';
 import { type PageRequest, paginate } from '../../operations/paginate.ts';
 import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';

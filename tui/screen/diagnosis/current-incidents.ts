@@ -12,12 +12,12 @@ import {
 import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
-import { causesIn } from '../../operations/cluster-findings.ts';
+import { causesIn } from '../../operations/cluster/cluster-findings.ts';
 import {
   fetchCurrentIncidents,
   isNodeIncident,
   withNodeCauses,
-} from '../../operations/current-incidents.ts';
+} from '../../operations/diagnosis/current-incidents.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import type { PollCall, PollOptions, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';

@@ -4,10 +4,13 @@ import type { AdvisedKey } from '../../../proto/diagnosis/cause-definition.ts';
 import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
 import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
-import { causesInGroup } from '../../operations/current-incidents.ts';
-import { adviceOfBroker, groupNameOf } from '../../operations/examine-group.ts';
+import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
+import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/group-findings.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
-import { buildIncidentReport, type IncidentReport } from '../../operations/incident-report.ts';
+import {
+  buildIncidentReport,
+  type IncidentReport,
+} from '../../operations/diagnosis/incident-report.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';

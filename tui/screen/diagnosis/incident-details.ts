@@ -7,9 +7,13 @@ import { queueRowOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import { groupCount } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
-import { causesInGroup, headlineOf, scopeText } from '../../operations/current-incidents.ts';
-import { groupNameOf } from '../../operations/examine-group.ts';
-import type { Culprit } from '../../operations/incident-report.ts';
+import {
+  causesInGroup,
+  headlineOf,
+  scopeText,
+} from '../../operations/diagnosis/current-incidents.ts';
+import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
+import type { Culprit } from '../../operations/diagnosis/incident-report.ts';
 import { findingAgeText } from '../../text/incident-text.ts';
 import { shortDurationText, thousandsText, timeOfDayText } from '../../text/number-text.ts';
 import { advisedCommand } from '../../text/suggested-commands.ts';

@@ -1,5 +1,5 @@
 import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
-import { headlineOf, scopeText } from '../../operations/current-incidents.ts';
+import { headlineOf, scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { commaCountText, dayText, minuteText } from '../../text/number-text.ts';
 import { List } from '../lists/list.ts';
 import type { ScreenAction } from '../page.ts';

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup } from '../../client/client.ts';
-import { scopeText } from '../../operations/current-incidents.ts';
+import { scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { type IncidentRow, refreshRows, withNextGroup } from './incident-rows.ts';
 
 /** Lists the incidents of causes such as `paused:ab`. Each letter is a queue, the worst first. */

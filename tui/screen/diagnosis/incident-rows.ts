@@ -9,7 +9,7 @@ import { effectOf } from '../../../proto/diagnosis/groups/verdict.ts';
 import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
-import { causesInGroup } from '../../operations/current-incidents.ts';
+import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
 import { incidentStyle } from './verdict-style.ts';
 
 export interface IncidentRow extends CurrentIncident {

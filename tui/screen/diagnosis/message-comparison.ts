@@ -5,7 +5,7 @@ import {
   withoutComparison,
 } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
 import type { Reason } from '../../client/client.ts';
-import { comparisonStateAfter } from '../../operations/compared-verdict.ts';
+import { comparisonStateAfter } from '../../operations/diagnosis/compared-verdict.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';
 import type { PollCall, PollResult } from '../polls.ts';
 import type { Screen } from '../screen.ts';

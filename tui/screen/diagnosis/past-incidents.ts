@@ -1,7 +1,7 @@
 // Past incidents: the line about the last one below a verdict, and the page that lists them.
 
 import type { BrokerIncident, BrokerIncidents } from '../../client/client.ts';
-import { groupNameOf } from '../../operations/examine-group.ts';
+import { groupNameOf } from '../../operations/diagnosis/group-findings.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import {
   incidentLines,

@@ -14,7 +14,7 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
 import { type BrokerCause, connect } from '../../client/client.ts';
 import { withCommands } from '../../commands/test/with-commands.ts';
-import type { ClusterFinding } from '../../operations/cluster-findings.ts';
+import type { ClusterFinding } from '../../operations/cluster/cluster-findings.ts';
 import { topLine } from '../header-and-footer.ts';
 import { lineText } from '../terminal/styled-line.ts';
 import { TestScreen } from '../test/with-screen.ts';

@@ -4,7 +4,7 @@ import {
   parseShare,
 } from '../../../proto/text/topics/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
-import { fetchResult } from '../../operations/result-of.ts';
+import { fetchResult } from '../../operations/messages/message-result.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';
 import { hiddenText } from '../../text/hidden-count-text.ts';
 import { deadReasonText, messageEventText, progressText } from '../../text/message-event-text.ts';

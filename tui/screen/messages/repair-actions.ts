@@ -2,7 +2,7 @@
 
 import type { FormValues } from '../../commands/command-form.ts';
 import { commandForms, messageValues, publishTimeName } from '../../commands/command-forms.ts';
-import { ineffectiveTermsText } from '../../operations/idle-terms.ts';
+import { ineffectiveTermsText } from '../../operations/messages/ineffective-search-terms.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { hiddenReceiversText } from '../../text/routing-text.ts';
 import type { ScreenAction } from '../page.ts';

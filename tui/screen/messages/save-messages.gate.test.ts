@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { parseSavedLine } from '../../operations/saved-messages.ts';
+import { parseSavedLine } from '../../operations/messages/message-file-format.ts';
 import { givenQueue, jsonText, orders } from './test/queue-fixtures.ts';
 import { withSaving } from './test/with-saving.ts';
 

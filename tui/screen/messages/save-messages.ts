@@ -1,7 +1,7 @@
 // Saves many messages to one file: the form, the background job and the report.
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { encodeSavedLine } from '../../operations/saved-messages.ts';
+import { encodeSavedLine } from '../../operations/messages/message-file-format.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import { errorText } from '../broker-connection.ts';
 import { formField, openForm } from '../dialogs/form.ts';

@@ -1,14 +1,18 @@
 // Describes nodes and partitions in words.
 
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { healthProblemOf } from '../../../operations/cluster-findings.ts';
-import { moveNodesText, moveOf, replicaProgressText } from '../../../operations/move-progress.ts';
+import { healthProblemOf } from '../../../operations/cluster/cluster-findings.ts';
+import {
+  moveNodesText,
+  moveOf,
+  replicaProgressText,
+} from '../../../operations/cluster/move-progress.ts';
 import {
   isReplicaMissing,
   missingStates,
   type ReplicaSyncState,
   replicaSyncState,
-} from '../../../operations/placement.ts';
+} from '../../../operations/cluster/replica-placement.ts';
 import {
   bytesText,
   commaCountText,

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui, Cluster, PartitionContents } from '../../../client/client.ts';
-import { causesIn, findingOf } from '../../../operations/cluster-findings.ts';
-import { placementText, placementTexts } from '../../../operations/placement.ts';
+import { causesIn, findingOf } from '../../../operations/cluster/cluster-findings.ts';
+import { placementText, placementTexts } from '../../../operations/cluster/replica-placement.ts';
 import { toAscii } from '../../terminal/ascii.ts';
 import { type ScreenSetup, TestScreen, withScreen } from '../../test/with-screen.ts';
 import { dataSafetyOf } from './data-safety.ts';

@@ -2,7 +2,7 @@ import { divergedReplicaRow } from '../../../../proto/diagnosis/cluster/diverged
 import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { listText } from '../../../../proto/text/join-words.ts';
-import { causesIn } from '../../../operations/cluster-findings.ts';
+import { causesIn } from '../../../operations/cluster/cluster-findings.ts';
 import { commaCountText } from '../../../text/number-text.ts';
 import { inSyncReplicas, partitionsByTrouble } from './partition-health.ts';
 

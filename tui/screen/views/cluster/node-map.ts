@@ -1,7 +1,10 @@
 import { refusesWrites } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import type { ClusterReport } from '../../../operations/cluster-report.ts';
-import { isReplicaMissing, replicaSyncState } from '../../../operations/placement.ts';
+import type { ClusterReport } from '../../../operations/cluster/cluster-report.ts';
+import {
+  isReplicaMissing,
+  replicaSyncState,
+} from '../../../operations/cluster/replica-placement.ts';
 import { errorText } from '../../broker-connection.ts';
 import { countColumn, type ListColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';

@@ -1,7 +1,7 @@
 import { partitionProblemOf } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import type { ReportedNode } from '../../../operations/cluster-report.ts';
-import { replicaSyncState } from '../../../operations/placement.ts';
+import type { ReportedNode } from '../../../operations/cluster/cluster-report.ts';
+import { replicaSyncState } from '../../../operations/cluster/replica-placement.ts';
 
 export type ClusterNode = ReportedNode;
 export type ClusterPartition = Cluster['partitions'][number];

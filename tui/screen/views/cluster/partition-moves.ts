@@ -7,7 +7,7 @@ import {
   moveProgressText,
   movesOf,
   remainingText,
-} from '../../../operations/move-progress.ts';
+} from '../../../operations/cluster/move-progress.ts';
 import { type Line, paragraph, span, wrapFacts } from '../../terminal/styled-line.ts';
 
 /**

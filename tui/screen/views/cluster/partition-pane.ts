@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { replicasText } from '../../../operations/placement.ts';
+import { replicasText } from '../../../operations/cluster/replica-placement.ts';
 import { commaCountText, shortDurationText } from '../../../text/number-text.ts';
 import { type ListColumn, tableLines, zeroSign } from '../../lists/columns.ts';
 import { moveActions, type Pane, type ScreenAction } from '../../page.ts';

@@ -1,4 +1,4 @@
-import { headlineOf, scopeText } from '../../../operations/current-incidents.ts';
+import { headlineOf, scopeText } from '../../../operations/diagnosis/current-incidents.ts';
 import { readIncidents } from '../../diagnosis/current-incidents.ts';
 import { incidentStyle } from '../../diagnosis/verdict-style.ts';
 import type { ScreenAction } from '../../page.ts';

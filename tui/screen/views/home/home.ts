@@ -1,5 +1,5 @@
 // Home: the incidents on top, and below it the queues, the topics and a feed of both.
-import { groupNameOf } from '../../../operations/examine-group.ts';
+import { groupNameOf } from '../../../operations/diagnosis/group-findings.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
 import { actionsOnGroup, incidentRepairs } from '../../diagnosis/incident-actions.ts';
 import { detailRows } from '../../diagnosis/incident-details.ts';

@@ -2,18 +2,18 @@ import {
   describeCause,
   type FoundCause,
   nodeRowOf,
-} from '../../proto/diagnosis/cluster/node-causes.ts';
-import { clusterCausesFeatureLevel } from '../../proto/log/feature-level.ts';
+} from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { clusterCausesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type {
   BrokerCause,
   BrokerCauses,
   BrokerCausesQuery,
   CallOptions,
   Chasqui,
-} from '../client/client.ts';
-import { commaCountText } from '../text/number-text.ts';
-import { causesIn } from './cluster-findings.ts';
-import { type ClusterReport, fetchClusterReport } from './cluster-report.ts';
+} from '../../client/client.ts';
+import { commaCountText } from '../../text/number-text.ts';
+import { causesIn } from '../cluster/cluster-findings.ts';
+import { type ClusterReport, fetchClusterReport } from '../cluster/cluster-report.ts';
 
 /**
  * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off or waits, so

@@ -1,13 +1,13 @@
 // The broker's current incidents, as `chasqui why` and home list them.
 
-import { byHarm } from '../../proto/diagnosis/cause-effects.ts';
-import { devicesText } from '../../proto/diagnosis/client-causes.ts';
-import { type FoundCause, nodeRowOf } from '../../proto/diagnosis/cluster/node-causes.ts';
-import { groupCount, groupKey } from '../../proto/diagnosis/incidents/affected-groups.ts';
+import { byHarm } from '../../../proto/diagnosis/cause-effects.ts';
+import { devicesText } from '../../../proto/diagnosis/client-causes.ts';
+import { type FoundCause, nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
 import {
   incidentGroupsOf,
   incidentsOf,
-} from '../../proto/diagnosis/incidents/current-incidents.ts';
+} from '../../../proto/diagnosis/incidents/current-incidents.ts';
 import type {
   AffectedGroup,
   BrokerCause,
@@ -16,11 +16,11 @@ import type {
   CallOptions,
   Chasqui,
   CurrentIncident,
-} from '../client/client.ts';
-import { commaCountText } from '../text/number-text.ts';
+} from '../../client/client.ts';
+import { commaCountText } from '../../text/number-text.ts';
 import { causesUnknownToNode, narrowQuery, withReportCauses } from './broker-causes.ts';
-import { type ClusterReport, fetchClusterReport } from './cluster-report.ts';
-import { hasErrorCode } from './has-error-code.ts';
+import { type ClusterReport, fetchClusterReport } from '../cluster/cluster-report.ts';
+import { hasErrorCode } from '../has-error-code.ts';
 
 export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
   readonly incidents: CurrentIncident[];

@@ -1,5 +1,5 @@
-import { flappingNodes } from '../../proto/diagnosis/cluster/node-problems.ts';
-import type { CallOptions, Chasqui, Cluster } from '../client/client.ts';
+import { flappingNodes } from '../../../proto/diagnosis/cluster/node-problems.ts';
+import type { CallOptions, Chasqui, Cluster } from '../../client/client.ts';
 import { type ClusterFinding, causesIn, findingOf } from './cluster-findings.ts';
 
 export type ReportedNode = Cluster['nodes'][number] & {

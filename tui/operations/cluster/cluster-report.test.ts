@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../client/client.ts';
+import type { Cluster } from '../../client/client.ts';
 import { mergeClusterViews } from './cluster-report.ts';
 
 const names = ['n1', 'n2', 'n3'];

@@ -9,16 +9,16 @@ import {
   comparedLines,
   findingLinesOf,
   type NamedGroup,
-} from '../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../proto/diagnosis/cause-definition.ts';
-import { clientRowOf } from '../../proto/diagnosis/client-causes.ts';
-import { nodeRowOf } from '../../proto/diagnosis/cluster/node-causes.ts';
-import type { FailureCause } from '../../proto/diagnosis/comparison/failure-causes.ts';
-import { missingComparisonText } from '../../proto/diagnosis/comparison/missing-comparison.ts';
-import { failedCountText } from '../../proto/diagnosis/format-text.ts';
-import { messageCountOf, shortSentenceOf } from '../../proto/diagnosis/groups/verdict.ts';
-import { sumOf } from '../../proto/shared/sum.ts';
-import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
+} from '../../../proto/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
+import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
+import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import type { FailureCause } from '../../../proto/diagnosis/comparison/failure-causes.ts';
+import { missingComparisonText } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import { failedCountText } from '../../../proto/diagnosis/format-text.ts';
+import { messageCountOf, shortSentenceOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
+import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 
 /** The part of a cause that lies in one queue or subscription, according to its verdict. */
 export interface GroupFindings {

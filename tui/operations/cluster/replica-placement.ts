@@ -1,6 +1,6 @@
 // The nodes that hold the partitions of a queue, subscription or topic.
-import type { StopReason } from '../../proto/shared/replica-catch-up.ts';
-import type { Cluster } from '../client/client.ts';
+import type { StopReason } from '../../../proto/shared/replica-catch-up.ts';
+import type { Cluster } from '../../client/client.ts';
 import type { ReportedNode } from './cluster-report.ts';
 
 type Partition = Cluster['partitions'][number];

@@ -1,10 +1,10 @@
 // Asks for a verdict with its comparison. A busy node reads its sample slowly, but knows the causes
 // at once.
 
-import type { MissingComparison } from '../../proto/diagnosis/cause-definition.ts';
-import { withoutComparison } from '../../proto/diagnosis/comparison/missing-comparison.ts';
-import type { CallOptions, Chasqui, Reason, WhyOptions } from '../client/client.ts';
-import { hasErrorCode } from './has-error-code.ts';
+import type { MissingComparison } from '../../../proto/diagnosis/cause-definition.ts';
+import { withoutComparison } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import type { CallOptions, Chasqui, Reason, WhyOptions } from '../../client/client.ts';
+import { hasErrorCode } from '../has-error-code.ts';
 
 /** The state of a comparison whose call has failed with this error. */
 export const comparisonStateAfter = (error: unknown): MissingComparison =>

@@ -1,9 +1,13 @@
 // A negated term with a typo excludes nothing, and its search then selects too much. So the
 // commands that change messages name such terms first.
-import { type ParsedTerm, termsOf, withoutNegation } from '../../proto/text/search/search-term.ts';
-import type { CallOptions, Matches } from '../client/client.ts';
-import { type GroupMessages, matchPages } from '../client/internal.ts';
-import { hasErrorCode } from './has-error-code.ts';
+import {
+  type ParsedTerm,
+  termsOf,
+  withoutNegation,
+} from '../../../proto/text/search/search-term.ts';
+import type { CallOptions, Matches } from '../../client/client.ts';
+import { type GroupMessages, matchPages } from '../../client/internal.ts';
+import { hasErrorCode } from '../has-error-code.ts';
 
 /** The messages of a queue or subscription that a command selects by a search. */
 export interface SearchedGroup extends Pick<Matches, 'state'> {

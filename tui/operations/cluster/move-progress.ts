@@ -1,15 +1,15 @@
 // The words about moves and lagging replicas that `cluster status`, the waiting commands and the
 // screen share.
-import { isStalled, remainingBytesOf } from '../../proto/shared/replica-catch-up.ts';
-import { sumOf } from '../../proto/shared/sum.ts';
-import { listText } from '../../proto/text/join-words.ts';
-import type { Cluster } from '../client/client.ts';
+import { isStalled, remainingBytesOf } from '../../../proto/shared/replica-catch-up.ts';
+import { sumOf } from '../../../proto/shared/sum.ts';
+import { listText } from '../../../proto/text/join-words.ts';
+import type { Cluster } from '../../client/client.ts';
 import {
   bytesText,
   commaCountText,
   shortDurationText,
   thousandsText,
-} from '../text/number-text.ts';
+} from '../../text/number-text.ts';
 
 type Partition = Cluster['partitions'][number];
 type Replica = Partition['replicas'][number];

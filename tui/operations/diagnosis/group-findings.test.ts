@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { AffectedGroup, BrokerCause, Reason } from '../client/client.ts';
-import { findCauseInGroup } from './examine-group.ts';
+import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
+import { findCauseInGroup } from './group-findings.ts';
 
 const error = { id: 'e', kind: 'error' } as BrokerCause;
 

@@ -1,14 +1,14 @@
-import { decodeUtf8 } from '../../proto/shared/bytes.ts';
-import { payloadJson } from '../../proto/text/json/json-in-base64.ts';
+import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
+import { payloadJson } from '../../../proto/text/json/json-in-base64.ts';
 import {
   guessJsonTerm,
   jsonField,
   jsonPathOf,
   type ParsedTerm,
   termsOf,
-} from '../../proto/text/search/search-term.ts';
-import { type PayloadJson, payloadBytes } from '../client/internal.ts';
-import { type PageRequest, paginate } from './paginate.ts';
+} from '../../../proto/text/search/search-term.ts';
+import { type PayloadJson, payloadBytes } from '../../client/internal.ts';
+import { type PageRequest, paginate } from '../paginate.ts';
 
 /** Fetches a page of the messages that were searched, with another search or with none. */
 export type FetchSearchPage = (

@@ -4,25 +4,25 @@
 // The counts come from the list of incidents. The culprits come from a comparison, which is read
 // less often. So a culprit's sentence gives up its own count while the two differ.
 
-import { adviceOf, findingLinesOf } from '../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../proto/diagnosis/cause-definition.ts';
-import { missingComparisonText } from '../../proto/diagnosis/comparison/missing-comparison.ts';
-import { withoutCount } from '../../proto/diagnosis/comparison/sample-share-text.ts';
-import type { WaitFinding } from '../../proto/diagnosis/comparison/wait-findings.ts';
-import { isThrottling } from '../../proto/diagnosis/error-pattern.ts';
+import { adviceOf, findingLinesOf } from '../../../proto/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
+import { missingComparisonText } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import { withoutCount } from '../../../proto/diagnosis/comparison/sample-share-text.ts';
+import type { WaitFinding } from '../../../proto/diagnosis/comparison/wait-findings.ts';
+import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
 import {
   capitalized,
   deadLetterCountText,
   splitFirstSentence,
-} from '../../proto/diagnosis/format-text.ts';
-import { repairKeyOf, throttlingAdvice } from '../../proto/diagnosis/groups/failure-advice.ts';
-import { queueRowOf } from '../../proto/diagnosis/groups/verdict.ts';
-import { groupCount } from '../../proto/diagnosis/incidents/affected-groups.ts';
-import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../client/client.ts';
-import { commaCountText, thousandsText } from '../text/number-text.ts';
+} from '../../../proto/diagnosis/format-text.ts';
+import { repairKeyOf, throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
+import { queueRowOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { groupCount } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
+import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { groupsText } from './broker-causes.ts';
 import { causesInGroup } from './current-incidents.ts';
-import { adviceOfBroker, groupNameOf } from './examine-group.ts';
+import { adviceOfBroker, groupNameOf } from './group-findings.ts';
 
 /** A sentence about a culprit. `search` selects its messages, and `name` is that of a worker. */
 export interface Culprit {

@@ -1,5 +1,5 @@
-import type { CallOptions, Chasqui, MessageStatus } from '../client/client.ts';
-import type { ResultFields } from '../text/payload-text.ts';
+import type { CallOptions, Chasqui, MessageStatus } from '../../client/client.ts';
+import type { ResultFields } from '../../text/payload-text.ts';
 
 const timeoutMs = 10_000;
 

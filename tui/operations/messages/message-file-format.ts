@@ -1,14 +1,14 @@
 // The format of a file of saved messages: one JSON object per line, with the field names of the
 // REST API. The terminal UI writes such a file, and `--saved` sends it.
-import { limits } from '../../proto/limits.ts';
-import { deliveryOptions } from '../../proto/options.ts';
-import { escapeForTerminal } from '../../proto/text/json/escape-for-terminal.ts';
-import { findValues, isJsonContent } from '../../proto/text/json/json-scan.ts';
-import type { OutgoingJson } from '../client/client.ts';
-import { encodeMessage, isMapping } from '../client/internal.ts';
-import { bytesText } from '../text/number-text.ts';
-import { isJson, utf8Of } from '../text/payload-text.ts';
-import { safeJson } from '../text/safe-text.ts';
+import { limits } from '../../../proto/limits.ts';
+import { deliveryOptions } from '../../../proto/options.ts';
+import { escapeForTerminal } from '../../../proto/text/json/escape-for-terminal.ts';
+import { findValues, isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import type { OutgoingJson } from '../../client/client.ts';
+import { encodeMessage, isMapping } from '../../client/internal.ts';
+import { bytesText } from '../../text/number-text.ts';
+import { isJson, utf8Of } from '../../text/payload-text.ts';
+import { safeJson } from '../../text/safe-text.ts';
 
 /** The longest line. It has space for the largest payload in each of its forms. */
 export const savedLineBytesMax = 4 * limits.payloadBytesMax;

@@ -18,9 +18,9 @@ import type {
   CurrentIncident,
 } from '../../client/client.ts';
 import { commaCountText } from '../../text/number-text.ts';
-import { causesUnknownToNode, narrowQuery, withReportCauses } from './broker-causes.ts';
 import { type ClusterReport, fetchClusterReport } from '../cluster/cluster-report.ts';
 import { hasErrorCode } from '../has-error-code.ts';
+import { causesUnknownToNode, narrowQuery, withReportCauses } from './broker-causes.ts';
 
 export interface CurrentIncidents extends Omit<BrokerCauses, 'causes'> {
   readonly incidents: CurrentIncident[];

@@ -6,11 +6,11 @@ import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affecte
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/group-findings.ts';
-import { hasErrorCode } from '../../operations/has-error-code.ts';
 import {
   buildIncidentReport,
   type IncidentReport,
 } from '../../operations/diagnosis/incident-report.ts';
+import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
 import { redriveMany } from '../messages/repair-actions.ts';

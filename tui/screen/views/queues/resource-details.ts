@@ -1,11 +1,11 @@
 import type { OptionTable } from '../../../../proto/option-spec.ts';
 import type { Cluster } from '../../../client/client.ts';
-import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
 import {
   partitionsOf,
   placementText,
   placementTexts,
 } from '../../../operations/cluster/replica-placement.ts';
+import type { ListedByNoun } from '../../../operations/lists-and-totals.ts';
 import { optionDetails, type ValuesByName } from '../../../text/option-text.ts';
 import { countToken } from '../../diagnosis/verdict-style.ts';
 import type { Screen } from '../../screen.ts';

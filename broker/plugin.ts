@@ -3,7 +3,7 @@
 import type { StorageAdapter } from '../storage-adapters/storage-adapter.ts';
 import type { Credentials } from './auth/create-auth.ts';
 import type { ListenerContext, OpenListener } from './listeners/listener.ts';
-import type { Session } from './plugins/session.ts';
+import type { Session } from './listeners/plugin-session.ts';
 
 export { withBoot } from '../storage-adapters/boot-history.ts';
 export { MemoryStorageAdapter } from '../storage-adapters/memory-storage-adapter.ts';
@@ -19,7 +19,7 @@ export type {
   ReceiveOptions,
   Settlement,
   Source,
-} from './plugins/session.ts';
+} from './listeners/plugin-session.ts';
 export type { Delivery, Receipt } from './router/messages/message-types.ts';
 export type { Credentials, ListenerContext, OpenListener, Session };
 

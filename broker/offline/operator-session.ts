@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { parseZooKeeperUrl } from '../cluster/zookeeper/parse-zookeeper-url.ts';
-import { replaceSecret } from '../cluster/zookeeper/replace-secret.ts';
+import { replaceSecret } from './replace-secret.ts';
 import { ZooKeeperCoordinator } from '../cluster/zookeeper/zookeeper-coordinator.ts';
 import type { RecoveryPlan } from '../core/recovery/plan-recovery.ts';
 import type { CoordinatorView } from '../core/recovery/store-admission.ts';

@@ -10,7 +10,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { OpenListener } from '../listeners/listener.ts';
 import { type Credentials, contractVersion, type Plugin } from '../plugin.ts';
 import { systemAfter, withinTime } from '../runtime/time/clock.ts';
-import { type NodeContext, openSession } from './session.ts';
+import { type NodeContext, openSession } from '../listeners/plugin-session.ts';
 
 /** The time that a plugin gets to load, to start listening, or to close its store. */
 const deadlineMs = 15_000;

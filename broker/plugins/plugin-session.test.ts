@@ -8,7 +8,7 @@ import type { PluginContext, Session } from '../plugin.ts';
 import { NodeMemory } from '../runtime/node-memory.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { type TestNode, withNode } from '../test/rig/with-node.ts';
-import { openSession } from './session.ts';
+import { openSession } from '../listeners/plugin-session.ts';
 
 const orders = { queue: 'orders' };
 

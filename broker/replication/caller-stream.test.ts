@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
+import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
 import type { BrokerError } from '../core/broker-error.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import type { GrpcPeerOptions } from './grpc-peer-network.ts';

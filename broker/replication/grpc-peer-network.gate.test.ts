@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../tui/client/test/with-clock.ts';
-import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
+import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';

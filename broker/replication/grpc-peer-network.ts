@@ -6,7 +6,7 @@ import {
   type PeerResponse,
   PeerUnreachable,
   type PeerVitals,
-} from '../cluster/peer-network.ts';
+} from '../runtime/membership/peer-network.ts';
 import type { PeerHealth } from '../core/node-health/outage-detector.ts';
 import type { PeerConnectivity } from '../core/reach/connectivity-view.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';

@@ -6,7 +6,11 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { type PeerCall, type PeerResponse, PeerUnreachable } from '../cluster/peer-network.ts';
+import {
+  type PeerCall,
+  type PeerResponse,
+  PeerUnreachable,
+} from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';

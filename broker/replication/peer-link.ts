@@ -1,5 +1,5 @@
 import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import type { PeerVitals } from '../cluster/peer-network.ts';
+import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';

@@ -9,7 +9,7 @@ import {
   type sendUnaryData,
   status,
 } from '@grpc/grpc-js';
-import type { PeerHandlers } from '../cluster/peer-network.ts';
+import type { PeerHandlers } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall } from './call-codec.ts';

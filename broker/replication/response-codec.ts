@@ -3,7 +3,7 @@
 import { isErrorCode } from '../../proto/error-catalogue.ts';
 import type { NotHeldReason } from '../../proto/holds.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
-import type { PeerResponse } from '../cluster/peer-network.ts';
+import type { PeerResponse } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type {
   PublishOutcome,

@@ -1,5 +1,5 @@
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
-import type { PeerCall, PeerResponse } from '../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';

@@ -1,6 +1,6 @@
 import type { CredentialExpiry } from '../../proto/diagnosis/cluster/node-problems.ts';
 import type { Symptoms } from '../../proto/diagnosis/groups/group-health.ts';
-import type { ClientsQuery, NewMqttConnection, PeerCall } from '../cluster/peer-network.ts';
+import type { ClientsQuery, NewMqttConnection, PeerCall } from './membership/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 
 /**

@@ -8,7 +8,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { FoundAccessKey } from '../../auth/access-keys.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { NodeContext } from '../../plugins/session.ts';
+import type { NodeContext } from '../plugin-session.ts';
 import { auditedFields } from '../audited-fields.ts';
 import { createFastify } from '../http/app.ts';
 import { openHttpListener } from '../http/http-listener.ts';

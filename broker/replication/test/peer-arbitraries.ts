@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { Message } from '../../../proto/log/log-messages.ts';
-import type { PeerCall } from '../../cluster/peer-network.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type {
   PublishMessage,

@@ -6,7 +6,7 @@ import {
   type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
-} from '../../cluster/peer-network.ts';
+} from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 

@@ -1,4 +1,4 @@
-import type { PeerHandlers } from '../../cluster/peer-network.ts';
+import type { PeerHandlers } from '../../runtime/membership/peer-network.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import { FaultProxy } from '../../test/rig/with-proxy.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../proto/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/search/list-search.ts';
-import type { ClientsQuery } from '../../cluster/peer-network.ts';
+import type { ClientsQuery } from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';

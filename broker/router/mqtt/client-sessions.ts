@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IWill } from '../../../proto/log/log-messages.ts';
-import type { NewMqttConnection } from '../../cluster/peer-network.ts';
+import type { NewMqttConnection } from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';

@@ -1,4 +1,4 @@
-import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';

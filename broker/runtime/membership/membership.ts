@@ -10,7 +10,7 @@ import type {
   CoordinatorEvent,
   RegisteredNodes,
 } from '../../cluster/coordinator.ts';
-import type { PeerCall, PeerResponse } from '../../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ControllerDecision, NodeReport } from '../../core/controller/controller-view.ts';

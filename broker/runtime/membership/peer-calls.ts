@@ -4,7 +4,7 @@ import {
   type PeerNetwork,
   type PeerResponse,
   PeerUnreachable,
-} from '../../cluster/peer-network.ts';
+} from './peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { EventPosition } from '../events/event-log.ts';

@@ -17,7 +17,7 @@
 // The steps of one partition run one at a time, so a replica is never opened while it is deleted.
 import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import type { PeerResponse } from '../../cluster/peer-network.ts';
+import type { PeerResponse } from './peer-network.ts';
 import { mayDeleteReplica, type StoredReplica } from '../../core/recovery/replica-deletion.ts';
 import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
 import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';

@@ -11,7 +11,7 @@ import {
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
-import type { PeerNetwork } from '../../cluster/peer-network.ts';
+import type { PeerNetwork } from '../membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogLeader } from '../../core/catalog/catalog-leader.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';

@@ -10,7 +10,7 @@ import type {
   RegisteredNode,
   RegisteredNodes,
 } from '../../cluster/coordinator.ts';
-import type { PeerNetwork } from '../../cluster/peer-network.ts';
+import type { PeerNetwork } from '../membership/peer-network.ts';
 import {
   isRestored,
   type MemberMetadata,

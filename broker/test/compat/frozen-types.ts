@@ -9,7 +9,7 @@ import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
-import type { PeerCall } from '../../cluster/peer-network.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
 import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type { MemberMetadata } from '../../core/recovery/member-metadata.ts';

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import fc from 'fast-check';
-import type { PeerCall } from '../../cluster/peer-network.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { decodeCall, encodeCall } from '../../replication/call-codec.ts';
 import { Malformed } from '../../replication/malformed-input.ts';

@@ -5,7 +5,7 @@ import {
   type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
-} from '../../cluster/peer-network.ts';
+} from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';

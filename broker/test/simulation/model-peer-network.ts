@@ -6,7 +6,7 @@ import {
   type PeerResponse,
   PeerUnreachable,
   type PeerVitals,
-} from '../../cluster/peer-network.ts';
+} from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { batchBytesOf } from '../../core/log/row-batch.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';

@@ -45,7 +45,7 @@ export const layers: readonly Layer[] = [
       'proto/',
       'broker/metrics/',
       'type:broker/cluster/',
-      'broker/cluster/peer-network.ts',
+      'broker/runtime/membership/peer-network.ts',
       'broker/cluster/controller-driver.ts',
       storageContract,
       'storage-adapters/retained-checksum.ts',
@@ -123,7 +123,7 @@ export const layers: readonly Layer[] = [
     ours: [
       'broker/core/',
       'proto/',
-      'broker/cluster/peer-network.ts',
+      'broker/runtime/membership/peer-network.ts',
       'broker/metrics/',
       'broker/runtime/time/clock.ts',
       'type:broker/runtime/',

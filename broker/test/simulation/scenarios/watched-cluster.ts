@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { PeerCall, PeerResponse } from '../../../cluster/peer-network.ts';
+import type { PeerCall, PeerResponse } from '../../../runtime/membership/peer-network.ts';
 import type {
   Delivery,
   ReceiveRequest,

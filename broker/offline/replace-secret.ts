@@ -1,8 +1,8 @@
-import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
-import type { ZooKeeperLocation } from './parse-zookeeper-url.ts';
-import { ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
-import { znodePaths } from './znode-paths.ts';
-import { ZooKeeperSession } from './zookeeper-session.ts';
+import { systemAfter, withinTime } from '../runtime/time/clock.ts';
+import type { ZooKeeperLocation } from '../cluster/zookeeper/parse-zookeeper-url.ts';
+import { ZooKeeperRefusal, ZooKeeperUnreachable } from '../cluster/zookeeper/znode.ts';
+import { znodePaths } from '../cluster/zookeeper/znode-paths.ts';
+import { ZooKeeperSession } from '../cluster/zookeeper/zookeeper-session.ts';
 
 const timeoutMs = 10_000;
 

@@ -1,19 +1,19 @@
-import type { IEntry } from '../../proto/log/log-messages.ts';
-import type { Actor } from '../core/catalog/access/authorize.ts';
-import type { NodeReport } from '../core/controller/controller-view.ts';
-import type { Heartbeat } from '../core/node-health/outage-detector.ts';
-import type { PartitionInput } from '../core/partition/partition-input.ts';
-import type { LivePeer } from '../core/reach/connectivity-view.ts';
-import type { CommittedLog } from '../core/replica/diverged-replicas.ts';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
-import type { EventPosition } from '../runtime/events/event-log.ts';
-import type { PeerReply } from '../runtime/membership/peer-reply.ts';
-import type { RequestInputs } from '../runtime/partition/partition-runner.ts';
-import type { PartitionQuery, TrafficSpan } from '../runtime/queries/partition-query.ts';
-import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
-import type { PeerClock } from '../runtime/time/compare-clocks.ts';
-import type { WatchRequest } from '../runtime/waiting/watch-calls.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { NodeReport } from '../../core/controller/controller-view.ts';
+import type { Heartbeat } from '../../core/node-health/outage-detector.ts';
+import type { PartitionInput } from '../../core/partition/partition-input.ts';
+import type { LivePeer } from '../../core/reach/connectivity-view.ts';
+import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
+import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import type { StoreLatency } from '../../core/replica/slow-store-detector.ts';
+import type { EventPosition } from '../events/event-log.ts';
+import type { PeerReply } from './peer-reply.ts';
+import type { RequestInputs } from '../partition/partition-runner.ts';
+import type { PartitionQuery, TrafficSpan } from '../queries/partition-query.ts';
+import type { SnapshotChunk } from '../store/snapshot.ts';
+import type { PeerClock } from '../time/compare-clocks.ts';
+import type { WatchRequest } from '../waiting/watch-calls.ts';
 
 /**
  * Asks another node for newly published messages, without consuming them. Exactly one of `queue`,

@@ -3,13 +3,13 @@ import type { GroupOptions } from '../../proto/options.ts';
 import { type DeliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import type { Credentials, LoggedInConnection, NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { auditedFields } from './audited-fields.ts';
-import type { ListenerContext } from './listener.ts';
 import type { GroupCalls, SubscriptionCalls } from '../router/groups/group-types.ts';
 import type { QueueView, SubscriptionView, TopicView } from '../router/lists/view-types.ts';
 import type * as api from '../router/messages/message-types.ts';
 import type { Router } from '../router/router.ts';
 import type { CreateTopic } from '../router/topics/topic-types.ts';
+import { auditedFields } from './audited-fields.ts';
+import type { ListenerContext } from './listener.ts';
 
 export type { Settlement };
 

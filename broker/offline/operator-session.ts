@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { parseZooKeeperUrl } from '../cluster/zookeeper/parse-zookeeper-url.ts';
-import { replaceSecret } from './replace-secret.ts';
 import { ZooKeeperCoordinator } from '../cluster/zookeeper/zookeeper-coordinator.ts';
 import type { RecoveryPlan } from '../core/recovery/plan-recovery.ts';
 import type { CoordinatorView } from '../core/recovery/store-admission.ts';
@@ -11,6 +10,7 @@ import {
   type RecoveryOptions,
 } from '../runtime/recovery/recover-cluster.ts';
 import { systemAfter, withinTime } from '../runtime/time/clock.ts';
+import { replaceSecret } from './replace-secret.ts';
 
 export type { RecoveryPlan };
 

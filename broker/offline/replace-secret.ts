@@ -1,8 +1,8 @@
-import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 import type { ZooKeeperLocation } from '../cluster/zookeeper/parse-zookeeper-url.ts';
 import { ZooKeeperRefusal, ZooKeeperUnreachable } from '../cluster/zookeeper/znode.ts';
 import { znodePaths } from '../cluster/zookeeper/znode-paths.ts';
 import { ZooKeeperSession } from '../cluster/zookeeper/zookeeper-session.ts';
+import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 
 const timeoutMs = 10_000;
 

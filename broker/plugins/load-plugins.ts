@@ -8,9 +8,9 @@ import { type StorageAdapter, StorageError } from '../../storage-adapters/storag
 import { AuthenticatedUser } from '../auth/authenticated-user.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { OpenListener } from '../listeners/listener.ts';
+import { type NodeContext, openSession } from '../listeners/plugin-session.ts';
 import { type Credentials, contractVersion, type Plugin } from '../plugin.ts';
 import { systemAfter, withinTime } from '../runtime/time/clock.ts';
-import { type NodeContext, openSession } from '../listeners/plugin-session.ts';
 
 /** The time that a plugin gets to load, to start listening, or to close its store. */
 const deadlineMs = 15_000;

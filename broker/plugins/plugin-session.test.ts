@@ -4,11 +4,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../tui/client/client.ts';
 import { refusalOf } from '../auth/test/with-auth.ts';
+import { openSession } from '../listeners/plugin-session.ts';
 import type { PluginContext, Session } from '../plugin.ts';
 import { NodeMemory } from '../runtime/node-memory.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { type TestNode, withNode } from '../test/rig/with-node.ts';
-import { openSession } from '../listeners/plugin-session.ts';
 
 const orders = { queue: 'orders' };
 

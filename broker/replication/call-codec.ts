@@ -1,7 +1,6 @@
 import { holdScopes } from '../../proto/holds.ts';
 import { encodeEach, encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { Entry, Message } from '../../proto/log/log-messages.ts';
-import type { PeerCall } from '../runtime/membership/peer-network.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { LeaseClaim } from '../core/dispatch/leases/lease-token.ts';
 import type {
@@ -10,6 +9,7 @@ import type {
   SettleItem,
 } from '../core/partition/partition-input.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
+import type { PeerCall } from '../runtime/membership/peer-network.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import { decodeOrThrow, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import {

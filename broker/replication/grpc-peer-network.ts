@@ -1,4 +1,8 @@
 import type { Logger } from 'pino';
+import type { PeerHealth } from '../core/node-health/outage-detector.ts';
+import type { PeerConnectivity } from '../core/reach/connectivity-view.ts';
+import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
 import {
   type PeerCall,
   type PeerHandlers,
@@ -7,10 +11,6 @@ import {
   PeerUnreachable,
   type PeerVitals,
 } from '../runtime/membership/peer-network.ts';
-import type { PeerHealth } from '../core/node-health/outage-detector.ts';
-import type { PeerConnectivity } from '../core/reach/connectivity-view.ts';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';

@@ -6,12 +6,12 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
+import { BrokerError } from '../core/broker-error.ts';
 import {
   type PeerCall,
   type PeerResponse,
   PeerUnreachable,
 } from '../runtime/membership/peer-network.ts';
-import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';

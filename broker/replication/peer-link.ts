@@ -1,7 +1,7 @@
 import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { CallProbe } from './call-probe.ts';
 import type { Vitals } from './frame-codec.ts';

@@ -9,8 +9,8 @@ import {
   type sendUnaryData,
   status,
 } from '@grpc/grpc-js';
-import type { PeerHandlers } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import type { PeerHandlers } from '../runtime/membership/peer-network.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall } from './call-codec.ts';
 import { CalleeStream } from './callee-stream.ts';

@@ -3,13 +3,13 @@
 import { isErrorCode } from '../../proto/error-catalogue.ts';
 import type { NotHeldReason } from '../../proto/holds.ts';
 import { encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
-import type { PeerResponse } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type {
   PublishOutcome,
   RefusedOutcome,
   SettleOutcome,
 } from '../core/partition/partition-input.ts';
+import type { PeerResponse } from '../runtime/membership/peer-network.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import { fromClaim } from './call-codec.ts';
 import { decodeOrThrow, Malformed, numberOf } from './malformed-input.ts';

@@ -1,11 +1,11 @@
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
-import type { PeerCall, PeerResponse } from '../runtime/membership/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/access/authorize.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { hostingPartitionsOf } from '../core/routing/hosting-partitions.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
+import type { PeerCall, PeerResponse } from '../runtime/membership/peer-network.ts';
 import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, RequestInputs } from '../runtime/partition/partition-runner.ts';

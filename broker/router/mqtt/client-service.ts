@@ -8,7 +8,6 @@ import {
 } from '../../../proto/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { trafficSecondsMax } from '../../../proto/text/search/list-search.ts';
-import type { ClientsQuery } from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';
@@ -16,6 +15,7 @@ import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
+import type { ClientsQuery } from '../../runtime/membership/peer-network.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';

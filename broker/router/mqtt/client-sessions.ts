@@ -1,11 +1,11 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IWill } from '../../../proto/log/log-messages.ts';
-import type { NewMqttConnection } from '../../runtime/membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type ClientRecord, clientName, splitName } from '../../core/mqtt/client-record.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
 import { BatchedTask } from '../../runtime/batched-task.ts';
+import type { NewMqttConnection } from '../../runtime/membership/peer-network.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { ignoreRefusal, retryWhileTemporary } from '../topics/retry.ts';

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { PeerCall } from './peer-network.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { NodeRuntime } from '../node-runtime.ts';
 import { handlePeerCall } from './handle-peer-call.ts';
+import type { PeerCall } from './peer-network.ts';
 
 const done = { type: 'done', count: 1 } as const;
 

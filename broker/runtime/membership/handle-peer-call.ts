@@ -1,4 +1,3 @@
-import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
@@ -16,6 +15,7 @@ import { requireJournalCapacity } from '../store/journal.ts';
 import type { BacklogNotifier } from '../waiting/backlog-notifier.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
+import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { type PeerReply, packReply } from './peer-reply.ts';
 
 interface CalledNode extends LeadingNode {

@@ -10,7 +10,6 @@ import type {
   CoordinatorEvent,
   RegisteredNodes,
 } from '../../cluster/coordinator.ts';
-import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ControllerDecision, NodeReport } from '../../core/controller/controller-view.ts';
@@ -47,6 +46,7 @@ import { withinNodeLimit } from './node-limit.ts';
 import { fenceOlderNodes, offeredLevels } from './offered-feature-levels.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerInfoCache } from './peer-info-cache.ts';
+import type { PeerCall, PeerResponse } from './peer-network.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { ReplicationFactor } from './replication-factor.ts';
 import { RetiredReplicas } from './retired-replicas.ts';

@@ -1,16 +1,16 @@
 import type { Propose } from '../../cluster/controller-driver.ts';
-import {
-  type PeerCall,
-  type PeerNetwork,
-  type PeerResponse,
-  PeerUnreachable,
-} from './peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { EventPosition } from '../events/event-log.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { LeaderCache } from './leader-cache.ts';
 import type { NodeDescription } from './node-description.ts';
+import {
+  type PeerCall,
+  type PeerNetwork,
+  type PeerResponse,
+  PeerUnreachable,
+} from './peer-network.ts';
 
 /**
  * How long an outgoing leader gets to write its consumers' leases to the log for the next leader.

@@ -8,12 +8,12 @@ import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { StoreLatency } from '../../core/replica/slow-store-detector.ts';
 import type { EventPosition } from '../events/event-log.ts';
-import type { PeerReply } from './peer-reply.ts';
 import type { RequestInputs } from '../partition/partition-runner.ts';
 import type { PartitionQuery, TrafficSpan } from '../queries/partition-query.ts';
 import type { SnapshotChunk } from '../store/snapshot.ts';
 import type { PeerClock } from '../time/compare-clocks.ts';
 import type { WatchRequest } from '../waiting/watch-calls.ts';
+import type { PeerReply } from './peer-reply.ts';
 
 /**
  * Asks another node for newly published messages, without consuming them. Exactly one of `queue`,

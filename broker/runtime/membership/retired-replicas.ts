@@ -17,7 +17,6 @@
 // The steps of one partition run one at a time, so a replica is never opened while it is deleted.
 import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import type { PeerResponse } from './peer-network.ts';
 import { mayDeleteReplica, type StoredReplica } from '../../core/recovery/replica-deletion.ts';
 import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
 import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
@@ -30,6 +29,7 @@ import { ignoreFullDisk } from '../store/journal.ts';
 import type { After, Clock } from '../time/clock.ts';
 import type { LeaderCache } from './leader-cache.ts';
 import type { PeerCalls } from './peer-calls.ts';
+import type { PeerResponse } from './peer-network.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
 interface RetirementDependencies {

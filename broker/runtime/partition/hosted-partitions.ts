@@ -11,7 +11,6 @@ import {
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
-import type { PeerNetwork } from '../membership/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogLeader } from '../../core/catalog/catalog-leader.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
@@ -26,6 +25,7 @@ import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { forSlowResponses } from '../../core/replica/replica-settings.ts';
 import { ChartedPartitionState } from '../charts/partition-charts.ts';
+import type { PeerNetwork } from '../membership/peer-network.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';

@@ -10,7 +10,6 @@ import type {
   RegisteredNode,
   RegisteredNodes,
 } from '../../cluster/coordinator.ts';
-import type { PeerNetwork } from '../membership/peer-network.ts';
 import {
   isRestored,
   type MemberMetadata,
@@ -33,6 +32,7 @@ import { newestSettings, type ReplicationSettings } from '../../core/replica/rep
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
+import type { PeerNetwork } from '../membership/peer-network.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, sleep, withinTime } from '../time/clock.ts';

@@ -9,7 +9,6 @@ import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
-import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
 import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type { MemberMetadata } from '../../core/recovery/member-metadata.ts';
@@ -25,6 +24,7 @@ import type { ConnectionFacts } from '../../router/mqtt/client-types.ts';
 import type { PartitionCharts } from '../../runtime/charts/partition-charts.ts';
 import type { NodeEvent } from '../../runtime/events/event-log.ts';
 import type { NodeDescription } from '../../runtime/membership/node-description.ts';
+import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery, QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { WrittenStoreRecord } from '../../runtime/store/store-file.ts';

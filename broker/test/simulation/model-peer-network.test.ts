@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { BrokerError } from '../../core/broker-error.ts';
 import {
   type PeerCall,
   type PeerHandlers,
   type PeerNetwork,
   PeerUnreachable,
 } from '../../runtime/membership/peer-network.ts';
-import { BrokerError } from '../../core/broker-error.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { ProcessTime } from './process-time.ts';

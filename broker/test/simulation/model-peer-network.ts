@@ -1,4 +1,9 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { batchBytesOf } from '../../core/log/row-batch.ts';
+import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import type { Vitals } from '../../replication/frame-codec.ts';
+import { peerSettings, withLongerPeerTimers } from '../../replication/peer-settings.ts';
 import {
   type PeerCall,
   type PeerHandlers,
@@ -7,11 +12,6 @@ import {
   PeerUnreachable,
   type PeerVitals,
 } from '../../runtime/membership/peer-network.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import { batchBytesOf } from '../../core/log/row-batch.ts';
-import type { PeerMessage } from '../../core/replica/peer-message.ts';
-import type { Vitals } from '../../replication/frame-codec.ts';
-import { peerSettings, withLongerPeerTimers } from '../../replication/peer-settings.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import { copyOf } from '../rig/copy-of.ts';

@@ -1,11 +1,11 @@
 import * as assert from 'uvu/assert';
-import type { PeerCall, PeerResponse } from '../../../runtime/membership/peer-network.ts';
 import type {
   Delivery,
   ReceiveRequest,
   SettleRequest,
 } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
+import type { PeerCall, PeerResponse } from '../../../runtime/membership/peer-network.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
 

@@ -1,13 +1,13 @@
-import { Controller } from '../core/controller/controller.ts';
-import { ControllerFailover } from '../core/controller/controller-failover.ts';
+import { Controller } from '../core/cluster/controller/controller.ts';
+import { ControllerFailover } from '../core/cluster/controller/controller-failover.ts';
 import type {
   ControllerDecision,
   ControllerSettings,
   NodeReport,
-} from '../core/controller/controller-view.ts';
-import { peerGroups, type Zones, zonesOf } from '../core/controller/zones.ts';
-import type { VersionedRecord } from '../core/replica/partition-record.ts';
-import type { ProposalOutcome } from '../core/replica/replica-input.ts';
+} from '../core/cluster/controller/controller-view.ts';
+import { peerGroups, type Zones, zonesOf } from '../core/cluster/controller/zones.ts';
+import type { VersionedRecord } from '../core/cluster/replica/partition-record.ts';
+import type { ProposalOutcome } from '../core/cluster/replica/replica-input.ts';
 import type {
   AbsentNodes,
   ClusterRecord,

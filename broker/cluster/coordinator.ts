@@ -1,14 +1,14 @@
-import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
+import type { RecoveryChange } from '../core/cluster/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
-} from '../core/recovery/store-admission.ts';
-import type { StoreReport } from '../core/recovery/store-report.ts';
-import type { ClusterRecord, Timeline } from '../core/recovery/timeline.ts';
-import type { PartitionRecord, VersionedRecord } from '../core/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../core/replica/replica-input.ts';
-import type { StoreIdentity } from '../core/replica/store-identity.ts';
+} from '../core/cluster/recovery/store-admission.ts';
+import type { StoreReport } from '../core/cluster/recovery/store-report.ts';
+import type { ClusterRecord, Timeline } from '../core/cluster/recovery/timeline.ts';
+import type { PartitionRecord, VersionedRecord } from '../core/cluster/replica/partition-record.ts';
+import type { Proposal, ProposalOutcome } from '../core/cluster/replica/replica-input.ts';
+import type { StoreIdentity } from '../core/cluster/replica/store-identity.ts';
 
 export type { ClusterRecord };
 

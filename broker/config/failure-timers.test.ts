@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { replicaSettings } from '../core/replica/replica-settings.ts';
+import { replicaSettings } from '../core/cluster/replica/replica-settings.ts';
 import { peerSettings } from '../replication/peer-settings.ts';
 import { failureTimers, timerFactorVariable } from './failure-timers.ts';
 

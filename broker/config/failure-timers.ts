@@ -2,7 +2,7 @@ import {
   type ReplicaSettings,
   replicaSettings,
   withLongerReplicaTimers,
-} from '../core/replica/replica-settings.ts';
+} from '../core/cluster/replica/replica-settings.ts';
 import {
   type PeerSettings,
   peerSettings,

@@ -1,7 +1,7 @@
 import { holdScopes } from '../../proto/holds.ts';
 import { encodeEach, encodeWithSharedWriter } from '../../proto/log/encode-entries.ts';
 import { Entry, Message } from '../../proto/log/log-messages.ts';
-import type { NodeReport } from '../core/controller/controller-view.ts';
+import type { NodeReport } from '../core/cluster/controller/controller-view.ts';
 import type { LeaseClaim } from '../core/dispatch/leases/lease-token.ts';
 import type {
   PublishMessage,

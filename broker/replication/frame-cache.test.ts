@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { AppendRequest } from '../core/replica/peer-message.ts';
+import type { AppendRequest } from '../core/cluster/replica/peer-message.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { FrameCache } from './frame-cache.ts';
 import { encodeMessage } from './frame-codec.ts';

@@ -1,4 +1,4 @@
-import type { AppendRequest, PeerMessage } from '../core/replica/peer-message.ts';
+import type { AppendRequest, PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import { encodeMessage } from './frame-codec.ts';
 
 /**

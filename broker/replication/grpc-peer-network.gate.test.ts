@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withClock } from '../../tui/client/test/with-clock.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { encodeMessage } from './frame-codec.ts';

@@ -1,8 +1,8 @@
 import type { Logger } from 'pino';
-import type { PeerHealth } from '../core/node-health/outage-detector.ts';
-import type { PeerConnectivity } from '../core/reach/connectivity-view.ts';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
-import type { StoreLatency } from '../core/replica/slow-store-detector.ts';
+import type { PeerHealth } from '../core/cluster/node-health/outage-detector.ts';
+import type { PeerConnectivity } from '../core/cluster/connectivity/connectivity-view.ts';
+import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
+import type { StoreLatency } from '../core/cluster/replica/slow-store-detector.ts';
 import {
   type PeerCall,
   type PeerHandlers,

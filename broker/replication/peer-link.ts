@@ -1,6 +1,6 @@
 import { Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { backoffMs } from '../core/backoff.ts';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { PeerVitals } from '../runtime/membership/peer-network.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { CallProbe } from './call-probe.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
 import { FrameCache } from './frame-cache.ts';
 import type { Vitals } from './frame-codec.ts';

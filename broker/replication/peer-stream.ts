@@ -1,4 +1,4 @@
-import type { PeerMessage } from '../core/replica/peer-message.ts';
+import type { PeerMessage } from '../core/cluster/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { FrameCache } from './frame-cache.ts';
 import {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
 import { type SeenLoss, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import { replicaSettings } from '../core/replica/replica-settings.ts';
+import { replicaSettings } from '../core/cluster/replica/replica-settings.ts';
 import { startNode } from '../main.ts';
 import type { NodeRouter } from '../router/node-router.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';

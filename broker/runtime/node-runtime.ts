@@ -9,7 +9,7 @@ import {
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import type { HistoryLimits } from '../core/log/history-sampler.ts';
-import { replicaSettings } from '../core/replica/replica-settings.ts';
+import { replicaSettings } from '../core/cluster/replica/replica-settings.ts';
 import { AdmissionQueues } from './admission-queue.ts';
 import { CatalogClient } from './catalog/catalog-client.ts';
 import { DefinitionCopier } from './catalog/definition-copier.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { CoordinatorEvent } from '../coordinator.ts';
 import { StandaloneCoordinator } from './standalone-coordinator.ts';
 

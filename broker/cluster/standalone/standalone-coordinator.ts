@@ -1,8 +1,11 @@
 import type { StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { assert } from '../../core/assert.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal } from '../../core/replica/replica-input.ts';
-import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal } from '../../core/cluster/replica/replica-input.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,

@@ -1,8 +1,11 @@
 import * as assert from 'uvu/assert';
-import type { CoordinatorView } from '../../core/recovery/store-admission.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
-import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type { CoordinatorView } from '../../core/cluster/recovery/store-admission.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,

@@ -1,5 +1,5 @@
 import { levelTooNewText, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { AbsentNodes, RegisteredNode, RegisteredNodes } from '../coordinator.ts';
 import { type Znode, ZooKeeperRefusal } from './znode.ts';
 import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode-contents.ts';

@@ -1,6 +1,6 @@
-import type { Timeline } from '../../core/recovery/timeline.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal } from '../../core/replica/replica-input.ts';
+import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal } from '../../core/cluster/replica/replica-input.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import type { ZnodeChange } from './znode.ts';
 import { encodeContents } from './znode-contents.ts';

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { mayRegister } from '../../core/controller/expected-nodes.ts';
+import { mayRegister } from '../../core/cluster/controller/expected-nodes.ts';
 import {
   ownerOfForeignStore,
   reasonForNewStorageId,
   type StoreIdentity,
-} from '../../core/replica/store-identity.ts';
+} from '../../core/cluster/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
 import {
   absentNodes,

@@ -1,4 +1,4 @@
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 
 type Reading = Promise<VersionedRecord | undefined>;
 

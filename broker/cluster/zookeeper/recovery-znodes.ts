@@ -1,14 +1,14 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
+import type { RecoveryChange } from '../../core/cluster/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
-} from '../../core/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/recovery/store-report.ts';
-import { firstTimeline } from '../../core/recovery/timeline.ts';
-import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
+} from '../../core/cluster/recovery/store-admission.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import { firstTimeline } from '../../core/cluster/recovery/timeline.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import { emptyNodeContents, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import { emptyData, placementChange, writeChange } from './cluster-transactions.ts';
 import type { ZnodeChange } from './znode.ts';

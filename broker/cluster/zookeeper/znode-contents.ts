@@ -3,15 +3,15 @@ import type {
   NodeAnnouncement,
   RecoveryRequest,
   WaitReason,
-} from '../../core/recovery/store-admission.ts';
+} from '../../core/cluster/recovery/store-admission.ts';
 import type {
   CatalogExtension,
   PartitionRevival,
   RecoveredStore,
   Timeline,
-} from '../../core/recovery/timeline.ts';
-import type { InSyncMember, PartitionRecord } from '../../core/replica/partition-record.ts';
-import type { RegisteredStore } from '../../core/replica/store-identity.ts';
+} from '../../core/cluster/recovery/timeline.ts';
+import type { InSyncMember, PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { RegisteredStore } from '../../core/cluster/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
 import { ZooKeeperRefusal } from './znode.ts';
 

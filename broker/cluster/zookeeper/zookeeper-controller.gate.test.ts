@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { controllerSettings } from '../../core/controller/controller-view.ts';
+import { controllerSettings } from '../../core/cluster/controller/controller-view.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
 import { ControllerDriver } from '../controller-driver.ts';

@@ -1,9 +1,12 @@
 import { assert } from '../../core/assert.ts';
-import type { Timeline } from '../../core/recovery/timeline.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
-import { withReplicationFactor } from '../../core/replica/replication-factor.ts';
-import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import { withReplicationFactor } from '../../core/cluster/replica/replication-factor.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
 import type {
   ClusterRecord,
   Coordinator,

@@ -7,7 +7,7 @@ import type {
   RefusedOutcome,
   SettleAction,
 } from '../../core/partition/partition-input.ts';
-import type { PeerMessage } from '../../core/replica/peer-message.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';

@@ -7,8 +7,8 @@ import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { DiskFacts, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
-import { missingNodes } from '../../core/controller/expected-nodes.ts';
-import { writableBytes } from '../../core/replica/writable-space.ts';
+import { missingNodes } from '../../core/cluster/controller/expected-nodes.ts';
+import { writableBytes } from '../../core/cluster/replica/writable-space.ts';
 import type {
   ClusterDescription,
   LedPartition,

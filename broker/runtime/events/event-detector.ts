@@ -6,7 +6,7 @@ import {
   isMember,
   type PartitionRecord,
   type VersionedRecord,
-} from '../../core/replica/partition-record.ts';
+} from '../../core/cluster/replica/partition-record.ts';
 import { formatClockGap } from '../time/format-clock-gap.ts';
 import { restMs } from '../time/ticker.ts';
 import type { EventLog } from './event-log.ts';

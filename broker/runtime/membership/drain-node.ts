@@ -1,7 +1,10 @@
 import type { AbsentNodes, Coordinator, RegisteredNodes } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 
 /** The knowledge and the operations that `setDraining` needs. */
 export interface DrainDependencies {

@@ -5,11 +5,11 @@ import {
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
-import type { ControllerSettings } from '../../core/controller/controller-view.ts';
-import type { Timeline } from '../../core/recovery/timeline.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import type { ReplicaSettings } from '../../core/replica/replica-settings.ts';
-import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type { ControllerSettings } from '../../core/cluster/controller/controller-view.ts';
+import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import {
   type AdmissionSettings,

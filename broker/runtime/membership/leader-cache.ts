@@ -1,6 +1,6 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
-import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 
 /**
  * Minimum time between two lookups of a partition's leader at the coordinator. Callers in between

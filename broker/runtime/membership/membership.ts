@@ -12,14 +12,17 @@ import type {
 } from '../../cluster/coordinator.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ControllerDecision, NodeReport } from '../../core/controller/controller-view.ts';
-import { missingNodes, wantedReplicaCount } from '../../core/controller/expected-nodes.ts';
+import type {
+  ControllerDecision,
+  NodeReport,
+} from '../../core/cluster/controller/controller-view.ts';
+import { missingNodes, wantedReplicaCount } from '../../core/cluster/controller/expected-nodes.ts';
 import {
   type PartitionRecord,
   remainingMembers,
   type VersionedRecord,
-} from '../../core/replica/partition-record.ts';
-import { writableBytes } from '../../core/replica/writable-space.ts';
+} from '../../core/cluster/replica/partition-record.ts';
+import { writableBytes } from '../../core/cluster/replica/writable-space.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { ClusterState } from '../events/event-detector.ts';
 import type { EventLog } from '../events/event-log.ts';

@@ -1,8 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RegisteredNode } from '../../cluster/coordinator.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { type MoveLeaderDependencies, moveLeader } from './move-leader.ts';
 

@@ -1,8 +1,8 @@
 import type { RegisteredNodes } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { proposeChosenLeader } from '../../core/controller/elect-leader.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
+import { proposeChosenLeader } from '../../core/cluster/controller/elect-leader.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 
 /** The operations that `moveLeader` needs for one partition. */
 export interface MoveLeaderDependencies {

@@ -2,8 +2,8 @@ import type { CredentialExpiry } from '../../../proto/diagnosis/cluster/node-pro
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
-import type { NodeReport } from '../../core/controller/controller-view.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { NodeReport } from '../../core/cluster/controller/controller-view.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 

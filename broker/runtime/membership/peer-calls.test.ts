@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import { LeaderCache } from './leader-cache.ts';
 import { PeerCalls } from './peer-calls.ts';
 import type { PeerCall } from './peer-network.ts';

@@ -1,6 +1,6 @@
 import type { Propose } from '../../cluster/controller-driver.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
+import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import type { EventPosition } from '../events/event-log.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { LeaderCache } from './leader-cache.ts';

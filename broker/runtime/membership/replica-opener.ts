@@ -1,6 +1,6 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
+import { namesNode, type VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { ReplicaIdentity } from '../../core/cluster/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { MemberStore } from '../recovery/member-store.ts';

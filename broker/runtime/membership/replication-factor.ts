@@ -1,10 +1,10 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
+import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import {
   type ReplicationSettings,
   withReplicationFactor,
-} from '../../core/replica/replication-factor.ts';
+} from '../../core/cluster/replica/replication-factor.ts';
 
 /**
  * The cluster's replication factor as this node knows it, and the way to raise it

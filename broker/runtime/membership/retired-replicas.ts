@@ -17,9 +17,12 @@
 // The steps of one partition run one at a time, so a replica is never opened while it is deleted.
 import { comparedDeletionFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { mayDeleteReplica, type StoredReplica } from '../../core/recovery/replica-deletion.ts';
-import type { CommittedLog } from '../../core/replica/diverged-replicas.ts';
-import { namesNode, type VersionedRecord } from '../../core/replica/partition-record.ts';
+import {
+  mayDeleteReplica,
+  type StoredReplica,
+} from '../../core/cluster/recovery/replica-deletion.ts';
+import type { CommittedLog } from '../../core/cluster/replica/diverged-replicas.ts';
+import { namesNode, type VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';

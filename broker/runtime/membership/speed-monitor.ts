@@ -1,4 +1,4 @@
-import { CpuStarvationDetector } from '../../core/node-health/cpu-starvation-detector.ts';
+import { CpuStarvationDetector } from '../../core/cluster/node-health/cpu-starvation-detector.ts';
 import {
   needsFreshTimes,
   type SlowStore,
@@ -6,7 +6,7 @@ import {
   type StoreLatency,
   slowestOf,
   type TimedSync,
-} from '../../core/replica/slow-store-detector.ts';
+} from '../../core/cluster/replica/slow-store-detector.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import { tickMs } from '../time/ticker.ts';

@@ -5,7 +5,7 @@ import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.t
 import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import { storedLog } from '../store/stored-rows.ts';
 
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };

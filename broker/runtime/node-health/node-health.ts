@@ -4,9 +4,9 @@ import {
   isDelayedBy,
   type NodeProblem,
 } from '../../../proto/diagnosis/cluster/node-problems.ts';
-import { OutageDetector, type PeerHealth } from '../../core/node-health/outage-detector.ts';
-import { StoreMonitor } from '../../core/node-health/store-monitor.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import { OutageDetector, type PeerHealth } from '../../core/cluster/node-health/outage-detector.ts';
+import { StoreMonitor } from '../../core/cluster/node-health/store-monitor.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { BaseNodeOptions } from '../membership/join-cluster.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { DiskSpaceMonitor } from '../store/disk-space-monitor.ts';

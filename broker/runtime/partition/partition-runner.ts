@@ -22,10 +22,17 @@ import type {
   ReplyValue,
 } from '../../core/partition/partition-input.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
-import type { LeaderRole } from '../../core/replica/leader-role.ts';
-import type { PeerMessage } from '../../core/replica/peer-message.ts';
-import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
-import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
+import type { LeaderRole } from '../../core/cluster/replica/leader-role.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
+import type {
+  EffectOf,
+  ReplicaEffect,
+  ReplicaInput,
+} from '../../core/cluster/replica/replica-input.ts';
+import {
+  type ReplicaIdentity,
+  ReplicaMachine,
+} from '../../core/cluster/replica/replica-machine.ts';
 import { outageText } from '../store/disk-space-monitor.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
 import { DeferredPubacks } from './deferred-pubacks.ts';

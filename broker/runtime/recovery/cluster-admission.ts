@@ -14,7 +14,7 @@ import {
   isRestored,
   type MemberMetadata,
   newestRecords,
-} from '../../core/recovery/member-metadata.ts';
+} from '../../core/cluster/recovery/member-metadata.ts';
 import {
   type CoordinatorView,
   isLost,
@@ -24,12 +24,19 @@ import {
   type StoreVerdict,
   staleReplicasOf,
   type WaitReason,
-} from '../../core/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/recovery/store-report.ts';
-import { aloneTimeline, firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import { newestSettings, type ReplicationSettings } from '../../core/replica/replication-factor.ts';
-import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
+} from '../../core/cluster/recovery/store-admission.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import {
+  aloneTimeline,
+  firstTimeline,
+  type Timeline,
+} from '../../core/cluster/recovery/timeline.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
+import {
+  newestSettings,
+  type ReplicationSettings,
+} from '../../core/cluster/replica/replication-factor.ts';
+import { reasonForNewStorageId } from '../../core/cluster/replica/store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { PeerNetwork } from '../membership/peer-network.ts';

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { planRecovery } from '../../core/recovery/plan-recovery.ts';
+import { planRecovery } from '../../core/cluster/recovery/plan-recovery.ts';
 import {
   cluster,
   contentOf,
@@ -15,7 +15,7 @@ import {
   reportOf,
   timelineOf,
   viewOf,
-} from '../../core/recovery/test/reports.ts';
+} from '../../core/cluster/recovery/test/reports.ts';
 import { refuseUnfinishedCopy } from '../membership/start-standalone.ts';
 import { StoreMetadata } from '../store/store-metadata.ts';
 import { type AdmissionDependencies, ClusterAdmission } from './cluster-admission.ts';

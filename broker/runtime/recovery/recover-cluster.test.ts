@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
-import type { CoordinatorView } from '../../core/recovery/store-admission.ts';
+import type { CoordinatorView } from '../../core/cluster/recovery/store-admission.ts';
 import {
   cluster,
   metadataOf,
@@ -10,7 +10,7 @@ import {
   recordOn,
   reportOf,
   viewOf,
-} from '../../core/recovery/test/reports.ts';
+} from '../../core/cluster/recovery/test/reports.ts';
 import { prepareRecovery } from './recover-cluster.ts';
 
 const running = (...nodes: string[]) =>

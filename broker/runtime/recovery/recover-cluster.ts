@@ -1,19 +1,23 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
-import { isRestored, newestRecords } from '../../core/recovery/member-metadata.ts';
+import { isRestored, newestRecords } from '../../core/cluster/recovery/member-metadata.ts';
 import {
   lostPartitions,
   planRecovery,
   type RecoveryPlan,
-} from '../../core/recovery/plan-recovery.ts';
+} from '../../core/cluster/recovery/plan-recovery.ts';
 import {
   type CoordinatorView,
   isAccepted,
   judgeStore,
   type RecoveryRequest,
-} from '../../core/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/recovery/store-report.ts';
-import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
+} from '../../core/cluster/recovery/store-admission.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import {
+  nodesIn,
+  type OperatorFacts,
+  RecoveryRefusal,
+} from '../../core/cluster/recovery/survey-stores.ts';
 import { type After, sleep } from '../time/clock.ts';
 import { moveText } from './wait-reason-text.ts';
 

@@ -3,8 +3,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
-import { recordOn } from '../../core/recovery/test/reports.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import { recordOn } from '../../core/cluster/recovery/test/reports.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import { MemberStore } from './member-store.ts';
 import { replaceDoubtfulReplica } from './replace-doubtful-replica.ts';
 

@@ -1,4 +1,4 @@
-import { isMember, type VersionedRecord } from '../../core/replica/partition-record.ts';
+import { isMember, type VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import { ignoreFullDisk } from '../store/journal.ts';

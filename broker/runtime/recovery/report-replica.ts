@@ -3,7 +3,7 @@ import type { PartitionState, StorageAdapter } from '../../../storage-adapters/s
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
-import type { ReplicaContent, ReplicaReport } from '../../core/recovery/store-report.ts';
+import type { ReplicaContent, ReplicaReport } from '../../core/cluster/recovery/store-report.ts';
 import { hostingPartitionsOf } from '../../core/routing/hosting-partitions.ts';
 import { storedRows } from '../store/stored-rows.ts';
 import { ignoreDamage, logEndOf, type MemberStore } from './member-store.ts';

@@ -1,4 +1,4 @@
-import type { WaitReason } from '../../core/recovery/store-admission.ts';
+import type { WaitReason } from '../../core/cluster/recovery/store-admission.ts';
 
 const keepAside =
   'Its data is kept whole. To join empty, stop the node, run chasqui storage set-aside, and start the node again.';

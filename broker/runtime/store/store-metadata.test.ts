@@ -2,8 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { emptyMetadata } from '../../core/recovery/member-metadata.ts';
-import { metadataOf } from '../../core/recovery/test/reports.ts';
+import { emptyMetadata } from '../../core/cluster/recovery/member-metadata.ts';
+import { metadataOf } from '../../core/cluster/recovery/test/reports.ts';
 import { markAsBackup, replicasOf, StoreMetadata } from './store-metadata.ts';
 
 const metadataAt = (stamp: number) => ({ ...emptyMetadata, stamp });

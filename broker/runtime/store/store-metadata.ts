@@ -5,7 +5,7 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { emptyMetadata, type MemberMetadata } from '../../core/recovery/member-metadata.ts';
+import { emptyMetadata, type MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
 
 /**
  * Metadata values are kept in logs with these partition numbers and above, so that every store and

@@ -1,5 +1,5 @@
-import { isStall } from '../../core/node-health/store-monitor.ts';
-import type { FinishedSync, TimedSync } from '../../core/replica/slow-store-detector.ts';
+import { isStall } from '../../core/cluster/node-health/store-monitor.ts';
+import type { FinishedSync, TimedSync } from '../../core/cluster/replica/slow-store-detector.ts';
 import type { Clock } from '../time/clock.ts';
 
 /**

@@ -9,9 +9,9 @@ import {
 } from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type { PartitionEffect } from '../../core/partition/partition-input.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
-import type { PeerMessage } from '../../core/replica/peer-message.ts';
-import { replicaSettings } from '../../core/replica/replica-settings.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
+import { replicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
 import { FollowerReadThrottle } from '../partition/follower-read-throttle.ts';

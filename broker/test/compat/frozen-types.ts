@@ -11,11 +11,14 @@ import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
 import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
-import type { MemberMetadata } from '../../core/recovery/member-metadata.ts';
-import type { NodeAnnouncement, RecoveryRequest } from '../../core/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/recovery/store-report.ts';
-import type { Timeline } from '../../core/recovery/timeline.ts';
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
+import type {
+  NodeAnnouncement,
+  RecoveryRequest,
+} from '../../core/cluster/recovery/store-admission.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type * as main from '../../main.ts';
 import type * as plugin from '../../plugin.ts';
 import type { FeedView } from '../../router/feed/feed-types.ts';

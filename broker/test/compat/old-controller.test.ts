@@ -4,14 +4,14 @@ import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { pausedReplicasFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { Controller } from '../../core/controller/controller.ts';
+import { Controller } from '../../core/cluster/controller/controller.ts';
 import {
   assertSpreadAsFounded,
   grownCluster,
   startNodes,
-} from '../../core/controller/test/cluster-growth.ts';
-import { type ClusterModel, minute } from '../../core/controller/test/cluster-model.ts';
-import { DiskClusterModel } from '../../core/controller/test/disk-cluster-model.ts';
+} from '../../core/cluster/controller/test/cluster-growth.ts';
+import { type ClusterModel, minute } from '../../core/cluster/controller/test/cluster-model.ts';
+import { DiskClusterModel } from '../../core/cluster/controller/test/disk-cluster-model.ts';
 import { unpackRelease } from './releases.ts';
 
 const released: { Controller: typeof Controller } = await import(

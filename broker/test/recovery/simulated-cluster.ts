@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
+import type { RecoveryPlan } from '../../core/cluster/recovery/plan-recovery.ts';
 import type { Router } from '../../router/router.ts';
 import { applyRecoveryPlan, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
 import { markAsBackup } from '../../runtime/store/store-metadata.ts';

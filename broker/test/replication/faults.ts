@@ -1,4 +1,4 @@
-import { beginMove } from '../../core/controller/move-replicas.ts';
+import { beginMove } from '../../core/cluster/controller/move-replicas.ts';
 import type { ReplicaNode, ReplicaWorld } from './replica-node.ts';
 import type { Fault } from './replica-profile.ts';
 

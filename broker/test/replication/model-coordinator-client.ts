@@ -6,10 +6,13 @@ import type {
   RecoveryCalls,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
-import type { Timeline } from '../../core/recovery/timeline.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
-import type { StoreIdentity } from '../../core/replica/store-identity.ts';
+import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
+import type { StoreIdentity } from '../../core/cluster/replica/store-identity.ts';
 import { copyOf } from '../rig/copy-of.ts';
 import { instantMs } from '../simulation/virtual-time.ts';
 import {

@@ -6,24 +6,27 @@ import type {
   RegisteredNodes,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
-import { mayRegister } from '../../core/controller/expected-nodes.ts';
-import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
+import { mayRegister } from '../../core/cluster/controller/expected-nodes.ts';
+import type { RecoveryChange } from '../../core/cluster/recovery/plan-recovery.ts';
 import type {
   CoordinatorView,
   NodeAnnouncement,
   RecoveryRequest,
-} from '../../core/recovery/store-admission.ts';
-import type { StoreReport } from '../../core/recovery/store-report.ts';
-import { firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { Proposal } from '../../core/replica/replica-input.ts';
-import { withReplicationFactor } from '../../core/replica/replication-factor.ts';
+} from '../../core/cluster/recovery/store-admission.ts';
+import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
+import { firstTimeline, type Timeline } from '../../core/cluster/recovery/timeline.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
+import type { Proposal } from '../../core/cluster/replica/replica-input.ts';
+import { withReplicationFactor } from '../../core/cluster/replica/replication-factor.ts';
 import {
   ownerOfForeignStore,
   type RegisteredStore,
   reasonForNewStorageId,
   type StoreIdentity,
-} from '../../core/replica/store-identity.ts';
+} from '../../core/cluster/replica/store-identity.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 

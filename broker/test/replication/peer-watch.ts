@@ -1,6 +1,6 @@
-import type { NodeReport } from '../../core/controller/controller-view.ts';
-import type { PeerMessage } from '../../core/replica/peer-message.ts';
-import type { ReplicaMachine } from '../../core/replica/replica-machine.ts';
+import type { NodeReport } from '../../core/cluster/controller/controller-view.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
+import type { ReplicaMachine } from '../../core/cluster/replica/replica-machine.ts';
 
 /** The messages between simulated nodes. */
 export type NodeMessage =

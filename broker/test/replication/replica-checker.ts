@@ -1,4 +1,4 @@
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import { isRetained, type ModelDisk, type ReplicaRow } from './model-disk.ts';
 
 /** The violations of docs/internals/replication.md that the simulator detects. */

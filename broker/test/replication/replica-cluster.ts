@@ -1,4 +1,7 @@
-import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
+import type {
+  PartitionRecord,
+  VersionedRecord,
+} from '../../core/cluster/replica/partition-record.ts';
 import type { Random } from '../simulation/random.ts';
 import { VirtualTime } from '../simulation/virtual-time.ts';
 import { FaultInjector } from './faults.ts';

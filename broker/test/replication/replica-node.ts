@@ -1,8 +1,12 @@
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type { CoordinatorEvent } from '../../cluster/coordinator.ts';
 import { assert } from '../../core/assert.ts';
-import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
-import { ReplicaMachine } from '../../core/replica/replica-machine.ts';
+import type {
+  EffectOf,
+  ReplicaEffect,
+  ReplicaInput,
+} from '../../core/cluster/replica/replica-input.ts';
+import { ReplicaMachine } from '../../core/cluster/replica/replica-machine.ts';
 import type { Random } from '../simulation/random.ts';
 import type { VirtualTime } from '../simulation/virtual-time.ts';
 import { estimatedLog } from './estimated-log.ts';

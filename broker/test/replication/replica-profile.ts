@@ -1,7 +1,7 @@
 import {
   type ControllerSettings,
   controllerSettings,
-} from '../../core/controller/controller-view.ts';
+} from '../../core/cluster/controller/controller-view.ts';
 import type { Random } from '../simulation/random.ts';
 import type { CoordinatorFaults } from './model-coordinator.ts';
 import type { NetworkFaults } from './model-network.ts';

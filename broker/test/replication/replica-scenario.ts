@@ -1,5 +1,5 @@
-import { controllerSettings } from '../../core/controller/controller-view.ts';
-import { beginMove } from '../../core/controller/move-replicas.ts';
+import { controllerSettings } from '../../core/cluster/controller/controller-view.ts';
+import { beginMove } from '../../core/cluster/controller/move-replicas.ts';
 import { Random } from '../simulation/random.ts';
 import type { CoordinatorState } from './model-coordinator.ts';
 import { ReplicaCluster } from './replica-cluster.ts';

@@ -1,4 +1,4 @@
-import type { PartitionRecord } from '../../core/replica/partition-record.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import { Random } from '../simulation/random.ts';
 import { Trace } from '../simulation/trace.ts';
 import { ReplicaViolation } from './replica-checker.ts';

@@ -1,4 +1,4 @@
-import { controllerSettings } from '../../core/controller/controller-view.ts';
+import { controllerSettings } from '../../core/cluster/controller/controller-view.ts';
 import { drawProfile, type Profile } from './profile.ts';
 import type { Random } from './random.ts';
 

@@ -1,4 +1,4 @@
-import type { InSyncMember } from '../../core/replica/partition-record.ts';
+import type { InSyncMember } from '../../core/cluster/replica/partition-record.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import type { ModelPeerNetwork, StreamMessage } from './model-peer-network.ts';

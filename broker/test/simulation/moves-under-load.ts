@@ -1,5 +1,5 @@
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
-import { controllerSettings } from '../../core/controller/controller-view.ts';
+import { controllerSettings } from '../../core/cluster/controller/controller-view.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { calmProfile } from '../replication/replica-profile.ts';
 import { BusyQueue, copyingBytesPerSecond, scaledMegabyte } from './busy-queue.ts';

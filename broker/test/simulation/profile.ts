@@ -1,4 +1,4 @@
-import type { ControllerSettings } from '../../core/controller/controller-view.ts';
+import type { ControllerSettings } from '../../core/cluster/controller/controller-view.ts';
 import type { CoordinatorFaults } from '../replication/model-coordinator.ts';
 import type { NetworkFaults } from '../replication/model-network.ts';
 import { calmProfile } from '../replication/replica-profile.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import { timeSlicing } from '../../runtime/queries/time-sliced-reader.ts';
 import { RecordsDistrusted } from '../../runtime/recovery/cluster-admission.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';

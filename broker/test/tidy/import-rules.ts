@@ -159,7 +159,7 @@ export const layers: readonly Layer[] = [
     ours: [
       'proto/',
       'type:broker/runtime/time/',
-      'broker/core/replica/replica-settings.ts',
+      'broker/core/cluster/replica/replica-settings.ts',
       'broker/replication/peer-settings.ts',
       ...coreErrors,
     ],

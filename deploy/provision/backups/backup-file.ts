@@ -6,7 +6,7 @@ import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import {
   emptyMetadata,
   type MemberMetadata,
-} from '../../../broker/core/recovery/member-metadata.ts';
+} from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
 import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';

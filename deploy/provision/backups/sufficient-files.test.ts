@@ -1,15 +1,15 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MemberMetadata } from '../../../broker/core/recovery/member-metadata.ts';
-import { emptyMetadata } from '../../../broker/core/recovery/member-metadata.ts';
+import type { MemberMetadata } from '../../../broker/core/cluster/recovery/member-metadata.ts';
+import { emptyMetadata } from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import {
   cluster,
   everywhere,
   metadataOf,
   recordOn,
   timelineOf,
-} from '../../../broker/core/recovery/test/reports.ts';
-import { member } from '../../../broker/core/replica/test/replica-rig.ts';
+} from '../../../broker/core/cluster/recovery/test/reports.ts';
+import { member } from '../../../broker/core/cluster/replica/test/replica-rig.ts';
 import { type JudgedFile, judgeFiles, missingFileText } from './sufficient-files.ts';
 
 /** The file of a member of the cluster a, b and c, in which every replica is in sync. */

@@ -8,9 +8,12 @@
 // A node without a file may have seen newer in-sync sets. But each confirmed message is on at least
 // `minInSync` nodes, so a file has it if fewer are missing (docs/internals/replication.md, rule
 // 36).
-import { newestRecords } from '../../../broker/core/recovery/member-metadata.ts';
-import { nodesIn } from '../../../broker/core/recovery/survey-stores.ts';
-import { isMember, type VersionedRecord } from '../../../broker/core/replica/partition-record.ts';
+import { newestRecords } from '../../../broker/core/cluster/recovery/member-metadata.ts';
+import { nodesIn } from '../../../broker/core/cluster/recovery/survey-stores.ts';
+import {
+  isMember,
+  type VersionedRecord,
+} from '../../../broker/core/cluster/replica/partition-record.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { BackupFile } from './backup-file.ts';
 

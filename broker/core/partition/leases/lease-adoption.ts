@@ -33,7 +33,7 @@ import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
 import type { ReadRow } from '../../dispatch/message-rows.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
-import { isRecoveryBetween } from '../../recovery/timeline.ts';
+import { isRecoveryBetween } from '../../cluster/recovery/timeline.ts';
 import { runDispatcher } from '../dispatch-runner.ts';
 import type { GroupLocks } from '../group-locks.ts';
 import type { LeaderContext } from '../leader-context.ts';

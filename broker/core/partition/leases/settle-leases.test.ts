@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
 import { decodeGroupState, encodeGroupState } from '../../groups/checkpoint/group-state-codec.ts';
 import { PrunableEntries } from '../../log/prunable-entries.ts';
-import { recoveryEpochAbove } from '../../recovery/timeline.ts';
+import { recoveryEpochAbove } from '../../cluster/recovery/timeline.ts';
 import type { ReplyValue, SettleAction } from '../partition-input.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 

@@ -1,4 +1,4 @@
-import { slowStoreSettings } from '../../../core/replica/slow-store-detector.ts';
+import { slowStoreSettings } from '../../../core/cluster/replica/slow-store-detector.ts';
 import { FlapDetector } from '../../rig/flap-detector.ts';
 import type { SlowDisk } from '../../rig/slow-disk.ts';
 import { waitUntil } from '../../rig/wait-until.ts';

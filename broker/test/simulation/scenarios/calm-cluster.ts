@@ -1,4 +1,4 @@
-import { controllerSettings } from '../../../core/controller/controller-view.ts';
+import { controllerSettings } from '../../../core/cluster/controller/controller-view.ts';
 import { calmProfile } from '../../replication/replica-profile.ts';
 import type { Profile } from '../profile.ts';
 

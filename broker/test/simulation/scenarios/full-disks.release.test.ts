@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
-import { controllerSettings } from '../../../core/controller/controller-view.ts';
+import { controllerSettings } from '../../../core/cluster/controller/controller-view.ts';
 import { keptBytes, SmallDisks, withPausedFollower } from './small-disks.ts';
 
 const minute = 60_000;

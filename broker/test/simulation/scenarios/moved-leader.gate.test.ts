@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { beginMove } from '../../../core/controller/move-replicas.ts';
+import { beginMove } from '../../../core/cluster/controller/move-replicas.ts';
 import { MovedPartition } from './moved-partition.ts';
 
 const names = ['n1', 'n2', 'n3', 'n4'];

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { ControllerSettings } from '../../../core/controller/controller-view.ts';
+import type { ControllerSettings } from '../../../core/cluster/controller/controller-view.ts';
 import { applyRecoveryPlan, prepareRecovery } from '../../../runtime/recovery/recover-cluster.ts';
 import { ModelCoordinatorClient } from '../../replication/model-coordinator-client.ts';
 import type { Profile } from '../profile.ts';

@@ -8,8 +8,8 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
-import type { HistoryLimits } from '../core/log/history-sampler.ts';
 import { replicaSettings } from '../core/cluster/replica/replica-settings.ts';
+import type { HistoryLimits } from '../core/log/history-sampler.ts';
 import { AdmissionQueues } from './admission-queue.ts';
 import { CatalogClient } from './catalog/catalog-client.ts';
 import { DefinitionCopier } from './catalog/definition-copier.ts';

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { Message } from '../../../proto/log/log-messages.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type {
   PublishMessage,
   RefusedOutcome,
   SettleAction,
 } from '../../core/partition/partition-input.ts';
-import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';

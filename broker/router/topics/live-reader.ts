@@ -9,8 +9,8 @@ import {
 } from '../../../proto/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ReadablePart } from '../../core/catalog/access/reader-permissions.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';

@@ -2,7 +2,6 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { zoneMatesOf, zonesOf } from '../../core/cluster/controller/zones.ts';
 import {
   type ConnectivityView,
   isSeenByPeer,
@@ -11,6 +10,7 @@ import {
 } from '../../core/cluster/connectivity/connectivity-view.ts';
 import { cutOffMs, IsolationDetector } from '../../core/cluster/connectivity/isolation-detector.ts';
 import { LinkMonitor } from '../../core/cluster/connectivity/link-monitor.ts';
+import { zoneMatesOf, zonesOf } from '../../core/cluster/controller/zones.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, sleep } from '../time/clock.ts';

@@ -1,7 +1,7 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CommittedLog } from '../../core/cluster/replica/diverged-replicas.ts';
 import { namesNode } from '../../core/cluster/replica/partition-record.ts';
+import { areAscending } from '../../core/log/epoch-starts.ts';
 import type { CatalogClient } from '../catalog/catalog-client.ts';
 import type { DefinitionCopier } from '../catalog/definition-copier.ts';
 import type { EventLog } from '../events/event-log.ts';

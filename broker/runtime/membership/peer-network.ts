@@ -1,12 +1,12 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
+import type { LivePeer } from '../../core/cluster/connectivity/connectivity-view.ts';
 import type { NodeReport } from '../../core/cluster/controller/controller-view.ts';
 import type { Heartbeat } from '../../core/cluster/node-health/outage-detector.ts';
-import type { PartitionInput } from '../../core/partition/partition-input.ts';
-import type { LivePeer } from '../../core/cluster/connectivity/connectivity-view.ts';
 import type { CommittedLog } from '../../core/cluster/replica/diverged-replicas.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { StoreLatency } from '../../core/cluster/replica/slow-store-detector.ts';
+import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import type { EventPosition } from '../events/event-log.ts';
 import type { RequestInputs } from '../partition/partition-runner.ts';
 import type { PartitionQuery, TrafficSpan } from '../queries/partition-query.ts';

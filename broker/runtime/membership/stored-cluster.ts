@@ -4,8 +4,8 @@ import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/
 import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.ts';
 import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
-import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import { PartitionLog } from '../../core/log/partition-log.ts';
 import { storedLog } from '../store/stored-rows.ts';
 
 const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };

@@ -5,6 +5,17 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogInput, CatalogLeader } from '../../core/catalog/catalog-leader.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';
+import type { LeaderRole } from '../../core/cluster/replica/leader-role.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
+import type {
+  EffectOf,
+  ReplicaEffect,
+  ReplicaInput,
+} from '../../core/cluster/replica/replica-input.ts';
+import {
+  type ReplicaIdentity,
+  ReplicaMachine,
+} from '../../core/cluster/replica/replica-machine.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
@@ -22,17 +33,6 @@ import type {
   ReplyValue,
 } from '../../core/partition/partition-input.ts';
 import type { PartitionLeader } from '../../core/partition/partition-leader.ts';
-import type { LeaderRole } from '../../core/cluster/replica/leader-role.ts';
-import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
-import type {
-  EffectOf,
-  ReplicaEffect,
-  ReplicaInput,
-} from '../../core/cluster/replica/replica-input.ts';
-import {
-  type ReplicaIdentity,
-  ReplicaMachine,
-} from '../../core/cluster/replica/replica-machine.ts';
 import { outageText } from '../store/disk-space-monitor.ts';
 import { ReplicaTrouble } from '../store/store-loss.ts';
 import { DeferredPubacks } from './deferred-pubacks.ts';

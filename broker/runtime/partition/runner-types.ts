@@ -1,11 +1,11 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
-import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
-import type { StateMachine } from '../../core/log/state-machine.ts';
-import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { EffectOf } from '../../core/cluster/replica/replica-input.ts';
 import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';
+import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
+import type { StateMachine } from '../../core/log/state-machine.ts';
+import type { ClockSet, InputOf, PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { FeedHub } from '../feed/feed-hub.ts';
 import type { InstalledLog } from '../store/receive-snapshot.ts';
 import type { Clock } from '../time/clock.ts';

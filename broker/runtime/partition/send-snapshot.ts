@@ -1,6 +1,6 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { SnapshotProgress } from '../../core/cluster/replica/replica-input.ts';
+import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { CheckpointPin, Maintenance } from '../store/maintenance.ts';
 import { emptyChunk, exportSnapshot, type SnapshotChunk } from '../store/snapshot.ts';
 import { afterOn, type Clock } from '../time/clock.ts';

@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { emergencyBytes, emergencyFloorBytes } from '../../core/cluster/replica/writable-space.ts';
+import { emptyLog, type StoredLog } from '../../core/log/partition-log.ts';
 import { type After, sleep } from '../time/clock.ts';
 import { type DiskSpaceMonitor, remeasureFraction } from './disk-space-monitor.ts';
 import { ignoreFullDisk } from './journal.ts';

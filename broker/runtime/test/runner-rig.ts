@@ -1,6 +1,9 @@
 import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
+import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
+import { replicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import {
   type AppendedEntries,
@@ -9,9 +12,6 @@ import {
 } from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type { PartitionEffect } from '../../core/partition/partition-input.ts';
-import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
-import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
-import { replicaSettings } from '../../core/cluster/replica/replica-settings.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
 import { NodeMemory } from '../node-memory.ts';
 import { FollowerReadThrottle } from '../partition/follower-read-throttle.ts';

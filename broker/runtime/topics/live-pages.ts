@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
-import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';
+import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { TopicStream } from '../../core/topics/topic-stream.ts';
 import type { QueryOf, QueryResults } from '../queries/partition-query.ts';
 import type { QuerySource } from '../queries/query-source.ts';

@@ -10,7 +10,6 @@ import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
 import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
 import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
-import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type { MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
 import type {
   NodeAnnouncement,
@@ -19,6 +18,7 @@ import type {
 import type { StoreReport } from '../../core/cluster/recovery/store-report.ts';
 import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
+import type { Findings } from '../../core/diagnosis/incidents/stored-findings.ts';
 import type * as main from '../../main.ts';
 import type * as plugin from '../../plugin.ts';
 import type { FeedView } from '../../router/feed/feed-types.ts';

@@ -1,5 +1,5 @@
-import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import { logOf } from '../../core/cluster/replica/test/replica-rig.ts';
+import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 
 const entryBytes = 64 * 1024;
 /** The estimates of a snapshot's size. They change with each entry, so most of them are wrong. */

@@ -1,7 +1,7 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { batchBytesOf } from '../../core/log/row-batch.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
+import { batchBytesOf } from '../../core/log/row-batch.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
 import { peerSettings, withLongerPeerTimers } from '../../replication/peer-settings.ts';
 import {

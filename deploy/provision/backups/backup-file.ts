@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { CatalogState } from '../../../broker/core/catalog/catalog-state.ts';
-import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import {
   emptyMetadata,
   type MemberMetadata,
 } from '../../../broker/core/cluster/recovery/member-metadata.ts';
+import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
 import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
 import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';

@@ -26,6 +26,7 @@
 // A planned change of leader needs none of this. The old leader writes its leases to the log
 // (`lease-handover.ts`).
 import { Entry } from '../../../../proto/log/log-messages.ts';
+import { isRecoveryBetween } from '../../cluster/recovery/timeline.ts';
 import { scanLimit } from '../../dispatch/backlog-reader.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';
 import { isNonceOf } from '../../dispatch/leases/lease-nonce.ts';
@@ -33,7 +34,6 @@ import type { LeaseClaim } from '../../dispatch/leases/lease-token.ts';
 import type { ReadRow } from '../../dispatch/message-rows.ts';
 import { messageSize } from '../../groups/data-partition-state.ts';
 import type { OffsetRun } from '../../groups/offset-index.ts';
-import { isRecoveryBetween } from '../../cluster/recovery/timeline.ts';
 import { runDispatcher } from '../dispatch-runner.ts';
 import type { GroupLocks } from '../group-locks.ts';
 import type { LeaderContext } from '../leader-context.ts';

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../../proto/limits.ts';
+import { recoveryEpochAbove } from '../../cluster/recovery/timeline.ts';
 import { decodeGroupState, encodeGroupState } from '../../groups/checkpoint/group-state-codec.ts';
 import { PrunableEntries } from '../../log/prunable-entries.ts';
-import { recoveryEpochAbove } from '../../cluster/recovery/timeline.ts';
 import type { ReplyValue, SettleAction } from '../partition-input.ts';
 import { OneQueueLeader, offsetsOf } from '../test/one-queue-leader.ts';
 

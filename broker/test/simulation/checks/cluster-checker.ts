@@ -1,6 +1,6 @@
+import type { VersionedRecord } from '../../../core/cluster/replica/partition-record.ts';
 import type { PartitionLog } from '../../../core/log/partition-log.ts';
 import type { StateMachine } from '../../../core/log/state-machine.ts';
-import type { VersionedRecord } from '../../../core/cluster/replica/partition-record.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import { FlapDetector } from '../../rig/flap-detector.ts';
 import type { SimulatedDisk } from '../simulated-disk.ts';

@@ -16,7 +16,7 @@ import { failureTimers } from './config/failure-timers.ts';
 import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
-import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
+import type { GrpcPeerOptions } from './peers/grpc-peer-network.ts';
 import { subjectOfClients } from './router/diagnosis/client-causes.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { persistCharts } from './runtime/charts/persist-charts.ts';
@@ -355,7 +355,7 @@ async function openCoordination(
   }
   const { peerListen, peerAdvertise, zone, secret, expectNodes, copies, minInSync, tls } = cluster;
   // Loaded late, so that a standalone node starts faster.
-  const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
+  const { GrpcPeerNetwork } = await import('./peers/grpc-peer-network.ts');
   const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
   const { exportReplicas } = await import('./offline/export-replicas.ts');
   const location = parseZooKeeperUrl(cluster.coordinator);

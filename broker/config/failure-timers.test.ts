@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { replicaSettings } from '../core/cluster/replica/replica-settings.ts';
-import { peerSettings } from '../replication/peer-settings.ts';
+import { peerSettings } from '../peers/peer-settings.ts';
 import { failureTimers, timerFactorVariable } from './failure-timers.ts';
 
 test('a factor lengthens the wait for a silent peer, and not the interval between heartbeats', () => {

@@ -3,11 +3,7 @@ import {
   replicaSettings,
   withLongerReplicaTimers,
 } from '../core/cluster/replica/replica-settings.ts';
-import {
-  type PeerSettings,
-  peerSettings,
-  withLongerPeerTimers,
-} from '../replication/peer-settings.ts';
+import { type PeerSettings, peerSettings, withLongerPeerTimers } from '../peers/peer-settings.ts';
 
 /**
  * The variable by which a test makes a node wait longer before it gives up on a silent peer. With

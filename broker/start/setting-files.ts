@@ -5,7 +5,7 @@ import { isPemText } from '../../proto/text/pem-text.ts';
 import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
-import type { PeerTls } from '../replication/peer-credentials.ts';
+import type { PeerTls } from '../peers/peer-credentials.ts';
 
 interface FileSettings {
   readonly adminPassword?: string | undefined;

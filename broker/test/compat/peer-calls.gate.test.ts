@@ -4,14 +4,9 @@ import { pathToFileURL } from 'node:url';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { GrpcPeerNetwork } from '../../replication/grpc-peer-network.ts';
-import { streamsOpenedBy } from '../../replication/test/opened-streams.ts';
-import {
-  introduceAll,
-  startPeer,
-  stopPeer,
-  type TestPeer,
-} from '../../replication/test/with-peers.ts';
+import type { GrpcPeerNetwork } from '../../peers/grpc-peer-network.ts';
+import { streamsOpenedBy } from '../../peers/test/opened-streams.ts';
+import { introduceAll, startPeer, stopPeer, type TestPeer } from '../../peers/test/with-peers.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { unpackRelease } from './releases.ts';
 

@@ -1,9 +1,9 @@
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { BrokerError } from '../../core/broker-error.ts';
-import { decodeCall, encodeCall } from '../../replication/call-codec.ts';
-import { Malformed } from '../../replication/malformed-input.ts';
-import { partitionRequest, peerCall } from '../../replication/test/peer-arbitraries.ts';
+import { decodeCall, encodeCall } from '../../peers/call-codec.ts';
+import { Malformed } from '../../peers/malformed-input.ts';
+import { partitionRequest, peerCall } from '../../peers/test/peer-arbitraries.ts';
 import { handlePeerCall } from '../../runtime/membership/handle-peer-call.ts';
 import type { PeerCall } from '../../runtime/membership/peer-network.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';

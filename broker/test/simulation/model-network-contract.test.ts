@@ -1,9 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import {
-  type ContractNode,
-  testPeerNetwork,
-} from '../../replication/test/peer-network-contract.ts';
+import { type ContractNode, testPeerNetwork } from '../../peers/test/peer-network-contract.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { ProcessTime } from './process-time.ts';

@@ -2,8 +2,8 @@ import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import { batchBytesOf } from '../../core/log/row-batch.ts';
-import type { Vitals } from '../../replication/frame-codec.ts';
-import { peerSettings, withLongerPeerTimers } from '../../replication/peer-settings.ts';
+import type { Vitals } from '../../peers/frame-codec.ts';
+import { peerSettings, withLongerPeerTimers } from '../../peers/peer-settings.ts';
 import {
   type PeerCall,
   type PeerHandlers,

@@ -119,7 +119,7 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   {
-    at: ['broker/replication/'],
+    at: ['broker/peers/'],
     ours: [
       'broker/core/',
       'proto/',
@@ -160,7 +160,7 @@ export const layers: readonly Layer[] = [
       'proto/',
       'type:broker/runtime/time/',
       'broker/core/cluster/replica/replica-settings.ts',
-      'broker/replication/peer-settings.ts',
+      'broker/peers/peer-settings.ts',
       ...coreErrors,
     ],
     packages: ['type:pino'],

@@ -8,8 +8,8 @@ import { clusterDefaults, type SettingFields } from '../proto/node-settings.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
 import { findAdmin } from './auth/accounts.ts';
 import type { HashCost } from './auth/password-hasher.ts';
-import { createStandaloneCoordinator } from './cluster/standalone/standalone-coordinator.ts';
-import { parseZooKeeperUrl } from './cluster/zookeeper/parse-zookeeper-url.ts';
+import { createStandaloneCoordinator } from './coordinator/standalone/standalone-coordinator.ts';
+import { parseZooKeeperUrl } from './coordinator/zookeeper/parse-zookeeper-url.ts';
 import { CertificateRenewal } from './config/certificate-renewal.ts';
 import type { ClusterSettings } from './config/cluster-settings.ts';
 import { failureTimers } from './config/failure-timers.ts';
@@ -356,7 +356,7 @@ async function openCoordination(
   const { peerListen, peerAdvertise, zone, secret, expectNodes, copies, minInSync, tls } = cluster;
   // Loaded late, so that a standalone node starts faster.
   const { GrpcPeerNetwork } = await import('./peers/grpc-peer-network.ts');
-  const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
+  const { ZooKeeperCoordinator } = await import('./coordinator/zookeeper/zookeeper-coordinator.ts');
   const { exportReplicas } = await import('./offline/export-replicas.ts');
   const location = parseZooKeeperUrl(cluster.coordinator);
   const timers = failureTimers(process.env);

@@ -1,7 +1,7 @@
-import { parseZooKeeperUrl } from '../cluster/zookeeper/parse-zookeeper-url.ts';
-import { decodeRecord } from '../cluster/zookeeper/znode-contents.ts';
-import { znodePaths } from '../cluster/zookeeper/znode-paths.ts';
-import { ZooKeeperSession } from '../cluster/zookeeper/zookeeper-session.ts';
+import { parseZooKeeperUrl } from '../coordinator/zookeeper/parse-zookeeper-url.ts';
+import { decodeRecord } from '../coordinator/zookeeper/znode-contents.ts';
+import { znodePaths } from '../coordinator/zookeeper/znode-paths.ts';
+import { ZooKeeperSession } from '../coordinator/zookeeper/zookeeper-session.ts';
 import { now } from '../test/faults/cluster/cluster-client.ts';
 import { clusterPath, clusterSecret } from '../test/faults/cluster/fault-cluster.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { parseZooKeeperUrl } from '../cluster/zookeeper/parse-zookeeper-url.ts';
-import { ZooKeeperCoordinator } from '../cluster/zookeeper/zookeeper-coordinator.ts';
+import { parseZooKeeperUrl } from '../coordinator/zookeeper/parse-zookeeper-url.ts';
+import { ZooKeeperCoordinator } from '../coordinator/zookeeper/zookeeper-coordinator.ts';
 import type { RecoveryPlan } from '../core/cluster/recovery/plan-recovery.ts';
 import type { CoordinatorView } from '../core/cluster/recovery/store-admission.ts';
 import { RecoveryRefusal } from '../core/cluster/recovery/survey-stores.ts';

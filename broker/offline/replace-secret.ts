@@ -1,7 +1,7 @@
-import type { ZooKeeperLocation } from '../cluster/zookeeper/parse-zookeeper-url.ts';
-import { ZooKeeperRefusal, ZooKeeperUnreachable } from '../cluster/zookeeper/znode.ts';
-import { znodePaths } from '../cluster/zookeeper/znode-paths.ts';
-import { ZooKeeperSession } from '../cluster/zookeeper/zookeeper-session.ts';
+import type { ZooKeeperLocation } from '../coordinator/zookeeper/parse-zookeeper-url.ts';
+import { ZooKeeperRefusal, ZooKeeperUnreachable } from '../coordinator/zookeeper/znode.ts';
+import { znodePaths } from '../coordinator/zookeeper/znode-paths.ts';
+import { ZooKeeperSession } from '../coordinator/zookeeper/zookeeper-session.ts';
 import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 
 const timeoutMs = 10_000;

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RegisteredNode } from '../../cluster/coordinator.ts';
+import type { RegisteredNode } from '../../coordinator/coordinator.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import { type ClusterState, EventDetector, type LocalNodeState } from './event-detector.ts';
 import { EventLog } from './event-log.ts';

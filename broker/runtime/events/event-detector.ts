@@ -1,6 +1,6 @@
 import { operatorEventText } from '../../../proto/event-table.ts';
 import { type Filler, fillerText } from '../../../proto/quotas.ts';
-import type { ControllerSeat, RegisteredNodes } from '../../cluster/coordinator.ts';
+import type { ControllerSeat, RegisteredNodes } from '../../coordinator/coordinator.ts';
 import {
   type InSyncMember,
   isMember,

@@ -1,6 +1,6 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { joinWords } from '../../../proto/text/join-words.ts';
-import type { Coordinator } from '../../cluster/coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {
   type ConnectivityView,

@@ -1,4 +1,4 @@
-import type { AbsentNodes, Coordinator, RegisteredNodes } from '../../cluster/coordinator.ts';
+import type { AbsentNodes, Coordinator, RegisteredNodes } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type {
   PartitionRecord,

@@ -4,7 +4,11 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
+import type {
+  ClusterRecord,
+  Coordinator,
+  RegistrationOutcome,
+} from '../../coordinator/coordinator.ts';
 import type { ControllerSettings } from '../../core/cluster/controller/controller-view.ts';
 import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';

@@ -1,4 +1,4 @@
-import type { Coordinator } from '../../cluster/coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 

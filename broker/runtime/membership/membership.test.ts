@@ -9,11 +9,11 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import type { RegistrationOutcome } from '../../cluster/coordinator.ts';
+import type { RegistrationOutcome } from '../../coordinator/coordinator.ts';
 import {
   StandaloneCoordinator,
   type StandaloneOptions,
-} from '../../cluster/standalone/standalone-coordinator.ts';
+} from '../../coordinator/standalone/standalone-coordinator.ts';
 import {
   type RegisteredStore,
   reasonForNewStorageId,

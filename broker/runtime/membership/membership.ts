@@ -1,7 +1,11 @@
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { relayedReportsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import { ControllerDriver, type Propose, reportsTrouble } from '../../cluster/controller-driver.ts';
+import {
+  ControllerDriver,
+  type Propose,
+  reportsTrouble,
+} from '../../coordinator/controller-driver.ts';
 import type {
   AbsentNodes,
   ClusterRecord,
@@ -9,7 +13,7 @@ import type {
   Coordinator,
   CoordinatorEvent,
   RegisteredNodes,
-} from '../../cluster/coordinator.ts';
+} from '../../coordinator/coordinator.ts';
 import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RegisteredNode } from '../../cluster/coordinator.ts';
+import type { RegisteredNode } from '../../coordinator/coordinator.ts';
 import type {
   PartitionRecord,
   VersionedRecord,

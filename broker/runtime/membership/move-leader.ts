@@ -1,4 +1,4 @@
-import type { RegisteredNodes } from '../../cluster/coordinator.ts';
+import type { RegisteredNodes } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { proposeChosenLeader } from '../../core/cluster/controller/elect-leader.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';

@@ -1,7 +1,7 @@
 import type { CredentialExpiry } from '../../../proto/diagnosis/cluster/node-problems.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
-import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
+import type { AbsentNodes, Coordinator } from '../../coordinator/coordinator.ts';
 import type { NodeReport } from '../../core/cluster/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';

@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { ContractProcess } from '../../cluster/test/contract-process.ts';
-import { withCoordinatorsOf } from '../../cluster/zookeeper/test/with-coordinators.ts';
+import { ContractProcess } from '../../coordinator/test/contract-process.ts';
+import { withCoordinatorsOf } from '../../coordinator/zookeeper/test/with-coordinators.ts';
 import { type Operator, withOperator } from '../../test/recovery/with-operator.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import type { Coordinator } from '../../cluster/coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 

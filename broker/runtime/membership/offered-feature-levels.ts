@@ -1,5 +1,5 @@
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { Coordinator } from '../../cluster/coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { VersionedRecord } from '../../core/cluster/replica/partition-record.ts';
 import type { PeerCalls } from './peer-calls.ts';

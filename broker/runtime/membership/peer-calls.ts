@@ -1,4 +1,4 @@
-import type { Propose } from '../../cluster/controller-driver.ts';
+import type { Propose } from '../../coordinator/controller-driver.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Proposal, ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import type { EventPosition } from '../events/event-log.ts';

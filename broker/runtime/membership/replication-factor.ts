@@ -1,4 +1,4 @@
-import type { Coordinator } from '../../cluster/coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ProposalOutcome } from '../../core/cluster/replica/replica-input.ts';
 import {

@@ -1,7 +1,7 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.ts';
+import type { ClusterRecord as SharedCluster } from '../../coordinator/coordinator.ts';
 import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
 import { CatalogState } from '../../core/catalog/catalog-state.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { Coordinator } from '../../cluster/coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
 import type { PeerMessage } from '../../core/cluster/replica/peer-message.ts';
 import type { EffectOf } from '../../core/cluster/replica/replica-input.ts';
 import type { ReplicaSettings } from '../../core/cluster/replica/replica-settings.ts';

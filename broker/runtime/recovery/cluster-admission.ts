@@ -9,7 +9,7 @@ import type {
   RecoveryCalls,
   RegisteredNode,
   RegisteredNodes,
-} from '../../cluster/coordinator.ts';
+} from '../../coordinator/coordinator.ts';
 import {
   isRestored,
   type MemberMetadata,

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RecoveryCalls } from '../../cluster/coordinator.ts';
+import type { RecoveryCalls } from '../../coordinator/coordinator.ts';
 import type { CoordinatorView } from '../../core/cluster/recovery/store-admission.ts';
 import {
   cluster,

@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import type { RecoveryCalls } from '../../cluster/coordinator.ts';
+import type { RecoveryCalls } from '../../coordinator/coordinator.ts';
 import { isRestored, newestRecords } from '../../core/cluster/recovery/member-metadata.ts';
 import {
   lostPartitions,

@@ -1,6 +1,6 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
-import { createStandaloneCoordinator } from '../../cluster/standalone/standalone-coordinator.ts';
+import { createStandaloneCoordinator } from '../../coordinator/standalone/standalone-coordinator.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import { NodeRuntime, type RuntimeOptions } from '../node-runtime.ts';
 import { type MaintenanceSettings, maintenanceDefaults } from '../store/maintenance.ts';

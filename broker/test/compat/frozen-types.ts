@@ -8,8 +8,8 @@ import type { SavedContexts } from '../../../tui/client/contexts/context-store.t
 import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.ts';
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';
 import type { AccessClaims } from '../../auth/access-tokens.ts';
-import type { ClusterRecord, ControllerSeat } from '../../cluster/coordinator.ts';
-import type { LiveContents, NodeContents } from '../../cluster/zookeeper/znode-contents.ts';
+import type { ClusterRecord, ControllerSeat } from '../../coordinator/coordinator.ts';
+import type { LiveContents, NodeContents } from '../../coordinator/zookeeper/znode-contents.ts';
 import type { MemberMetadata } from '../../core/cluster/recovery/member-metadata.ts';
 import type {
   NodeAnnouncement,

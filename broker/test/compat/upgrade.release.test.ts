@@ -1,6 +1,6 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { levelFence } from '../../cluster/zookeeper/znode-paths.ts';
+import { levelFence } from '../../coordinator/zookeeper/znode-paths.ts';
 import { mqttLogin } from '../faults/cluster/cluster-client.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';

@@ -4,7 +4,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
-import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
+import { parseZooKeeperUrl } from '../../coordinator/zookeeper/parse-zookeeper-url.ts';
 import type { NodeSettings } from '../../main.ts';
 import { makeDevCertificates } from '../../offline/dev-certificates.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';

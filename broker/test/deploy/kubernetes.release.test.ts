@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
-import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
+import { parseZooKeeperUrl } from '../../coordinator/zookeeper/parse-zookeeper-url.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import {

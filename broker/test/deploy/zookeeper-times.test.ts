@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse, parseAllDocuments } from 'yaml';
-import { sessionTimeoutMs } from '../../cluster/zookeeper/zookeeper-coordinator.ts';
+import { sessionTimeoutMs } from '../../coordinator/zookeeper/zookeeper-coordinator.ts';
 import { readZooCfg } from '../rig/zoo-cfg.ts';
 
 const { tickTime, initLimit, syncLimit } = readZooCfg();

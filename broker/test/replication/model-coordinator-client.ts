@@ -5,7 +5,7 @@ import type {
   CoordinatorGuard,
   RecoveryCalls,
   RegistrationOutcome,
-} from '../../cluster/coordinator.ts';
+} from '../../coordinator/coordinator.ts';
 import type { Timeline } from '../../core/cluster/recovery/timeline.ts';
 import type {
   PartitionRecord,

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import {
   type CoordinatorKind,
   testCoordinatorContract,
-} from '../../cluster/test/coordinator-contract.ts';
+} from '../../coordinator/test/coordinator-contract.ts';
 import { Random } from '../simulation/random.ts';
 import { VirtualTime } from '../simulation/virtual-time.ts';
 import { ModelCoordinator } from './model-coordinator.ts';

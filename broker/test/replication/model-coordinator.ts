@@ -5,7 +5,7 @@ import type {
   RegisteredNode,
   RegisteredNodes,
   RegistrationOutcome,
-} from '../../cluster/coordinator.ts';
+} from '../../coordinator/coordinator.ts';
 import { mayRegister } from '../../core/cluster/controller/expected-nodes.ts';
 import type { RecoveryChange } from '../../core/cluster/recovery/plan-recovery.ts';
 import type {

@@ -1,5 +1,5 @@
-import { ControllerDriver } from '../../cluster/controller-driver.ts';
-import type { CoordinatorEvent } from '../../cluster/coordinator.ts';
+import { ControllerDriver } from '../../coordinator/controller-driver.ts';
+import type { CoordinatorEvent } from '../../coordinator/coordinator.ts';
 import { assert } from '../../core/assert.ts';
 import type {
   EffectOf,

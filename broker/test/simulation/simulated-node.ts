@@ -1,7 +1,7 @@
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
-import type { Coordinator } from '../../cluster/coordinator.ts';
-import { createStandaloneCoordinator } from '../../cluster/standalone/standalone-coordinator.ts';
+import type { Coordinator } from '../../coordinator/coordinator.ts';
+import { createStandaloneCoordinator } from '../../coordinator/standalone/standalone-coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { NodeRouter } from '../../router/node-router.ts';
 import type { Router } from '../../router/router.ts';

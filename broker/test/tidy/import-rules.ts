@@ -46,7 +46,7 @@ export const layers: readonly Layer[] = [
       'broker/metrics/',
       'type:broker/cluster/',
       'broker/runtime/membership/peer-network.ts',
-      'broker/cluster/controller-driver.ts',
+      'broker/coordinator/controller-driver.ts',
       storageContract,
       'storage-adapters/retained-checksum.ts',
     ],
@@ -59,7 +59,7 @@ export const layers: readonly Layer[] = [
       'broker/core/',
       'broker/runtime/',
       'proto/',
-      'broker/cluster/',
+      'broker/coordinator/',
       'broker/metrics/',
       'broker/webhook-security/',
       `type:${storageContract}`,
@@ -96,10 +96,10 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   {
-    at: ['broker/cluster/zookeeper/'],
+    at: ['broker/coordinator/zookeeper/'],
     ours: [
       'broker/core/',
-      'broker/cluster/coordinator.ts',
+      'broker/coordinator/coordinator.ts',
       'broker/runtime/time/clock.ts',
       'proto/log/feature-level.ts',
     ],
@@ -107,7 +107,7 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   {
-    at: ['broker/cluster/'],
+    at: ['broker/coordinator/'],
     ours: [
       'broker/core/',
       'proto/',
@@ -277,7 +277,7 @@ export const layers: readonly Layer[] = [
     ours: [
       'broker/core/',
       'broker/runtime/',
-      'broker/cluster/zookeeper/',
+      'broker/coordinator/zookeeper/',
       'storage-adapters/',
       'proto/',
     ],

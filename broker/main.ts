@@ -357,7 +357,7 @@ async function openCoordination(
   // Loaded late, so that a standalone node starts faster.
   const { GrpcPeerNetwork } = await import('./peers/grpc-peer-network.ts');
   const { ZooKeeperCoordinator } = await import('./coordinator/zookeeper/zookeeper-coordinator.ts');
-  const { exportReplicas } = await import('./offline/export-replicas.ts');
+  const { exportReplicas } = await import('./admin/export-replicas.ts');
   const location = parseZooKeeperUrl(cluster.coordinator);
   const timers = failureTimers(process.env);
   const network = await GrpcPeerNetwork.listen({

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Pool } from 'undici';
 import { clusterPaths, queuePaths } from '../../proto/http/paths.ts';
 import type { NodeSettings } from '../main.ts';
-import { makeDevCertificates } from '../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../admin/dev-certificates.ts';
 import { type BenchBroker, nodeSettings, openSession, queue, startBroker } from './bench-broker.ts';
 import type { Benchmark, BenchResult, Finding, Row, Scale } from './benchmark.ts';
 import { createQueues } from './create-queues.ts';

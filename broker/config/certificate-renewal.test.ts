@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';

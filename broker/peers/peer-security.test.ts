@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../admin/dev-certificates.ts';
 import { type PeerCall, PeerUnreachable } from '../runtime/membership/peer-network.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';

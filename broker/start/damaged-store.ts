@@ -39,8 +39,8 @@ export async function setDamagedStoreAside(
   clock: Pick<Clock, 'now'>,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
-  const { openOperatorSession } = await import('../offline/operator-session.ts');
-  const { setStoreAside } = await import('../offline/store-files.ts');
+  const { openOperatorSession } = await import('../admin/operator-session.ts');
+  const { setStoreAside } = await import('../admin/store-files.ts');
   using session = openOperatorSession(cluster!.coordinator, cluster!.secret, signal);
   const known = await storeRecordOf(store, data);
   for (let said = false; ; said = true) {

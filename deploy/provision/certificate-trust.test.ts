@@ -1,7 +1,7 @@
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { rootOf } from '../../broker/offline/certificate-chains.ts';
+import { rootOf } from '../../broker/admin/certificate-chains.ts';
 import { applyChanges } from './apply-changes.ts';
 import { errorOf, signAt, withLaptop, withServerDown } from './test/fake-servers.ts';
 

@@ -1,7 +1,7 @@
 // The rules that keep the nodes able to verify each other while certificates change. Nodes restart
 // one at a time, so each new file must fit the old files of the other nodes too.
 import { createPrivateKey } from 'node:crypto';
-import { certificatesIn, isValidAt, rootOf } from '../../broker/offline/certificate-chains.ts';
+import { certificatesIn, isValidAt, rootOf } from '../../broker/admin/certificate-chains.ts';
 import { fileTextOf } from '../../proto/text/text-file.ts';
 import { PreflightError } from './errors.ts';
 import type { Server } from './inspect-server.ts';

@@ -1,7 +1,7 @@
 // The cluster secret and the certificates, in the directory where the operator runs the script.
 import { randomBytes } from 'node:crypto';
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { canSignCertificates, makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import { canSignCertificates, makeDevCertificates } from '../../broker/admin/dev-certificates.ts';
 import {
   type ClusterCredentials,
   checkCa,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readServerTls } from '../../broker/listeners/server-setup.ts';
-import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../broker/admin/dev-certificates.ts';
 import { readPeerTls, readSettingFiles } from '../../broker/start/setting-files.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { groupOptions } from '../../proto/options.ts';

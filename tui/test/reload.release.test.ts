@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../broker/test/rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { registerUser } from '../../broker/test/rig/test-users.ts';

@@ -5,7 +5,7 @@ import { connect as connectPlainly } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { noopMetrics } from '../../test/rig/noop-metrics.ts';
 import { withTemporaryDirectory } from '../../test/rig/temporary-directory.ts';
 import { alice, scriptedRouter } from '../../test/rig/with-http-edge.ts';

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
-import { copyStore } from '../../offline/copy-store.ts';
+import { copyStore } from '../../admin/copy-store.ts';
 import { maintenance } from '../../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';

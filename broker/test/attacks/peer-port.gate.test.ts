@@ -3,7 +3,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { encodeMessage, encodeParts } from '../../peers/frame-codec.ts';
 import type { PeerTls } from '../../peers/peer-credentials.ts';
 import { peerSettings } from '../../peers/peer-settings.ts';

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { withNode } from '../rig/with-node.ts';

@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { stopMs } from '../../../tui/commands/up/start-child-node.ts';
 import { parseZooKeeperUrl } from '../../coordinator/zookeeper/parse-zookeeper-url.ts';
 import type { NodeSettings } from '../../main.ts';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { environmentOf, execForm, readDockerfile } from './read-dockerfile.ts';
 import { serveSettings } from './serve-settings.ts';

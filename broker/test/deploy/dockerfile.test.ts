@@ -6,7 +6,7 @@ import { join, matchesGlob } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { environmentOf, execForm, type Instruction, readDockerfile } from './read-dockerfile.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { createServer } from 'node:tls';
-import type { CertificateFiles } from '../../offline/dev-certificates.ts';
+import type { CertificateFiles } from '../../admin/dev-certificates.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';

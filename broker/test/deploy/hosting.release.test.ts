@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { giveToServer } from '../../../storage-adapters/test/server-tls.ts';
 import { connect } from '../../../tui/client/client.ts';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
 import { runCommands } from '../readme/run-commands.ts';

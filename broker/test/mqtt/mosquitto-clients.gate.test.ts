@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs } from '../rig/wait-until.ts';

@@ -5,7 +5,7 @@ import codec from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { WebSocket } from 'ws';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { SharedServer } from '../rig/shared-server.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';

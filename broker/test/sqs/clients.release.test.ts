@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { spawnChasqui } from '../../../tui/commands/test/spawn-chasqui.ts';
-import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../admin/dev-certificates.ts';
 import { celeryPython } from '../install-system-packages.ts';
 import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';

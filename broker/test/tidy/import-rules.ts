@@ -273,7 +273,7 @@ export const layers: readonly Layer[] = [
     node: false,
   },
   {
-    at: ['broker/offline/'],
+    at: ['broker/admin/'],
     ours: [
       'broker/core/',
       'broker/runtime/',
@@ -416,7 +416,7 @@ export const layers: readonly Layer[] = [
     at: ['deploy/provision/'],
     ours: [
       'broker/core/',
-      'broker/offline/',
+      'broker/admin/',
       'broker/runtime/store/',
       'storage-adapters/',
       'proto/',

@@ -7,8 +7,8 @@ import {
   type MemberMetadata,
 } from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
-import { readStoppedStore } from '../../../broker/offline/stopped-store.ts';
-import { type VerifiedPartition, verifyStore } from '../../../broker/offline/verify-store.ts';
+import { readStoppedStore } from '../../../broker/admin/stopped-store.ts';
+import { type VerifiedPartition, verifyStore } from '../../../broker/admin/verify-store.ts';
 import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';

@@ -1,7 +1,7 @@
 // Servers as `inspect` reports them, without ssh. Each records the steps that it is asked to run.
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import type { ServerCluster } from '../cluster.ts';
 import type { Server, UnreachableServer } from '../inspect-server.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { inspect, promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { withGateway } from '../test/with-gateway.ts';

@@ -5,7 +5,7 @@ import { createServer as createHttps } from 'node:https';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { callSocket } from '../../../proto/calls/call-socket.ts';

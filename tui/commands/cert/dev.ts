@@ -65,7 +65,7 @@ export const dev = defineCommand({
     }
     const hosts = host.map(parseHost);
     const now = Date.now();
-    const { makeDevCertificates } = await import('../../../broker/offline/dev-certificates.ts');
+    const { makeDevCertificates } = await import('../../../broker/admin/dev-certificates.ts');
     try {
       const made = makeDevCertificates({
         directory: out,

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import type { RecoveryPlan } from '../../../broker/offline/operator-session.ts';
+import type { RecoveryPlan } from '../../../broker/admin/operator-session.ts';
 import { countText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
@@ -56,7 +56,7 @@ export const recover = defineCommand({
       nodes: itemsOf(options.nodes),
       partitions: itemsOf(options.partition).map(partitionOf),
     };
-    const { openOperatorSession } = await import('../../../broker/offline/operator-session.ts');
+    const { openOperatorSession } = await import('../../../broker/admin/operator-session.ts');
     using session = await withStartErrors(
       (async () => openOperatorSession(coordinator, secret, context.signal))(),
     );

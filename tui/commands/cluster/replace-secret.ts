@@ -29,7 +29,7 @@ export const replaceSecret = defineCommand({
     if (secret === before) {
       throw usageError(`${file} has the old secret. Name that with --cluster-secret-file only.`);
     }
-    const { replaceClusterSecret } = await import('../../../broker/offline/operator-session.ts');
+    const { replaceClusterSecret } = await import('../../../broker/admin/operator-session.ts');
     return {
       znodes: await withStartErrors(
         (async () => replaceClusterSecret(coordinator, before, secret))(),

@@ -179,7 +179,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
   if (named !== undefined) {
     return location;
   }
-  const { requireDefaultStore } = await import('../../../broker/offline/stopped-store.ts');
+  const { requireDefaultStore } = await import('../../../broker/admin/stopped-store.ts');
   await withStartErrors(requireDefaultStore(location.store, location.data));
   return location;
 }
@@ -189,7 +189,7 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
  * @throws CommandError `data_in_use`
  */
 export async function refuseOtherStore({ store, data }: StoreLocation): Promise<void> {
-  const { lastStoreUnless } = await import('../../../broker/offline/stopped-store.ts');
+  const { lastStoreUnless } = await import('../../../broker/admin/stopped-store.ts');
   const other = await lastStoreUnless(store, data);
   if (other !== undefined) {
     throw new CommandError(

@@ -7,7 +7,7 @@ import { DataPartitionState } from '../../../broker/core/groups/data-partition-s
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
 import type { StateMachine } from '../../../broker/core/log/state-machine.ts';
 import { startNode } from '../../../broker/main.ts';
-import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
+import { withExistingStore } from '../../../broker/admin/stopped-store.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
+import type { CopiedStore } from '../../../broker/admin/copy-store.ts';
 import { fileTextOf } from '../../../proto/text/text-file.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
@@ -46,7 +46,7 @@ export const copy = defineCommand({
       throw usageError('Say where to: either --to URL or --to-file FILE.');
     }
     const { store: from } = await prepareStore(source, context.shell.env, to);
-    const { copyStore } = await import('../../../broker/offline/copy-store.ts');
+    const { copyStore } = await import('../../../broker/admin/copy-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number, rows: number) =>
       progress.show(done, of, countText(rows, 'row'));

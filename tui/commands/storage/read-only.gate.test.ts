@@ -13,7 +13,7 @@ import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
-import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
+import { withExistingStore } from '../../../broker/admin/stopped-store.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';

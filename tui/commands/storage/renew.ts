@@ -1,4 +1,4 @@
-import type { RenewedStore } from '../../../broker/offline/stopped-store.ts';
+import type { RenewedStore } from '../../../broker/admin/stopped-store.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/output-view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
@@ -21,7 +21,7 @@ export const renew = defineCommand({
   view: () => text(renewedText),
   async run({ options, context }): Promise<Renewed> {
     const { store } = await prepareStore(options, context.shell.env);
-    const { renewStore } = await import('../../../broker/offline/stopped-store.ts');
+    const { renewStore } = await import('../../../broker/admin/stopped-store.ts');
     return { store: withoutPassword(store), ...(await withStartErrors(renewStore(store))) };
   },
 });

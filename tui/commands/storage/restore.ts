@@ -1,4 +1,4 @@
-import type { RestoredStore, RestoreStep } from '../../../broker/offline/restore-store.ts';
+import type { RestoredStore, RestoreStep } from '../../../broker/admin/restore-store.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
@@ -36,7 +36,7 @@ export const restore = defineCommand({
   async run({ args, options, context }): Promise<Restored> {
     const { data, store } = await locateStore(options, context.shell.env);
     const file = backupFile(args.file);
-    const { restoreStore } = await import('../../../broker/offline/restore-store.ts');
+    const { restoreStore } = await import('../../../broker/admin/restore-store.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number, step: RestoreStep) =>
       progress.show(done, of, stepTexts[step]);

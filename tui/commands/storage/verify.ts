@@ -1,4 +1,4 @@
-import type { VerifiedPartition } from '../../../broker/offline/verify-store.ts';
+import type { VerifiedPartition } from '../../../broker/admin/verify-store.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { optional } from '../option.ts';
@@ -52,7 +52,7 @@ async function verified(
   store: string,
   context: CommandContext,
 ): Promise<(Verified | RefusedItem)[]> {
-  const { verifyStore } = await import('../../../broker/offline/verify-store.ts');
+  const { verifyStore } = await import('../../../broker/admin/verify-store.ts');
   const found: (Verified | RefusedItem)[] = [];
   using progress = new ProgressLine(context);
   const onPartition = ({ damage, ...rest }: VerifiedPartition, of: number) => {
@@ -70,7 +70,7 @@ async function adviseOnFailure(
   isDamaged: boolean,
   { note }: CommandContext,
 ): Promise<void> {
-  const { recordedFailureOf } = await import('../../../broker/offline/verify-store.ts');
+  const { recordedFailureOf } = await import('../../../broker/admin/verify-store.ts');
   const failure = await recordedFailureOf(store, data);
   if (failure === undefined) {
     return;

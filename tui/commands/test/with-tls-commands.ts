@@ -1,4 +1,4 @@
-import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../broker/test/rig/temporary-directory.ts';
 import { withEnvironment } from '../../client/test/with-environment.ts';
 import { type CommandRig, withCommands } from './with-commands.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../../../broker/main.ts';
-import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../../broker/admin/dev-certificates.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import { withCommands } from '../test/with-commands.ts';

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { nodeUri } from '../../../../proto/text/node-uri.ts';
-import { signCertificate } from '../../../offline/sign-certificate.ts';
+import { signCertificate } from '../../../admin/sign-certificate.ts';
 import { slowly, waitUntil } from '../../rig/wait-until.ts';
 import { follow } from '../follow-guide.ts';
 import type { Laptop } from '../with-servers.ts';

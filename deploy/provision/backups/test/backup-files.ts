@@ -1,4 +1,4 @@
-import { copyPartition } from '../../../../broker/offline/copy-store.ts';
+import { copyPartition } from '../../../../broker/admin/copy-store.ts';
 import { SimulatedCluster } from '../../../../broker/test/recovery/simulated-cluster.ts';
 import { openStorage } from '../../../../storage-adapters/open-storage.ts';
 import { backupPathIn, type VerifySetOptions } from '../backup-set.ts';

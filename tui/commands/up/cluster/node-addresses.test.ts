@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeDevCertificates } from '../../../../broker/offline/dev-certificates.ts';
+import { makeDevCertificates } from '../../../../broker/admin/dev-certificates.ts';
 import { withTemporaryDirectory } from '../../../../broker/test/rig/temporary-directory.ts';
 import { advertiseWarning } from '../../serve/certificate-hosts.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';

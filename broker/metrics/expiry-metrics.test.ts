@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../tui/client/client.ts';
-import { startNode } from '../main.ts';
 import { makeDevCertificates } from '../admin/dev-certificates.ts';
+import { startNode } from '../main.ts';
 import { withTemporaryDirectory } from '../test/rig/temporary-directory.ts';
 import { testNodeSettings, withNode } from '../test/rig/with-node.ts';
 

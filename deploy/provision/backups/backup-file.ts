@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
+import { readStoppedStore } from '../../../broker/admin/stopped-store.ts';
+import { type VerifiedPartition, verifyStore } from '../../../broker/admin/verify-store.ts';
 import { CatalogState } from '../../../broker/core/catalog/catalog-state.ts';
 import {
   emptyMetadata,
   type MemberMetadata,
 } from '../../../broker/core/cluster/recovery/member-metadata.ts';
 import { PartitionLog } from '../../../broker/core/log/partition-log.ts';
-import { readStoppedStore } from '../../../broker/admin/stopped-store.ts';
-import { type VerifiedPartition, verifyStore } from '../../../broker/admin/verify-store.ts';
 import { heldReplicasOf, StoreMetadata } from '../../../broker/runtime/store/store-metadata.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
-import type { ClusterSettings } from '../config/cluster-settings.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
 import type { CoordinatorView } from '../core/cluster/recovery/store-admission.ts';
 import { isMember } from '../core/cluster/replica/partition-record.ts';
 import { storeRecordOf } from '../runtime/store/store-guard.ts';

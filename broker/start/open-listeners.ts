@@ -1,5 +1,5 @@
 import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
-import type { CertificateRenewal } from '../config/certificate-renewal.ts';
+import type { CertificateRenewal } from './certificate-renewal.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
 import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';
 import type { MqttService } from '../listeners/mqtt/mqtt-service.ts';

@@ -4,7 +4,7 @@ import { adminPasswordVariable } from '../../proto/node-settings.ts';
 import { isPemText } from '../../proto/text/pem-text.ts';
 import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
-import type { ClusterSettings } from '../config/cluster-settings.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
 import type { PeerTls } from '../peers/peer-credentials.ts';
 
 interface FileSettings {

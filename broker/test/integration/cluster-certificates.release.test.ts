@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
-import type { ClusterSettings } from '../../config/cluster-settings.ts';
+import type { ClusterSettings } from '../../start/cluster-settings.ts';
 import { withTemporaryDirectory } from '../rig/temporary-directory.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';

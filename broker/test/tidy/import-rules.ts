@@ -155,7 +155,7 @@ export const layers: readonly Layer[] = [
     node: true,
   },
   {
-    at: ['broker/config/'],
+    at: ['broker/start/'],
     ours: [
       'proto/',
       'type:broker/runtime/time/',

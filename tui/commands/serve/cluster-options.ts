@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { ClusterSettings } from '../../../broker/config/cluster-settings.ts';
+import type { ClusterSettings } from '../../../broker/start/cluster-settings.ts';
 import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
 import { replicationFactorMax } from '../../../proto/shared/replication-factor.ts';
 import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';

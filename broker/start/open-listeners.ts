@@ -1,10 +1,10 @@
 import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
-import type { CertificateRenewal } from './certificate-renewal.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
 import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';
 import type { MqttService } from '../listeners/mqtt/mqtt-service.ts';
 import type { NodeContext } from '../listeners/plugin-session.ts';
 import type { PluginListener } from '../plugins/load-plugins.ts';
+import type { CertificateRenewal } from './certificate-renewal.ts';
 
 /** Opens the listener for one address. `mqtt` returns the service that all MQTT listeners share. */
 type OpenAddress = (

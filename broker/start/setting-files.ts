@@ -4,8 +4,8 @@ import { adminPasswordVariable } from '../../proto/node-settings.ts';
 import { isPemText } from '../../proto/text/pem-text.ts';
 import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
-import type { ClusterSettings } from './cluster-settings.ts';
 import type { PeerTls } from '../peers/peer-credentials.ts';
+import type { ClusterSettings } from './cluster-settings.ts';
 
 interface FileSettings {
   readonly adminPassword?: string | undefined;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Cluster } from '../../../proto/http/cluster.ts';
-import type { ClusterSettings } from '../../start/cluster-settings.ts';
 import type { NodeSettings } from '../../main.ts';
+import type { ClusterSettings } from '../../start/cluster-settings.ts';
 import { type RestResponse, requestWithRetries } from './request-with-retries.ts';
 import { SlowDisk } from './slow-disk.ts';
 import { withTemporaryDirectory } from './temporary-directory.ts';

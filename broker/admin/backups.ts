@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { isDatabaseUrl } from '../../proto/text/database-url.ts';
+import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
 import { backUpServer } from '../../storage-adapters/backups/back-up-server.ts';
 import { backUpSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
 import type { BackupOptions } from '../../storage-adapters/backups/write-backup.ts';

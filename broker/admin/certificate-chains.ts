@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { fileTextOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 
 const pemStart = /-----BEGIN [A-Z0-9 ]*CERTIFICATE/g;
 /** OpenSSL reads a certificate only if its markers are on lines of their own. */

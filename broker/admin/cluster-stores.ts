@@ -1,5 +1,5 @@
 // Prepares the stores of a local cluster, before its nodes start.
-import { isDatabaseUrl } from '../../proto/text/database-url.ts';
+import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
 import {
   countTables,
   createDatabase,

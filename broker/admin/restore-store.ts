@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { isDatabaseUrl } from '../../proto/text/database-url.ts';
+import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
 import { copyStoppedSqlite } from '../../storage-adapters/backups/back-up-sqlite.ts';
 import { requireReadable } from '../../storage-adapters/backups/backup-rows.ts';
 import {

@@ -1,6 +1,6 @@
 import { chownSync, existsSync, renameSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { isDatabaseUrl } from '../../proto/text/database-url.ts';
+import { isDatabaseUrl } from '../../proto/shared/text/database-url.ts';
 import { syncDirectory, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { forgetStore } from '../runtime/store/store-file.ts';

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
+import { accessKeyIdOf, tokenIdIn } from '../../proto/shared/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { endsWithKey } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';

@@ -1,7 +1,7 @@
 import { limits } from '../../proto/limits.ts';
 import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
-import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
-import { nameProblem } from '../../proto/text/pattern-descriptions.ts';
+import { wrappedHashPrefix } from '../../proto/shared/text/mosquitto-hash.ts';
+import { nameProblem } from '../../proto/shared/text/pattern-descriptions.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { CatalogState } from '../core/catalog/catalog-state.ts';

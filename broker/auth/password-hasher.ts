@@ -1,7 +1,7 @@
 import { argon2, createHash, pbkdf2, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import { limits } from '../../proto/limits.ts';
-import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
+import { wrappedHashPrefix } from '../../proto/shared/text/mosquitto-hash.ts';
 import { assert } from '../core/assert.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 

@@ -4,7 +4,7 @@ import {
   mqttFeatureLevel,
   sqsFormFeatureLevel,
 } from '../../proto/log/feature-level.ts';
-import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
+import { accessKeyIdOf, tokenIdIn } from '../../proto/shared/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type AccessGrant, requireAllowed } from '../core/catalog/access/authorize.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';

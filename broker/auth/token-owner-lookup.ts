@@ -1,4 +1,4 @@
-import { tokenIdIn } from '../../proto/text/access-key-id.ts';
+import { tokenIdIn } from '../../proto/shared/text/access-key-id.ts';
 import type { RefusedUser } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, type AccessTokens, claimedTokenId } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';

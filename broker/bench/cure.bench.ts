@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { adviceOf } from '../../proto/diagnosis/advice.ts';
+import { adviceOf } from '../../proto/shared/diagnosis/advice.ts';
 import { limits } from '../../proto/limits.ts';
 import type { Chasqui, ReceivedMessage } from '../../tui/client/client.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';

@@ -5,9 +5,9 @@ import { readFileSync } from 'node:fs';
 import { ServerResponse } from 'node:http';
 import type { AddressInfo, Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
-import { isLoopbackHost } from '../../proto/text/loopback.ts';
-import { readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
-import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
+import { isLoopbackHost } from '../../proto/shared/text/loopback.ts';
+import { readPemSetting, withoutPemText } from '../../proto/shared/text/pem-text.ts';
+import { withoutSecrets } from '../../proto/shared/text/redact-secrets.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = {

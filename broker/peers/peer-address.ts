@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../proto/shared/text/redact-secrets.ts';
 
 export interface PeerAddress {
   /** Host name or IP address, without the brackets of IPv6. */

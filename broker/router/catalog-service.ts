@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { IEntry } from '../../proto/log/log-messages.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import { reservedTopic } from '../../proto/text/topics/mqtt-names.ts';
+import { reservedTopic } from '../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type AccessAction, type Actor, may } from '../core/catalog/access/authorize.ts';
 import { requireMayUseName } from '../core/catalog/access/creation-rules.ts';

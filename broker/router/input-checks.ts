@@ -8,7 +8,7 @@ import { QueueName } from '../../proto/http/common-schemas.ts';
 import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { limits } from '../../proto/limits.ts';
 import { type DeliveryOptions, deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
-import { isJsonContent, isNestedDeeper } from '../../proto/text/json/json-scan.ts';
+import { isJsonContent, isNestedDeeper } from '../../proto/shared/text/json/json-scan.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type * as api from './messages/message-types.ts';
 

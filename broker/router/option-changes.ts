@@ -1,6 +1,6 @@
 // Changes the options of queues, subscriptions and topics, and finds out which messages a change
 // deletes.
-import { formatCount } from '../../proto/diagnosis/format-text.ts';
+import { formatCount } from '../../proto/shared/diagnosis/format-text.ts';
 import { TopicOptionsPatch } from '../../proto/http/topics.ts';
 import type { CountRange, UpdatePreview } from '../../proto/http/update-preview.ts';
 import { lossCountFeatureLevel } from '../../proto/log/feature-level.ts';

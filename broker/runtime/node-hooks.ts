@@ -1,5 +1,5 @@
-import type { CredentialExpiry } from '../../proto/diagnosis/cluster/node-problems.ts';
-import type { Symptoms } from '../../proto/diagnosis/groups/group-health.ts';
+import type { CredentialExpiry } from '../../proto/shared/diagnosis/cluster/node-problems.ts';
+import type { Symptoms } from '../../proto/shared/diagnosis/groups/group-health.ts';
 import type { ClientsQuery, NewMqttConnection, PeerCall } from './membership/peer-network.ts';
 import type { QueueRunner } from './partition/partition-runner.ts';
 

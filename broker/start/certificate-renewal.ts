@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { ReportEvent } from '../../proto/event-table.ts';
-import { isPemText, readPemSetting, withoutPemText } from '../../proto/text/pem-text.ts';
+import { isPemText, readPemSetting, withoutPemText } from '../../proto/shared/text/pem-text.ts';
 import type { ExpiringCertificate } from '../runtime/time/credential-expiry-monitor.ts';
 
 export interface RenewableCertificate {

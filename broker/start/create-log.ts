@@ -1,7 +1,7 @@
 // The node's log. Each line has a size limit, so that no caller can fill the disk or stop the node
 // with one value.
 import pino, { type DestinationStream, type Logger } from 'pino';
-import { escapeForTerminal } from '../../proto/text/json/escape-for-terminal.ts';
+import { escapeForTerminal } from '../../proto/shared/text/json/escape-for-terminal.ts';
 import { stderrOutput } from './log-output.ts';
 
 /** The size limit of a line. Docker splits longer lines. */

@@ -1,4 +1,4 @@
-import { withoutSecrets } from '../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../proto/shared/text/redact-secrets.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
 import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';
 import type { MqttService } from '../listeners/mqtt/mqtt-service.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { adminPasswordVariable } from '../../proto/node-settings.ts';
-import { isPemText } from '../../proto/text/pem-text.ts';
-import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
+import { isPemText } from '../../proto/shared/text/pem-text.ts';
+import { exactFileTextOf, fileTextOf, notTextMessage } from '../../proto/shared/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { PeerTls } from '../peers/peer-credentials.ts';
 import type { ClusterSettings } from './cluster-settings.ts';

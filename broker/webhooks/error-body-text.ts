@@ -1,4 +1,4 @@
-import { escapeForTerminal } from '../../proto/text/json/escape-for-terminal.ts';
+import { escapeForTerminal } from '../../proto/shared/text/json/escape-for-terminal.ts';
 import type { Webhook } from '../core/groups/group-options.ts';
 
 /**

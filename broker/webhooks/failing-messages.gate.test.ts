@@ -2,7 +2,7 @@
 import { pino } from 'pino';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { webhookTimeoutText } from '../../proto/diagnosis/format-text.ts';
+import { webhookTimeoutText } from '../../proto/shared/diagnosis/format-text.ts';
 import { NodeRouter } from '../router/node-router.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { AddressGuard } from '../webhook-security/address-guard.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../proto/limits.ts';
-import { traceHeadersOf } from '../../proto/text/trace-headers.ts';
+import { traceHeadersOf } from '../../proto/shared/text/trace-headers.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
 import { signatureHeaders } from '../webhook-security/signature.ts';

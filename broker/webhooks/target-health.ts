@@ -17,7 +17,7 @@
 //   outage.
 // - If a message succeeds after a failure, the target itself was at fault. The messages that failed
 //   in the same streak are then no suspects.
-import { webhookTimeoutText } from '../../proto/diagnosis/format-text.ts';
+import { webhookTimeoutText } from '../../proto/shared/diagnosis/format-text.ts';
 import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
 import type { TargetResponse } from './webhook-client.ts';

@@ -6,7 +6,7 @@ import https from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { devNull } from 'node:os';
 import type { Duplex } from 'node:stream';
-import { webhookTimeoutText } from '../../proto/diagnosis/format-text.ts';
+import { webhookTimeoutText } from '../../proto/shared/diagnosis/format-text.ts';
 import { limits } from '../../proto/limits.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { type AddressGuard, addressIn } from '../webhook-security/address-guard.ts';

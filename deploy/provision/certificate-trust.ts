@@ -2,7 +2,7 @@
 // one at a time, so each new file must fit the old files of the other nodes too.
 import { createPrivateKey } from 'node:crypto';
 import { certificatesIn, isValidAt, rootOf } from '../../broker/admin/certificate-chains.ts';
-import { fileTextOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { PreflightError } from './errors.ts';
 import type { Server } from './inspect-server.ts';
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { fileTextOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { PreflightError } from './errors.ts';
 
 /** The path of a file in the directory of provision.sh, which sets the variable. */

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { explainedActions, permissions } from '../access-table.ts';
 import { limits } from '../limits.ts';
-import { granteePattern } from '../text/pattern-descriptions.ts';
+import { granteePattern } from '../shared/text/pattern-descriptions.ts';
 import {
   component,
   exactObject,

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
-import { type HarmClass, harms } from '../diagnosis/cause-effects.ts';
-import { clientRows } from '../diagnosis/client-causes.ts';
-import { nodeRows } from '../diagnosis/cluster/node-causes.ts';
+import { type HarmClass, harms } from '../shared/diagnosis/cause-effects.ts';
+import { clientRows } from '../shared/diagnosis/client-causes.ts';
+import { nodeRows } from '../shared/diagnosis/cluster/node-causes.ts';
 import { limits } from '../limits.ts';
 import {
   Counter,

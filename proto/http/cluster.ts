@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { replicationFactorMax } from '../shared/replication-factor.ts';
-import { nodeNamePattern } from '../text/pattern-descriptions.ts';
+import { nodeNamePattern } from '../shared/text/pattern-descriptions.ts';
 import {
   Counter,
   component,

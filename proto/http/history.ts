@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { spanNames } from '../diagnosis/chart-spans.ts';
+import { spanNames } from '../shared/diagnosis/chart-spans.ts';
 import { Counter, countList, exactObject, Instant, oneOf } from './common-schemas.ts';
 
 export const HistoryQuery = exactObject({

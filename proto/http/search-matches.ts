@@ -1,7 +1,7 @@
 // The calls that list, delete and postpone the matches of a search.
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { rateRule } from '../text/parse-rate.ts';
+import { rateRule } from '../shared/text/parse-rate.ts';
 import {
   Counter,
   component,

@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox';
 import { accessTable } from '../access-table.ts';
 import { limits } from '../limits.ts';
 import { quotaOptions, quotaSettings } from '../quotas.ts';
-import { mosquittoHashPattern, mosquittoHashRule } from '../text/mosquitto-hash.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../shared/text/mosquitto-hash.ts';
 import {
   component,
   exactObject,

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { OptionTable } from '../option-spec.ts';
 import { groupOptions } from '../options.ts';
-import { wrappedHashPrefix } from '../text/mosquitto-hash.ts';
+import { wrappedHashPrefix } from '../shared/text/mosquitto-hash.ts';
 import { levelNeededBy } from './feature-level.ts';
 import type { IEntry } from './log-messages.ts';
 

@@ -1,9 +1,9 @@
 import { limits } from '../limits.ts';
 import type { OptionTable } from '../option-spec.ts';
 import { groupOptions, topicOptions } from '../options.ts';
-import { wrappedHashPrefix } from '../text/mosquitto-hash.ts';
-import { hasFreePeriod } from '../text/parse-rate.ts';
-import { everyUser, isAddressPattern } from '../text/topics/address-pattern.ts';
+import { wrappedHashPrefix } from '../shared/text/mosquitto-hash.ts';
+import { hasFreePeriod } from '../shared/text/parse-rate.ts';
+import { everyUser, isAddressPattern } from '../shared/text/topics/address-pattern.ts';
 import type { IEntry } from './log-messages.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { scaleRate } from '../text/parse-rate.ts';
+import { scaleRate } from './text/parse-rate.ts';
 
 /**
  * The due time of a postponed message that only the conditions of its rule can bring back. It is

@@ -1,6 +1,6 @@
 import { type ErrorCode, errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import type { ItemError, Problem } from '../../proto/http/common-schemas.ts';
-import { issuesText } from '../../proto/text/pattern-descriptions.ts';
+import { issuesText } from '../../proto/shared/text/pattern-descriptions.ts';
 
 export interface ChasquiErrorOptions {
   /** A full sentence about this particular failure. */

@@ -1,4 +1,4 @@
-import type { BrokerIncidents } from '../../proto/diagnosis/incidents/incidents.ts';
+import type { BrokerIncidents } from '../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';

@@ -4,18 +4,18 @@ import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
 import { Reject } from './worker/worker.ts';
 
-export type { Refusals } from '../../proto/diagnosis/cause-definition.ts';
+export type { Refusals } from '../../proto/shared/diagnosis/cause-definition.ts';
 export type {
   FailureCause,
   SharedValue,
   SickWorker,
-} from '../../proto/diagnosis/comparison/failure-causes.ts';
-export type { Cause, Reason } from '../../proto/diagnosis/groups/verdict.ts';
+} from '../../proto/shared/diagnosis/comparison/failure-causes.ts';
+export type { Cause, Reason } from '../../proto/shared/diagnosis/groups/verdict.ts';
 export type {
   BrokerIncident,
   BrokerIncidents,
   Incident,
-} from '../../proto/diagnosis/incidents/incidents.ts';
+} from '../../proto/shared/diagnosis/incidents/incidents.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
   AccessDecision,

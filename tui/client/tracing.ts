@@ -1,6 +1,6 @@
 // OpenTelemetry without a dependency: its API keeps the program's tracer, context manager and
 // propagator in a global.
-import { firstLevel } from '../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../proto/shared/text/topics/mqtt-names.ts';
 import { failureText } from './receive/failure-text.ts';
 import type { ReceivedMessage } from './receive/received-message.ts';
 

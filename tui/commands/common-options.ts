@@ -1,4 +1,4 @@
-import { joinSearches } from '../../proto/text/search/search-term.ts';
+import { joinSearches } from '../../proto/shared/text/search/search-term.ts';
 import { duration, flag, type OptionSet, text, type ValuesOf } from './option.ts';
 
 /** Options of every command. */

@@ -1,5 +1,5 @@
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
-import { accessDeniedText, noTokenText } from '../../proto/text/access-denied-text.ts';
+import { accessDeniedText, noTokenText } from '../../proto/shared/text/access-denied-text.ts';
 import { safeText } from '../text/safe-text.ts';
 import type { AnyCommand, CommandContext, Invocation, RequiredPermission } from './command.ts';
 import { CommandError } from './command-error.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { nameProblem } from '../../proto/text/pattern-descriptions.ts';
+import { nameProblem } from '../../proto/shared/text/pattern-descriptions.ts';
 import { ChasquiError } from '../client/client.ts';
 import { describeError } from './print/describe-error.ts';
 import { password, withCommands } from './test/with-commands.ts';

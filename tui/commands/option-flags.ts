@@ -11,7 +11,7 @@ import {
   withoutPercentSign,
 } from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
-import { fileTextOf, notTextMessage } from '../../proto/text/text-file.ts';
+import { fileTextOf, notTextMessage } from '../../proto/shared/text/text-file.ts';
 import {
   flagKey,
   optionLabel,

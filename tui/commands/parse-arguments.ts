@@ -5,7 +5,7 @@ import {
   Help as CommanderHelp,
   Option as CommanderOption,
 } from 'commander';
-import { withoutOptionValues } from '../../proto/text/redact-secrets.ts';
+import { withoutOptionValues } from '../../proto/shared/text/redact-secrets.ts';
 import { optionName } from '../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';

@@ -2,7 +2,11 @@
 
 import type { AccessAction } from '../../proto/access-table.ts';
 import type { OptionTable } from '../../proto/option-spec.ts';
-import { groupSorts, listSearchHelp, topicSorts } from '../../proto/text/search/list-search.ts';
+import {
+  groupSorts,
+  listSearchHelp,
+  topicSorts,
+} from '../../proto/shared/text/search/list-search.ts';
 import type { CallOptions, Chasqui, UpdatePreview } from '../client/client.ts';
 import { retryIfResponseLost } from '../client/internal.ts';
 import { hasErrorCode } from '../operations/has-error-code.ts';

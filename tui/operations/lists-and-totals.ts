@@ -5,12 +5,12 @@ import {
   type GroupHealth,
   healthOf,
   reachedSizeLimitOf,
-} from '../../proto/diagnosis/groups/group-health.ts';
-import { type Reason, verdictOf } from '../../proto/diagnosis/groups/verdict.ts';
+} from '../../proto/shared/diagnosis/groups/group-health.ts';
+import { type Reason, verdictOf } from '../../proto/shared/diagnosis/groups/verdict.ts';
 import type { PartialPagePosition } from '../../proto/http/common-schemas.ts';
 import { limits } from '../../proto/limits.ts';
 import { sumOf } from '../../proto/shared/sum.ts';
-import { type ListSort, parseListSearch } from '../../proto/text/search/list-search.ts';
+import { type ListSort, parseListSearch } from '../../proto/shared/text/search/list-search.ts';
 import type {
   CallOptions,
   Chasqui,

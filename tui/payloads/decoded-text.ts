@@ -1,5 +1,5 @@
 // Writes decoded payloads and results as text, each with its label.
-import { compactJson } from '../../proto/text/json/json-format.ts';
+import { compactJson } from '../../proto/shared/text/json/json-format.ts';
 import { payloadBytes } from '../client/internal.ts';
 import { bytesText } from '../text/number-text.ts';
 import {

@@ -1,7 +1,7 @@
 // Tells JSON, text and other bytes apart.
 import { isUtf8 } from 'node:buffer';
 import { limits } from '../../proto/limits.ts';
-import { isNestedDeeper } from '../../proto/text/json/json-scan.ts';
+import { isNestedDeeper } from '../../proto/shared/text/json/json-scan.ts';
 import { isJson } from '../text/payload-text.ts';
 
 /** Whether the bytes are a JSON object or list. MQTT 3.1.1 has no content type to say so. */

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
 import type { IParserResult, Root } from 'protobufjs';
-import { fileTextOf } from '../../proto/text/text-file.ts';
+import { fileTextOf } from '../../proto/shared/text/text-file.ts';
 import { protobuf, protobufDirectory } from './decoder-libraries.ts';
 
 /** Parses the files and their imports. Throws a sentence that names the file and its mistake. */

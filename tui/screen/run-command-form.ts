@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { capitalized } from '../../proto/diagnosis/format-text.ts';
+import { capitalized } from '../../proto/shared/diagnosis/format-text.ts';
 import {
   type CommandField,
   type CommandOutcome,

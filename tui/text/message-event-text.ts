@@ -1,5 +1,5 @@
 import type { MessageEvent } from '../../proto/http/messages.ts';
-import { escapeForTerminal } from '../../proto/text/json/escape-for-terminal.ts';
+import { escapeForTerminal } from '../../proto/shared/text/json/escape-for-terminal.ts';
 
 type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 

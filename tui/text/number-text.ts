@@ -1,7 +1,7 @@
 // Formats counts, rates, sizes, durations and times. The `short…` forms fit the narrow columns of
 // the screen.
 
-import { unitMs } from '../../proto/text/parse-time.ts';
+import { unitMs } from '../../proto/shared/text/parse-time.ts';
 
 const nounFor = (count: number, noun: string): string => (count === 1 ? noun : `${noun}s`);
 

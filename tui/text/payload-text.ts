@@ -1,6 +1,6 @@
 import { decodeUtf8 } from '../../proto/shared/bytes.ts';
-import { onOneLine } from '../../proto/text/json/json-format.ts';
-import { isJsonContent } from '../../proto/text/json/json-scan.ts';
+import { onOneLine } from '../../proto/shared/text/json/json-format.ts';
+import { isJsonContent } from '../../proto/shared/text/json/json-scan.ts';
 import type { Delivery } from '../client/client.ts';
 import { payloadBytes } from '../client/internal.ts';
 import { bytesText } from './number-text.ts';

@@ -1,4 +1,4 @@
-import { conditionsText } from '../../proto/diagnosis/groups/postponed-messages.ts';
+import { conditionsText } from '../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import type { Queue } from '../client/client.ts';
 import { clockText } from './number-text.ts';
 

@@ -1,4 +1,4 @@
-import { escapeForTerminal } from '../../proto/text/json/escape-for-terminal.ts';
+import { escapeForTerminal } from '../../proto/shared/text/json/escape-for-terminal.ts';
 
 /**
  * Characters that a terminal would execute or hide: controls, bidi controls, invisible characters

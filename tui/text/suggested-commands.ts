@@ -1,5 +1,5 @@
 // Writes the commands that are shown to a user. Each must reach the broker that the user asked.
-import { isPemText } from '../../proto/text/pem-text.ts';
+import { isPemText } from '../../proto/shared/text/pem-text.ts';
 import { quoteCommand } from './shell-quote.ts';
 
 /** The options that lead a command to one broker. Without any, it goes to the default broker. */

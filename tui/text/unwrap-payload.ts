@@ -1,15 +1,19 @@
 import { limits } from '../../proto/limits.ts';
 import { decodeUtf8, encodeUtf8 } from '../../proto/shared/bytes.ts';
 import { runAllSteps } from '../../proto/shared/stepwise-work.ts';
-import { childrenOf } from '../../proto/text/json/json-children.ts';
+import { childrenOf } from '../../proto/shared/text/json/json-children.ts';
 import {
   jsonInPayload,
   jsonInString,
   payloadJson,
   unwrappedTokens,
-} from '../../proto/text/json/json-in-base64.ts';
-import { openListByte } from '../../proto/text/json/json-reader.ts';
-import { findValues, isNestedDeeper, jsonTokensOf } from '../../proto/text/json/json-scan.ts';
+} from '../../proto/shared/text/json/json-in-base64.ts';
+import { openListByte } from '../../proto/shared/text/json/json-reader.ts';
+import {
+  findValues,
+  isNestedDeeper,
+  jsonTokensOf,
+} from '../../proto/shared/text/json/json-scan.ts';
 
 /**
  * The JSON of a payload that is base64, with the JSON in its base64 strings unwrapped too. Its

@@ -3,7 +3,10 @@ import {
   levelTooNewText,
   supportedFeatureLevel,
 } from '../../../proto/log/feature-level.ts';
-import { isAddressPattern, nameOfPattern } from '../../../proto/text/topics/address-pattern.ts';
+import {
+  isAddressPattern,
+  nameOfPattern,
+} from '../../../proto/shared/text/topics/address-pattern.ts';
 import { assert } from '../assert.ts';
 import { memoryChargeOf } from '../memory/catalog-bytes.ts';
 import { ByteTally } from '../memory/memory-budget.ts';

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { assert } from '../assert.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import type { StateMachine, StatePart } from '../log/state-machine.ts';

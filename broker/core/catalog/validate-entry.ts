@@ -1,5 +1,8 @@
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { isAddressPattern, nameOfPattern } from '../../../proto/text/topics/address-pattern.ts';
+import {
+  isAddressPattern,
+  nameOfPattern,
+} from '../../../proto/shared/text/topics/address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { RefusedOutcome } from '../partition/partition-input.ts';
 import { markOlderPolicies } from './access/dead-letter-permissions.ts';

@@ -8,17 +8,17 @@ import {
   type SampleSize,
   sampleShareText,
   sampleSizeText,
-} from '../../../proto/diagnosis/comparison/sample-share-text.ts';
+} from '../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
 import {
   capitalized,
   errorPhrase,
   formatAge,
   formatCount,
   formatRunTime,
-} from '../../../proto/diagnosis/format-text.ts';
-import { runTimesAgree } from '../../../proto/diagnosis/groups/load-changes.ts';
-import { isIdentified } from '../../../proto/diagnosis/worker-name.ts';
-import { joinWords } from '../../../proto/text/join-words.ts';
+} from '../../../proto/shared/diagnosis/format-text.ts';
+import { runTimesAgree } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
+import { isIdentified } from '../../../proto/shared/diagnosis/worker-name.ts';
+import { joinWords } from '../../../proto/shared/text/join-words.ts';
 import type { CausePart } from './failures/failure-sample.ts';
 import { valueIn } from './traits/message-terms.ts';
 import { describeTrait, withTraitPhrase } from './traits/trait-text.ts';

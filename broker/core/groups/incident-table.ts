@@ -1,5 +1,5 @@
 import type { IIncident } from '../../../proto/log/log-messages.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { PrunableEntries } from '../log/prunable-entries.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 import {

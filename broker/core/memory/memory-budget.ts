@@ -1,4 +1,4 @@
-import { budgetAdviceOf } from '../../../proto/diagnosis/cluster/budget-advice.ts';
+import { budgetAdviceOf } from '../../../proto/shared/diagnosis/cluster/budget-advice.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../broker-error.ts';
 

@@ -1,4 +1,4 @@
-import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
+import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { keptOwnersFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';

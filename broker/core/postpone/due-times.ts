@@ -1,6 +1,6 @@
 // The due time of a match is the latest time at which it becomes ready.
 import { undatedAt } from '../../../proto/shared/postponement.ts';
-import { parseRatePerSecond } from '../../../proto/text/parse-rate.ts';
+import { parseRatePerSecond } from '../../../proto/shared/text/parse-rate.ts';
 import { hasConditions, type PostponeRule } from './postpone-rule.ts';
 
 /** The share of its remaining life that a message may spend postponed. */

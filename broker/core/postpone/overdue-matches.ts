@@ -6,7 +6,7 @@
 // that it has left. A timed rule never does, because its messages must not run.
 import { undatedAt } from '../../../proto/shared/postponement.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { parseRate } from '../../../proto/text/parse-rate.ts';
+import { parseRate } from '../../../proto/shared/text/parse-rate.ts';
 import type { Lease } from '../dispatch/leases/lease.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { usesKeys } from '../groups/order/delivery-lane.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IRuleWindow } from '../../../proto/log/log-messages.ts';
-import { parseRate } from '../../../proto/text/parse-rate.ts';
+import { parseRate } from '../../../proto/shared/text/parse-rate.ts';
 import type { LeaseTable } from '../dispatch/leases/lease-table.ts';
 import { type Rate, RateWindow } from '../dispatch/limits/rate-limits.ts';
 import type { PostponeRule } from './postpone-rule.ts';

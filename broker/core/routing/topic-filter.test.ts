@@ -5,7 +5,7 @@ import {
   addressOfName,
   matchesMqttFilter,
   nameOfAddress,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { addressMatcher } from './address-matcher.ts';
 import {
   canonicalFiltersOf,

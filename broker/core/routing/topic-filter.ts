@@ -5,7 +5,7 @@ import {
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 
 /** The topic filter wildcard for exactly one level. Users may also write `+`. */
 export const oneLevel = '*';

@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { accessDeniedText } from '../../../proto/text/access-denied-text.ts';
+import { accessDeniedText } from '../../../proto/shared/text/access-denied-text.ts';
 import { type Actor, may } from '../catalog/access/authorize.ts';
 import { delegationOf, setterProblem } from '../catalog/access/delegations.ts';
 import { storedActor } from '../catalog/access/resource-access.ts';

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
-import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json/json-in-base64.ts';
+import { mayBeBase64Json, unwrapInSteps } from '../../../proto/shared/text/json/json-in-base64.ts';
 import {
   compactBeginning,
   isOpening,
@@ -9,9 +9,9 @@ import {
   openListByte,
   quoteByte,
   stringText,
-} from '../../../proto/text/json/json-reader.ts';
-import { isName } from '../../../proto/text/json/json-scan.ts';
-import type { PathStep } from '../../../proto/text/search/search-term.ts';
+} from '../../../proto/shared/text/json/json-reader.ts';
+import { isName } from '../../../proto/shared/text/json/json-scan.ts';
+import type { PathStep } from '../../../proto/shared/text/search/search-term.ts';
 import type { SearchInSteps } from './searched-message.ts';
 import {
   dateMatcher,

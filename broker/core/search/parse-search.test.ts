@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
-import { stepBytes } from '../../../proto/text/json/json-reader.ts';
+import { stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
 import { celeryMessage } from '../../test/rig/celery-message.ts';
 import { BrokerError } from '../broker-error.ts';
 import { parseSearch, parseSearchInSteps, searchFeatureLevel } from './parse-search.ts';

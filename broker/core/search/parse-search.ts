@@ -1,11 +1,11 @@
-import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { exactSearchFeatureLevel, firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { runAllSteps } from '../../../proto/shared/stepwise-work.ts';
-import { decimalOf } from '../../../proto/text/decimal.ts';
-import { jobNameHeader } from '../../../proto/text/job-name.ts';
-import { parseByteSize } from '../../../proto/text/parse-size.ts';
-import { parseTimeOrAge } from '../../../proto/text/parse-time.ts';
+import { decimalOf } from '../../../proto/shared/text/decimal.ts';
+import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';
+import { parseByteSize } from '../../../proto/shared/text/parse-size.ts';
+import { parseTimeOrAge } from '../../../proto/shared/text/parse-time.ts';
 import {
   decodeExactName,
   guessJsonTerm,
@@ -13,7 +13,7 @@ import {
   type ParsedTerm,
   pathStepsOf,
   termsOf,
-} from '../../../proto/text/search/search-term.ts';
+} from '../../../proto/shared/text/search/search-term.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressMatcher } from '../routing/address-matcher.ts';
 import { withoutPrivatePrefix } from '../routing/topic-filter.ts';

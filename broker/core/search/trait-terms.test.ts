@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import { jsonInString } from '../../../proto/text/json/json-in-base64.ts';
+import { jsonInString } from '../../../proto/shared/text/json/json-in-base64.ts';
 import {
   anyItem,
   exactTerm,
@@ -11,7 +11,7 @@ import {
   presenceTerm,
   rangeTerm,
   searchTerm,
-} from '../../../proto/text/search/search-term.ts';
+} from '../../../proto/shared/text/search/search-term.ts';
 import { parseSearch } from './parse-search.ts';
 
 const seed = Number(process.env.SEED ?? 1);

@@ -4,8 +4,8 @@ import {
   type Decimal,
   decimalOf,
   decimalText,
-} from '../../../proto/text/decimal.ts';
-import type { ParsedTerm } from '../../../proto/text/search/search-term.ts';
+} from '../../../proto/shared/text/decimal.ts';
+import type { ParsedTerm } from '../../../proto/shared/text/search/search-term.ts';
 
 export type WholeTerm = ParsedTerm & { readonly value: string };
 

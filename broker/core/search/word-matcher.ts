@@ -1,8 +1,8 @@
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../proto/shared/stepwise-work.ts';
-import { mayBeBase64Json, unwrapInSteps } from '../../../proto/text/json/json-in-base64.ts';
-import { JsonReader, stepBytes } from '../../../proto/text/json/json-reader.ts';
+import { mayBeBase64Json, unwrapInSteps } from '../../../proto/shared/text/json/json-in-base64.ts';
+import { JsonReader, stepBytes } from '../../../proto/shared/text/json/json-reader.ts';
 import { withoutPrivatePrefix } from '../routing/topic-filter.ts';
 import { JsonUnescaper } from './json-unescaper.ts';
 import {

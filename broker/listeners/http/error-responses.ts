@@ -5,7 +5,10 @@ import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from
 import type { FastifySchemaValidationError } from 'fastify/types/schema.js';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { nameProblem, withPatternInWords } from '../../../proto/text/pattern-descriptions.ts';
+import {
+  nameProblem,
+  withPatternInWords,
+} from '../../../proto/shared/text/pattern-descriptions.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, issuesMax, type ValidationIssue } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';

@@ -1,6 +1,6 @@
 import type { ListSubscriptionsQuery } from '../../../proto/http/subscriptions.ts';
 import { limits } from '../../../proto/limits.ts';
-import { nameMatcher } from '../../../proto/text/search/name-matcher.ts';
+import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import type { ListPage, ListRequest } from '../../router/lists/list-types.ts';

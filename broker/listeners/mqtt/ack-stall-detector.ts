@@ -1,4 +1,4 @@
-import { ackSilenceMinMs } from '../../../proto/diagnosis/client-causes.ts';
+import { ackSilenceMinMs } from '../../../proto/shared/diagnosis/client-causes.ts';
 import type { MqttConnection } from './connection.ts';
 import type { Outbox } from './outbox.ts';
 

@@ -1,4 +1,4 @@
-import { matchesMqttFilter } from '../../../proto/text/topics/mqtt-names.ts';
+import { matchesMqttFilter } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type ApplicationMessage, MqttError } from './packets/packet.ts';
 import { Publication } from './publication.ts';

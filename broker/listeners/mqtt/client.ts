@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { permissionsText } from '../../../proto/access-table.ts';
-import { addressOfName } from '../../../proto/text/topics/mqtt-names.ts';
+import { addressOfName } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/topic-filter.ts';
 import type { SessionEndReason } from '../../router/mqtt/client-session.ts';

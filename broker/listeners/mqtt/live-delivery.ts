@@ -1,5 +1,5 @@
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import { anyLevels, oneLevel } from '../../core/routing/topic-filter.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ClientSymptom, takeoversMin } from '../../../proto/diagnosis/client-causes.ts';
-import { formatAge } from '../../../proto/diagnosis/format-text.ts';
+import { type ClientSymptom, takeoversMin } from '../../../proto/shared/diagnosis/client-causes.ts';
+import { formatAge } from '../../../proto/shared/diagnosis/format-text.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/mqtt/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';

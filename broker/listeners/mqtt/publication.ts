@@ -2,7 +2,7 @@
 // in an `mqtt-…` header.
 import { isUtf8 } from 'node:buffer';
 import { limits } from '../../../proto/limits.ts';
-import { nameOfAddress } from '../../../proto/text/topics/mqtt-names.ts';
+import { nameOfAddress } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { contentProblem } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt/mqtt-topics.ts';

@@ -1,6 +1,6 @@
 // Notifies the node's `DeviceProblemTracker` about the logins of MQTT clients.
-import type { RefusalReason } from '../../../proto/diagnosis/client-advice.ts';
-import { oneSentence } from '../../../proto/diagnosis/client-causes.ts';
+import type { RefusalReason } from '../../../proto/shared/diagnosis/client-advice.ts';
+import { oneSentence } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Device } from '../../router/mqtt/known-devices.ts';
 import type { MqttConnection } from './connection.ts';

@@ -2,7 +2,7 @@ import {
   matchesMqttFilter,
   topicOfMqttFilter,
   topicOfName,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { revivedError } from './mqtt-context.ts';

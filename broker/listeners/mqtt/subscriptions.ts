@@ -1,4 +1,4 @@
-import { matchesMqttFilter, parseShare } from '../../../proto/text/topics/mqtt-names.ts';
+import { matchesMqttFilter, parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
 import { canonicalFiltersOf } from '../../core/routing/topic-filter.ts';

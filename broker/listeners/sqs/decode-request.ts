@@ -1,7 +1,7 @@
 // Decodes the JSON and the Query protocol into one shape: that of JSON, except that a number may be
 // a text.
 import { isUtf8 } from 'node:buffer';
-import { countParts, isNestedDeeper } from '../../../proto/text/json/json-scan.ts';
+import { countParts, isNestedDeeper } from '../../../proto/shared/text/json/json-scan.ts';
 import { invalid, SqsError } from './sqs-error.ts';
 
 /**

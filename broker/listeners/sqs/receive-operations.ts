@@ -1,6 +1,6 @@
 // The operations of consumers: receive, delete, and change the visibility.
 import { hash } from 'node:crypto';
-import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
+import { sqsGivenBack } from '../../../proto/shared/diagnosis/sqs-workers.ts';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/log/message-uuid.ts';

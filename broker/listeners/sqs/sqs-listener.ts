@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { sqsConsumerPrefix } from '../../../proto/diagnosis/sqs-workers.ts';
+import { sqsConsumerPrefix } from '../../../proto/shared/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { FoundAccessKey } from '../../auth/access-keys.ts';
 import type { Identity } from '../../auth/auth.ts';

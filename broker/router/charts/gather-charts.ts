@@ -1,6 +1,6 @@
-import { type ChartMeasure, chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
-import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
+import { type ChartMeasure, chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
+import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
 import type { History } from '../../../proto/http/history.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';

@@ -1,7 +1,7 @@
 import type {
   CredentialExpiry,
   NodeProblem,
-} from '../../../proto/diagnosis/cluster/node-problems.ts';
+} from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';

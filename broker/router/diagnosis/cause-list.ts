@@ -4,7 +4,7 @@ import {
   type CauseDescription,
   withTotals,
   worstGroupFirst,
-} from '../../../proto/diagnosis/incidents/affected-groups.ts';
+} from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
 
 export interface CauseSubject extends CauseDescription {

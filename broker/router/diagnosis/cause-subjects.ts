@@ -1,12 +1,12 @@
 // The headings and the advice under which the list of the broker's causes shows queues and
 // subscriptions.
-import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { fullAdviceText } from '../../../proto/diagnosis/cause-definition.ts';
-import { causeIdOfName } from '../../../proto/diagnosis/cluster/node-causes.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
-import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
-import { throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
-import { causes, queueRowOf, type Reason } from '../../../proto/diagnosis/groups/verdict.ts';
+import { generalAdvice } from '../../../proto/shared/diagnosis/advice.ts';
+import { fullAdviceText } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { causeIdOfName } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { isThrottling } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
+import { throttlingAdvice } from '../../../proto/shared/diagnosis/groups/failure-advice.ts';
+import { causes, queueRowOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { CauseSubject } from './cause-list.ts';
 
 /** The cause under which a finding is listed, if no node and no error explains it. */

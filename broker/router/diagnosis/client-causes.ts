@@ -1,5 +1,5 @@
-import { commandLines } from '../../../proto/diagnosis/advice.ts';
-import type { Advice, Reason, Refusals } from '../../../proto/diagnosis/cause-definition.ts';
+import { commandLines } from '../../../proto/shared/diagnosis/advice.ts';
+import type { Advice, Reason, Refusals } from '../../../proto/shared/diagnosis/cause-definition.ts';
 import {
   type ClientFinding,
   type ClientSymptom,
@@ -9,10 +9,10 @@ import {
   findClientCauses,
   type RefusedProgram,
   sumByClient,
-} from '../../../proto/diagnosis/client-causes.ts';
-import { causeIdOfName } from '../../../proto/diagnosis/cluster/node-causes.ts';
-import { queueRows } from '../../../proto/diagnosis/groups/verdict.ts';
-import { topicOfName } from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/diagnosis/client-causes.ts';
+import { causeIdOfName } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { queueRows } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import { topicOfName } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogState } from '../../core/catalog/catalog-state.ts';

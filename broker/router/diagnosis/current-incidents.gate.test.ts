@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
+import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, buildsOf, flood, watcher, withQueue } from '../test/troubled-queue.ts';

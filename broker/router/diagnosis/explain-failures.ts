@@ -1,5 +1,5 @@
-import { movedCount } from '../../../proto/diagnosis/groups/failed-attempts.ts';
-import { findingRankOf, type Reason } from '../../../proto/diagnosis/groups/verdict.ts';
+import { movedCount } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import { findingRankOf, type Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import {
   comparisonFeatureLevel,
   exactSearchFeatureLevel,

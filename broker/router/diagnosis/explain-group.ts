@@ -3,16 +3,16 @@
 import {
   type FailureCause,
   listedCausesMax,
-} from '../../../proto/diagnosis/comparison/failure-causes.ts';
+} from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
 import {
   failureCauses,
   isWaitReason,
   withoutComparison,
   withWaitFindings,
-} from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import type { WaitFinding } from '../../../proto/diagnosis/comparison/wait-findings.ts';
-import { errorPhrase, instantOf, msOf } from '../../../proto/diagnosis/format-text.ts';
-import { type Reason, withComparedCount } from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import type { WaitFinding } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+import { errorPhrase, instantOf, msOf } from '../../../proto/shared/diagnosis/format-text.ts';
+import { type Reason, withComparedCount } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import {
   withDeadLetterTarget,

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';

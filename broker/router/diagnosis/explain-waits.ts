@@ -1,9 +1,9 @@
 import {
   isWaitReason,
   withWaitFindings,
-} from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { postponeRuleIn } from '../../../proto/diagnosis/groups/postponed-messages.ts';
-import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import { postponeRuleIn } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

@@ -1,7 +1,11 @@
-import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { failedCountText } from '../../../proto/diagnosis/format-text.ts';
-import { recentDeadMs } from '../../../proto/diagnosis/groups/failed-attempts.ts';
-import { type Reason, type Severity, severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { failedCountText } from '../../../proto/shared/diagnosis/format-text.ts';
+import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import {
+  type Reason,
+  type Severity,
+  severityOf,
+} from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { ErrorCount } from '../../runtime/diagnosis/error-counts.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { adviceOf } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf } from '../../../proto/shared/diagnosis/advice.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { MessageToSend } from '../messages/message-types.ts';

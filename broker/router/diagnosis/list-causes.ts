@@ -1,18 +1,18 @@
-import { causesToBlame } from '../../../proto/diagnosis/cluster/node-causes.ts';
-import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { instantOf } from '../../../proto/diagnosis/format-text.ts';
-import { hasRetries } from '../../../proto/diagnosis/groups/failed-attempts.ts';
+import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { mergeErrors } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
+import { hasRetries } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import {
   messageCountOf,
   queueRowOf,
   type Reason,
   severityOf,
-} from '../../../proto/diagnosis/groups/verdict.ts';
-import { groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+} from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import { groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
   type FindingAnnotationsOf,
   incidentSteps,
-} from '../../../proto/diagnosis/incidents/current-incidents.ts';
+} from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type {
   AffectedGroup,
   BrokerCauses,

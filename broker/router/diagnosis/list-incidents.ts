@@ -2,7 +2,7 @@ import type {
   BrokerIncident,
   BrokerIncidents,
   Incident,
-} from '../../../proto/diagnosis/incidents/incidents.ts';
+} from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import { limits } from '../../../proto/limits.ts';
 import { incidentsFeatureLevel } from '../../../proto/log/feature-level.ts';

@@ -1,4 +1,4 @@
-import { workerName } from '../../../proto/diagnosis/worker-name.ts';
+import { workerName } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import {
   hasLeft,

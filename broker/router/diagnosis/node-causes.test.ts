@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causesToBlame } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { causesToBlame } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { subjectOfReason } from './cause-subjects.ts';
 import { nodeCauses } from './node-causes.ts';

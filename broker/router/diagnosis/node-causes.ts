@@ -3,7 +3,7 @@ import {
   type FoundCause,
   findNodeCauses,
   nodeRows,
-} from '../../../proto/diagnosis/cluster/node-causes.ts';
+} from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { CauseSubject } from './cause-list.ts';
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { culpritsIn } from '../../../proto/diagnosis/comparison/wait-findings.ts';
+import { culpritsIn } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import {
   ann,

@@ -11,8 +11,8 @@ import {
   type ClientSymptom,
   type RefusalFacts,
   refusalsMin,
-} from '../../../proto/diagnosis/client-causes.ts';
-import { parseShare } from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/diagnosis/client-causes.ts';
+import { parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { RefusedUser } from '../../core/catalog/catalog-record.ts';

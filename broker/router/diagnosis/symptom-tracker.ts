@@ -2,7 +2,7 @@ import type {
   ClientCause,
   ClientSymptom,
   RefusalFacts,
-} from '../../../proto/diagnosis/client-causes.ts';
+} from '../../../proto/shared/diagnosis/client-causes.ts';
 
 /** The most clients with one symptom. Beyond it, each user still has capacity for a few. */
 export const trackedMax = { clients: 10_000, ofEachUser: 3 };

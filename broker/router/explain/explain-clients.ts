@@ -7,7 +7,7 @@ import {
   matchesMqttFilter,
   parseShare,
   topicOfMqttFilter,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';
 import type { CatalogService } from '../catalog-service.ts';

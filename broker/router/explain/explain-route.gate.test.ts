@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RouteExplanation } from '../../../proto/http/explain-route.ts';
-import { addressOfName } from '../../../proto/text/topics/mqtt-names.ts';
+import { addressOfName } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';

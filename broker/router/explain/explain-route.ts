@@ -6,7 +6,11 @@ import type {
 } from '../../../proto/http/explain-route.ts';
 import { limits } from '../../../proto/limits.ts';
 import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
-import { firstLevel, nameOfAddress, reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import {
+  firstLevel,
+  nameOfAddress,
+  reservedTopic,
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';

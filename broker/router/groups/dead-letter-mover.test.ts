@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recentDeadMs } from '../../../proto/diagnosis/groups/failed-attempts.ts';
+import { recentDeadMs } from '../../../proto/shared/diagnosis/groups/failed-attempts.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/log/message-uuid.ts';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../../proto/options.ts';
 import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
-import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
+import { parseRate, rateRule } from '../../../proto/shared/text/parse-rate.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { deadTargetOf } from '../../core/catalog/access/dead-letter-permissions.ts';

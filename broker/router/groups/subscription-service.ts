@@ -1,5 +1,5 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
-import { reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import {

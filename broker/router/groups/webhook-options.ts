@@ -4,7 +4,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
-import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
+import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-headers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isDeadToOutdated } from '../../core/catalog/access/dead-letter-permissions.ts';

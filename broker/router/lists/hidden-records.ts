@@ -1,6 +1,6 @@
 // Finds the things that a caller may not see, so that responses can count them. A count never
 // depends on a searched name or owner, because repeated searches would then reveal those.
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';

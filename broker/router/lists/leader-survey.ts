@@ -2,7 +2,7 @@ import {
   type GroupHealth,
   healthOf,
   type Symptoms,
-} from '../../../proto/diagnosis/groups/group-health.ts';
+} from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

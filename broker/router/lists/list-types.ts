@@ -1,5 +1,8 @@
-import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
-import type { BrokerIncidents, Incident } from '../../../proto/diagnosis/incidents/incidents.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type {
+  BrokerIncidents,
+  Incident,
+} from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { Traffic } from '../../../proto/http/common-schemas.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
@@ -9,7 +12,7 @@ import type {
 } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
-import type { ListSort } from '../../../proto/text/search/list-search.ts';
+import type { ListSort } from '../../../proto/shared/text/search/list-search.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { QueryResults } from '../../runtime/queries/partition-query.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';

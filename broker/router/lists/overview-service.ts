@@ -1,5 +1,5 @@
 import { type AccessAction, type AccessRule, accessTable } from '../../../proto/access-table.ts';
-import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { BrokerIncidentsQuery } from '../../../proto/http/incidents.ts';
 import type { PartitionContentsQuery } from '../../../proto/http/partition-contents.ts';
 import type { PermissionsQuery, Rights } from '../../../proto/http/users.ts';

@@ -1,4 +1,4 @@
-import { nameMatcher } from '../../../proto/text/search/name-matcher.ts';
+import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
 import type { NamedRecords } from '../../core/catalog/named-records.ts';
 import { formatCursor, parseCursor } from './cursor.ts';
 import type { ListNames, ListPage, ListPart } from './list-types.ts';

@@ -1,12 +1,12 @@
-import type { GroupHealth } from '../../../proto/diagnosis/groups/group-health.ts';
-import { severityScore, troubleScore } from '../../../proto/diagnosis/groups/verdict.ts';
+import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   type GroupSort,
   type ListSearch,
   oldestScore,
   parseListSearch,
-} from '../../../proto/text/search/list-search.ts';
+} from '../../../proto/shared/text/search/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo, withTopicPrivacy } from '../../core/catalog/access/resource-access.ts';

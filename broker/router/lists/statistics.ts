@@ -1,4 +1,4 @@
-import { fullQuotaText } from '../../../proto/diagnosis/format-text.ts';
+import { fullQuotaText } from '../../../proto/shared/diagnosis/format-text.ts';
 import { fillerText } from '../../../proto/quotas.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';

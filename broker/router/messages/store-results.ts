@@ -1,7 +1,7 @@
 import { type AckWithResult, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';

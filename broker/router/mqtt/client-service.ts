@@ -5,9 +5,9 @@ import {
   interleaveByUser,
   refusalsMin,
   symptomsMax,
-} from '../../../proto/diagnosis/client-causes.ts';
+} from '../../../proto/shared/diagnosis/client-causes.ts';
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { trafficSecondsMax } from '../../../proto/text/search/list-search.ts';
+import { trafficSecondsMax } from '../../../proto/shared/text/search/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, requireAllowed } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';

@@ -1,4 +1,4 @@
-import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
+import type { ClientSymptom } from '../../../proto/shared/diagnosis/client-causes.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ListNames, ListPage } from '../lists/list-types.ts';
 

@@ -1,4 +1,7 @@
-import { missedKeepAlivesMin, type RefusalFacts } from '../../../proto/diagnosis/client-causes.ts';
+import {
+  missedKeepAlivesMin,
+  type RefusalFacts,
+} from '../../../proto/shared/diagnosis/client-causes.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { CatalogService } from '../catalog-service.ts';
 import { SymptomTracker } from '../diagnosis/symptom-tracker.ts';

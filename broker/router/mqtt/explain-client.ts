@@ -6,7 +6,7 @@ import {
   nameOfAddress,
   parseShare,
   topicOfMqttFilter,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import { readableParts } from '../../core/catalog/access/reader-permissions.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';

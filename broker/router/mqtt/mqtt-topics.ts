@@ -6,7 +6,7 @@ import {
   firstLevel,
   topicOfMqttFilter,
   topicOfName,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {
   type Actor,

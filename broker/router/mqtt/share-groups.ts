@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { groupOptions } from '../../../proto/options.ts';
-import { parseShare, topicOfMqttFilter } from '../../../proto/text/topics/mqtt-names.ts';
+import { parseShare, topicOfMqttFilter } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { storedActor } from '../../core/catalog/access/resource-access.ts';

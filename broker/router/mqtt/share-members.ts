@@ -1,6 +1,6 @@
 // Finds the subscription behind an MQTT `$share` filter, and the clients that are its members.
 import { createHash } from 'node:crypto';
-import { parseShare } from '../../../proto/text/topics/mqtt-names.ts';
+import { parseShare } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed, storedActor } from '../../core/catalog/access/resource-access.ts';
 import { storedFilterOf } from '../../core/catalog/access/shared-subscription-routes.ts';

@@ -35,7 +35,7 @@ import {
   matchesMqttFilter,
   parseShare,
   topicOfMqttFilter,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isAllowed } from '../../core/catalog/access/resource-access.ts';

@@ -3,7 +3,7 @@ import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/htt
 import { limits } from '../../../proto/limits.ts';
 import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { countBefore } from '../../../proto/shared/binary-search.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/access/authorize.ts';
 import {
   readableParts,

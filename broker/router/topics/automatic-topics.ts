@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry, ITopicDefined } from '../../../proto/log/log-messages.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
-import { reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, type Resource } from '../../core/catalog/access/authorize.ts';
 import { existingOrAutoTopic } from '../../core/catalog/access/creation-rules.ts';

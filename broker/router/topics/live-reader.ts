@@ -6,7 +6,7 @@ import {
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import type { ReadablePart } from '../../core/catalog/access/reader-permissions.ts';
 import { isRecoveryBetween } from '../../core/cluster/recovery/timeline.ts';

@@ -1,5 +1,5 @@
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/access/authorize.ts';
 import {

@@ -8,8 +8,8 @@ import {
 } from '../../../proto/http/topics.ts';
 import type { TopicOptions } from '../../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../../proto/options.ts';
-import { reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
-import { withTopicName } from '../../../proto/text/topics/topic-filter.ts';
+import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import { withTopicName } from '../../../proto/shared/text/topics/topic-filter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { mayAdopt } from '../../core/catalog/access/creation-rules.ts';

@@ -1,4 +1,4 @@
-import type { ChartMeasure } from '../../../proto/diagnosis/chart-spans.ts';
+import type { ChartMeasure } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import type { PackedReadings } from '../../core/diagnosis/trends/work-time-series.ts';
 import type { DataPartitionState } from '../../core/groups/data-partition-state.ts';
 import { ChartedPartitionState, encodeCharts, type PartitionCharts } from './partition-charts.ts';

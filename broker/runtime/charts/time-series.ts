@@ -3,8 +3,12 @@
 // saved and sent to other nodes.
 
 import { crc32 } from 'node:zlib';
-import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
-import { errorLine, errorPattern, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { chartSpans } from '../../../proto/shared/diagnosis/chart-spans.ts';
+import {
+  errorLine,
+  errorPattern,
+  mergeErrors,
+} from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { VarintReader } from '../../core/packed/varint.ts';
 

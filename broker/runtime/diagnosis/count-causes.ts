@@ -1,6 +1,10 @@
 // Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole
 // broker.
-import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import {
+  causeIdOf,
+  errorLine,
+  mergeErrors,
+} from '../../../proto/shared/diagnosis/error-pattern.ts';
 import {
   type CausePart,
   scatter,

@@ -1,8 +1,11 @@
 // The data that a partition's leader supplies for health verdicts.
 
-import { reachedSizeLimitOf, type Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
-import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
-import { isNamedWorker, workerName } from '../../../proto/diagnosis/worker-name.ts';
+import {
+  reachedSizeLimitOf,
+  type Symptoms,
+} from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import { isSqsConsumer } from '../../../proto/shared/diagnosis/sqs-workers.ts';
+import { isNamedWorker, workerName } from '../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../core/dispatch/leases/lease.ts';
 import { needsDeadTo } from '../../core/groups/dead-letter-moves.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

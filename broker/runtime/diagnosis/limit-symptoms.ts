@@ -1,8 +1,8 @@
 // The symptoms of the limit that keeps a group's ready messages back, and of holds and failed
 // messages that keep back some of them.
 
-import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
-import type { Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
+import { firstLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import { maxLeasedOf } from '../../core/dispatch/limits/delivery-limits.ts';
 import { holdEndOf, wholeGroup } from '../../core/dispatch/limits/holds.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';

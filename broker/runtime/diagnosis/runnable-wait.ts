@@ -1,6 +1,6 @@
 // How long the postponed messages of a group have lacked only a worker.
 
-import type { Symptoms } from '../../../proto/diagnosis/groups/group-health.ts';
+import type { Symptoms } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 import { healthReadsMax } from './oldest-messages.ts';

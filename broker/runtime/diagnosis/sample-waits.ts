@@ -1,4 +1,4 @@
-import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
+import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { spreadIndexes } from '../../core/diagnosis/failures/failure-sample.ts';
 import {
   asksForRuns,

@@ -5,7 +5,7 @@ import {
   type BacklogWait,
   type ConsumerContact,
   isSilent,
-} from '../../../proto/diagnosis/groups/lateness.ts';
+} from '../../../proto/shared/diagnosis/groups/lateness.ts';
 import type { PartitionWork } from '../../core/diagnosis/trends/detect-changes.ts';
 import {
   type ObservedGroup,

@@ -1,12 +1,12 @@
-import { type GroupHealth, healthOf } from '../../../proto/diagnosis/groups/group-health.ts';
-import { severityScore, troubleScore } from '../../../proto/diagnosis/groups/verdict.ts';
+import { type GroupHealth, healthOf } from '../../../proto/shared/diagnosis/groups/group-health.ts';
+import { severityScore, troubleScore } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { countBefore } from '../../../proto/shared/binary-search.ts';
 import {
   type GroupSort,
   oldestScore,
   parseListSearch,
-} from '../../../proto/text/search/list-search.ts';
-import { nameMatcher } from '../../../proto/text/search/name-matcher.ts';
+} from '../../../proto/shared/text/search/list-search.ts';
+import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
 import { may } from '../../core/catalog/access/authorize.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { GroupDefinition } from '../../core/groups/group-definition.ts';

@@ -1,5 +1,5 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { joinWords } from '../../../proto/text/join-words.ts';
+import { joinWords } from '../../../proto/shared/text/join-words.ts';
 import type { Coordinator } from '../../coordinator/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import {

@@ -1,4 +1,4 @@
-import type { CredentialExpiry } from '../../../proto/diagnosis/cluster/node-problems.ts';
+import type { CredentialExpiry } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import type { ReplicaCatchUp } from '../../../proto/shared/replica-catch-up.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { AbsentNodes, Coordinator } from '../../coordinator/coordinator.ts';

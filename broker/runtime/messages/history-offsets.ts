@@ -1,7 +1,7 @@
 // Finds the messages of a group in the history of the log. The message index cannot, because it
 // forgets ended messages.
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { historyStartOf } from '../../core/log/history-start.ts';

@@ -3,7 +3,7 @@ import {
   healthProblemsOf,
   isDelayedBy,
   type NodeProblem,
-} from '../../../proto/diagnosis/cluster/node-problems.ts';
+} from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import { OutageDetector, type PeerHealth } from '../../core/cluster/node-health/outage-detector.ts';
 import { StoreMonitor } from '../../core/cluster/node-health/store-monitor.ts';
 import type { PartitionRecord } from '../../core/cluster/replica/partition-record.ts';

@@ -1,4 +1,4 @@
-import type { HealthProblem } from '../../../proto/diagnosis/cluster/node-problems.ts';
+import type { HealthProblem } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/message-rows.ts';

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { nameMatcher } from '../../../proto/text/search/name-matcher.ts';
+import { nameMatcher } from '../../../proto/shared/text/search/name-matcher.ts';
 import type { Actor } from '../../core/catalog/access/authorize.ts';
 import { isVisibleTo } from '../../core/catalog/access/resource-access.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';

@@ -1,4 +1,4 @@
-import { joinWords } from '../../../proto/text/join-words.ts';
+import { joinWords } from '../../../proto/shared/text/join-words.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { type After, sleep } from './clock.ts';
 import {

@@ -1,5 +1,5 @@
-import type { CredentialExpiry } from '../../../proto/diagnosis/cluster/node-problems.ts';
-import { instantOf } from '../../../proto/diagnosis/format-text.ts';
+import type { CredentialExpiry } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
+import { instantOf } from '../../../proto/shared/diagnosis/format-text.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Clock } from './clock.ts';
 

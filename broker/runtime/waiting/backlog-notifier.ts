@@ -1,4 +1,4 @@
-import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
+import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { BacklogWatchers } from '../../core/partition/leader-context.ts';

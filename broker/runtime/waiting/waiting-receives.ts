@@ -1,4 +1,4 @@
-import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
+import { type WorkerIdentity, workerKey } from '../../../proto/shared/diagnosis/worker-name.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type BacklogNotice, unknownBacklog } from './watch-calls.ts';

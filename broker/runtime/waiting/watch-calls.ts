@@ -1,6 +1,6 @@
 // The calls with which a node learns where subscriptions have a backlog. `backlog-watch.ts` explains
 // the whole. The property names are part of the wire format.
-import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
+import type { WorkerIdentity } from '../../../proto/shared/diagnosis/worker-name.ts';
 
 /** The stand-in for a backlog that cannot be counted. It is so large that every receive asks. */
 export const unknownBacklog = 2 ** 30;

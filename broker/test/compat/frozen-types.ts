@@ -2,8 +2,8 @@
 // of their members are labels in `properties.json`, so they stay. Imported types may be renamed.
 import type { BackupManifest } from '../../../deploy/provision/backups/backup-set.ts';
 import type { BackupRecord } from '../../../deploy/provision/backups/last-backup.ts';
-import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
-import type { LoadChanges } from '../../../proto/diagnosis/groups/load-changes.ts';
+import type { ClientSymptom } from '../../../proto/shared/diagnosis/client-causes.ts';
+import type { LoadChanges } from '../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { SavedContexts } from '../../../tui/client/contexts/context-store.ts';
 import type { ClusterFile } from '../../../tui/commands/up/cluster/cluster-file.ts';
 import type { LocalNode } from '../../../tui/commands/up/local-node.ts';

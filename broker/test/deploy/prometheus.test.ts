@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { clientRows } from '../../../proto/diagnosis/client-causes.ts';
-import { nodeRows } from '../../../proto/diagnosis/cluster/node-causes.ts';
-import { queueRows } from '../../../proto/diagnosis/groups/verdict.ts';
+import { clientRows } from '../../../proto/shared/diagnosis/client-causes.ts';
+import { nodeRows } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { queueRows } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { readEnvironmentFile } from './read-unit.ts';
 
 const {

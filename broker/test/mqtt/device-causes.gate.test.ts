@@ -3,7 +3,7 @@ import { mock } from 'node:test';
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
+import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { type BrokerCause, connect } from '../../../tui/client/client.ts';
 import { trackedMax } from '../../router/diagnosis/symptom-tracker.ts';
 import { rememberedMax } from '../../router/mqtt/known-devices.ts';

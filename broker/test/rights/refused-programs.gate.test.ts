@@ -1,7 +1,7 @@
 // Needs its own process: it moves the machine's clock.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
+import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { type BrokerCause, connect, type Reason } from '../../../tui/client/client.ts';
 import { endedTokensMax } from '../../core/catalog/named-records.ts';
 import { trackedMax } from '../../router/diagnosis/symptom-tracker.ts';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { Knex } from 'knex';
 import type { ConnectionOptions } from 'mysql2/promise';
-import { formatAge } from '../../../proto/diagnosis/format-text.ts';
+import { formatAge } from '../../../proto/shared/diagnosis/format-text.ts';
 import { StorageError } from '../../storage-adapter.ts';
 import {
   connectMs,

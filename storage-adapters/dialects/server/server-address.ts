@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type ConnectionOptions, getCACertificates } from 'node:tls';
-import { isLoopbackHost } from '../../../proto/text/loopback.ts';
-import { readPemSetting } from '../../../proto/text/pem-text.ts';
+import { isLoopbackHost } from '../../../proto/shared/text/loopback.ts';
+import { readPemSetting } from '../../../proto/shared/text/pem-text.ts';
 import { invalid } from '../../partition-rules.ts';
 import { StorageError } from '../../storage-adapter.ts';
 import { parseUrlOptions, systemAuthorities, takesPath, type UrlOptions } from './url-options.ts';

@@ -4,7 +4,7 @@ import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
 import { type buildConnector, Pool, ProxyAgent } from 'undici/index.js';
 import { callSocket } from '../../../proto/calls/call-socket.ts';
-import { certificatesOf } from '../../../proto/text/pem-text.ts';
+import { certificatesOf } from '../../../proto/shared/text/pem-text.ts';
 import type { NodeRoute, OpenPool } from './connection-pool.ts';
 import { type Connector, Connectors, connectTimeoutMs } from './connectors.ts';
 import { proxyFor } from './env-proxy.ts';

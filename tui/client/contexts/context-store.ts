@@ -8,8 +8,8 @@ import {
   certificatesOf,
   isPemText,
   withoutPemText,
-} from '../../../proto/text/pem-text.ts';
-import { fileTextOf } from '../../../proto/text/text-file.ts';
+} from '../../../proto/shared/text/pem-text.ts';
+import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { LearnedNodes } from '../nodes/node-list.ts';
 import { type ContextMark, contextMarkOf, isContextMark } from './context-mark.ts';

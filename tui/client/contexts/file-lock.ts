@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileTextOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 
 const pollMs = 25;
 

@@ -7,7 +7,7 @@ import type { Schedule } from '../../../proto/http/schedules.ts';
 import type { PutSubscription, Subscription } from '../../../proto/http/subscriptions.ts';
 import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
-import { parseStartPosition } from '../../../proto/text/parse-start-position.ts';
+import { parseStartPosition } from '../../../proto/shared/text/parse-start-position.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { ignoreErrorCode } from '../resources/create-if-not-exists.ts';
 import type { Grants } from '../resources/grants-and-tokens.ts';

@@ -5,13 +5,13 @@ import { type OptionSpec, unsetWord, withoutPercentSign } from '../../../proto/o
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { uniqueJobsProblem } from '../../../proto/shared/check-dedup-options.ts';
 import { retryContradiction } from '../../../proto/shared/check-retry-options.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
-import { parseRate, rateRule } from '../../../proto/text/parse-rate.ts';
-import { parseByteSize } from '../../../proto/text/parse-size.ts';
-import { parseStartPosition, startRule } from '../../../proto/text/parse-start-position.ts';
-import { parseDurationMs } from '../../../proto/text/parse-time.ts';
-import { grantPatternProblem } from '../../../proto/text/topics/address-pattern.ts';
-import { webhookHeadersProblem } from '../../../proto/text/webhook-headers.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
+import { parseRate, rateRule } from '../../../proto/shared/text/parse-rate.ts';
+import { parseByteSize } from '../../../proto/shared/text/parse-size.ts';
+import { parseStartPosition, startRule } from '../../../proto/shared/text/parse-start-position.ts';
+import { parseDurationMs } from '../../../proto/shared/text/parse-time.ts';
+import { grantPatternProblem } from '../../../proto/shared/text/topics/address-pattern.ts';
+import { webhookHeadersProblem } from '../../../proto/shared/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import {
   type DefinitionField,

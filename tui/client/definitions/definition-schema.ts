@@ -13,7 +13,10 @@ import {
 } from '../../../proto/options.ts';
 import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
-import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mosquitto-hash.ts';
+import {
+  mosquittoHashPattern,
+  mosquittoHashRule,
+} from '../../../proto/shared/text/mosquitto-hash.ts';
 
 interface Owned {
   readonly name: string;

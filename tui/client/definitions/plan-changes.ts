@@ -1,8 +1,8 @@
 // Compares definitions with a broker's. It does no I/O.
 
 import { deadChainOf, withImpliedOptions } from '../../../proto/options.ts';
-import { everyUser, nameOfPattern } from '../../../proto/text/topics/address-pattern.ts';
-import { firstLevel, reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import { everyUser, nameOfPattern } from '../../../proto/shared/text/topics/address-pattern.ts';
+import { firstLevel, reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import {
   type DefinitionItem,
   type DefinitionKind,

@@ -3,8 +3,8 @@
 
 import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
-import { jobNameHeader } from '../../../proto/text/job-name.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { payloadBytes } from '../receive/payload-bytes.ts';
 import type { DefinitionItem } from './definition-schema.ts';
 

@@ -1,4 +1,4 @@
-import { isLoopbackHost } from '../../../proto/text/loopback.ts';
+import { isLoopbackHost } from '../../../proto/shared/text/loopback.ts';
 export interface NodeAddress {
   /** The normalised URL. Equal addresses have equal text. */
   readonly url: string;

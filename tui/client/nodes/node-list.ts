@@ -1,6 +1,6 @@
 import { distrustReasons, identityText } from '../../../proto/http/broker-identity.ts';
 import { limits } from '../../../proto/limits.ts';
-import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { OpenPool } from '../connections/connection-pool.ts';
 import { KnownBroker } from './broker-identity.ts';

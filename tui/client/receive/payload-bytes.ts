@@ -1,5 +1,5 @@
 import { decodeBase64, encodeUtf8 } from '../../../proto/shared/bytes.ts';
-import { type ByteRange, findValues } from '../../../proto/text/json/json-scan.ts';
+import { type ByteRange, findValues } from '../../../proto/shared/text/json/json-scan.ts';
 
 /** The payload fields of a message in the REST API. */
 export interface PayloadJson {

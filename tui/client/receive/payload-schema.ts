@@ -1,5 +1,5 @@
 import { isAnyArrayBuffer } from '../../../proto/shared/bytes.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';

@@ -1,7 +1,7 @@
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { decodeUtf8, joinBytes } from '../../../proto/shared/bytes.ts';
-import { jobNameOf } from '../../../proto/text/job-name.ts';
-import { parseWithBigints } from '../../../proto/text/json/json-format.ts';
+import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
+import { parseWithBigints } from '../../../proto/shared/text/json/json-format.ts';
 import { knownOptions } from '../known-options.ts';
 import { makeAssignable } from './assignable-getters.ts';
 import { isRawPayload, payloadBytes } from './payload-bytes.ts';

@@ -1,5 +1,5 @@
-import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../proto/diagnosis/incidents/incidents.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Incident } from '../../../proto/shared/diagnosis/incidents/incidents.ts';
 import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished-messages.ts';
 import type {
   BrowsedMessage,

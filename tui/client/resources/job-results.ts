@@ -8,7 +8,7 @@ import {
   encodeUtf8,
   isAnyArrayBuffer,
 } from '../../../proto/shared/bytes.ts';
-import { isJsonContent, isNestedDeeper } from '../../../proto/text/json/json-scan.ts';
+import { isJsonContent, isNestedDeeper } from '../../../proto/shared/text/json/json-scan.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, invalidFieldError } from '../send/encode-json.ts';
 

@@ -7,8 +7,8 @@ import type {
   TopicMessages,
   TopicOptionsPatch,
 } from '../../../proto/http/topics.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
-import { filterHint, startsWithOneLevel } from '../../../proto/text/topics/topic-filter.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
+import { filterHint, startsWithOneLevel } from '../../../proto/shared/text/topics/topic-filter.ts';
 import { missingNameError } from '../chasqui-error.ts';
 import {
   callOptions,

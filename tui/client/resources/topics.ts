@@ -19,7 +19,7 @@ import type {
 } from '../../../proto/http/topics.ts';
 import type { UpdatePreview } from '../../../proto/http/update-preview.ts';
 import { deletingOptionsIn } from '../../../proto/options.ts';
-import { withTopicName } from '../../../proto/text/topics/topic-filter.ts';
+import { withTopicName } from '../../../proto/shared/text/topics/topic-filter.ts';
 import { ChasquiError, missingNameError } from '../chasqui-error.ts';
 import { refuseUnknownOptions } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';

@@ -13,9 +13,9 @@ import {
   joinBytes,
   utf8Length,
 } from '../../../proto/shared/bytes.ts';
-import { jobNameHeader } from '../../../proto/text/job-name.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
-import { parseTime } from '../../../proto/text/parse-time.ts';
+import { jobNameHeader } from '../../../proto/shared/text/job-name.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
+import { parseTime } from '../../../proto/shared/text/parse-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, invalidFieldError } from './encode-json.ts';

@@ -1,8 +1,8 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { isMissingName } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
-import { nameProblem } from '../../../proto/text/pattern-descriptions.ts';
-import { reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import { nameProblem } from '../../../proto/shared/text/pattern-descriptions.ts';
+import { reservedTopic } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { ChasquiError, closedError, missingNameError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { callAfter, onAbort } from '../transport/timers.ts';

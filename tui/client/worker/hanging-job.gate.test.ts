@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
+import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
 import * as browser from '../browser.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';

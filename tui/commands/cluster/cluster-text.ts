@@ -1,6 +1,6 @@
-import { nodesByZone } from '../../../proto/diagnosis/cluster/zone-risks.ts';
+import { nodesByZone } from '../../../proto/shared/diagnosis/cluster/zone-risks.ts';
 import { countOpenMoves, plannedReplicas } from '../../../proto/shared/replica-catch-up.ts';
-import { listText } from '../../../proto/text/join-words.ts';
+import { listText } from '../../../proto/shared/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
 import { healthProblemOf } from '../../operations/cluster/cluster-findings.ts';
 import type { ClusterReport, ReportedNode } from '../../operations/cluster/cluster-report.ts';

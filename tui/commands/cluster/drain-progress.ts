@@ -1,7 +1,7 @@
 // Works out from the cluster's status how far a drain has come. The rules are the controller's
 // (docs/internals/replication.md, rule 27).
 
-import { listText } from '../../../proto/text/join-words.ts';
+import { listText } from '../../../proto/shared/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
 import { commaCountText } from '../../text/number-text.ts';
 

@@ -1,5 +1,8 @@
-import { contextNamePattern, nameProblem } from '../../../proto/text/pattern-descriptions.ts';
-import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
+import {
+  contextNamePattern,
+  nameProblem,
+} from '../../../proto/shared/text/pattern-descriptions.ts';
+import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import {
   type ContextColor,
   type ContextMark,

@@ -1,7 +1,7 @@
 // Reads the addresses of nodes as people type or paste them.
 import { isIPv6 } from 'node:net';
 import { defaultUrl } from '../../../proto/node-settings.ts';
-import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { usageError } from '../command-error.ts';
 
 const defaultPort = new URL(defaultUrl).port;

@@ -12,13 +12,13 @@ import {
   type YAMLError,
 } from 'yaml';
 import { importFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { escapeForTerminal } from '../../../proto/text/json/escape-for-terminal.ts';
+import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
 import {
   fileTextOf,
   invalidLineOf,
   lineMatching,
   notTextMessage,
-} from '../../../proto/text/text-file.ts';
+} from '../../../proto/shared/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, fieldsOf, isMapping } from '../../client/internal.ts';
 import { sizeText } from '../../text/number-text.ts';

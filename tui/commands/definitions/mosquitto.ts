@@ -1,13 +1,16 @@
 // Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never
 // allows more.
 import type { Permission } from '../../../proto/access-table.ts';
-import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mosquitto-hash.ts';
+import {
+  mosquittoHashPattern,
+  mosquittoHashRule,
+} from '../../../proto/shared/text/mosquitto-hash.ts';
 import {
   addressPatternProblem,
   everyUser,
   isAddressPattern,
   topicOfPattern,
-} from '../../../proto/text/topics/address-pattern.ts';
+} from '../../../proto/shared/text/topics/address-pattern.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type DefinitionItem, type DefinitionKind, itemsOf, keyOf } from '../../client/internal.ts';
 import { Conversion, manualGrantText } from './conversion.ts';

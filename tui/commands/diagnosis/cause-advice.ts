@@ -1,13 +1,17 @@
 // The findings of `queue why` with their advice, as JSON and as text.
 
-import { adviceOf, findingLinesOf, type NamedGroup } from '../../../proto/diagnosis/advice.ts';
-import type { Refusals } from '../../../proto/diagnosis/cause-definition.ts';
-import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
+import {
+  adviceOf,
+  findingLinesOf,
+  type NamedGroup,
+} from '../../../proto/shared/diagnosis/advice.ts';
+import type { Refusals } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
 import {
   type FailureCause,
   listedCausesMax,
-} from '../../../proto/diagnosis/comparison/failure-causes.ts';
-import type { Reason } from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { Reason } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { duplicatesSentence } from '../../text/duplicates-text.ts';
 import { findingAgeText, lastIncidentText } from '../../text/incident-text.ts';

@@ -1,14 +1,14 @@
 // The causes of `chasqui why` with the findings of their worst queues, as JSON and as text.
 
-import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
-import { throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
+import { generalAdvice } from '../../../proto/shared/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { isThrottling } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { throttlingAdvice } from '../../../proto/shared/diagnosis/groups/failure-advice.ts';
 import {
   bySeverity,
   distinctGroups,
   groupKey,
-} from '../../../proto/diagnosis/incidents/affected-groups.ts';
+} from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/diagnosis/broker-causes.ts';
 import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';

@@ -1,4 +1,4 @@
-import { verdictOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { verdictOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Incident } from '../../client/client.ts';
 import { fetchComparedVerdict } from '../../operations/diagnosis/compared-verdict.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';

@@ -1,9 +1,9 @@
 // The text of `chasqui why`. Below its headline, an incident has one line each for its fact, its
 // culprit and its action. A last line has its other causes and queues, if there are any.
 
-import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { CurrentIncident, Reason } from '../../client/client.ts';
 import { scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/group-findings.ts';

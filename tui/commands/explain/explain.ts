@@ -1,4 +1,8 @@
-import { addressOfName, firstLevel, reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import {
+  addressOfName,
+  firstLevel,
+  reservedTopic,
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { RouteExplanation } from '../../client/client.ts';
 import { explanationLines } from '../../text/routing-text.ts';
 import { safeText } from '../../text/safe-text.ts';

@@ -1,4 +1,4 @@
-import { jobNameOf } from '../../../proto/text/job-name.ts';
+import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/group-description.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';

@@ -1,4 +1,4 @@
-import { joinSearches } from '../../../proto/text/search/search-term.ts';
+import { joinSearches } from '../../../proto/shared/text/search/search-term.ts';
 import type { Matches } from '../../client/client.ts';
 import { commaCountText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';

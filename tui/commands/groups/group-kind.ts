@@ -1,5 +1,5 @@
-import { formatRunTime, webhookStopText } from '../../../proto/diagnosis/format-text.ts';
-import { earlierRulesText } from '../../../proto/diagnosis/groups/postponed-messages.ts';
+import { formatRunTime, webhookStopText } from '../../../proto/shared/diagnosis/format-text.ts';
+import { earlierRulesText } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/internal.ts';

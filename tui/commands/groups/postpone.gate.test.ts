@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { connect } from '../../client/client.ts';
 import { type CommandResult, type CommandRig, withCommands } from '../test/with-commands.ts';
 

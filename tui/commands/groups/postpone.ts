@@ -1,13 +1,13 @@
 import {
   conditionsText,
   type PostponeConditions,
-} from '../../../proto/diagnosis/groups/postponed-messages.ts';
+} from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { parseRate, smoothRate } from '../../../proto/text/parse-rate.ts';
+import { parseRate, smoothRate } from '../../../proto/shared/text/parse-rate.ts';
 import {
   ruleSearchProblem,
   ruleSearchWarning,
-} from '../../../proto/text/search/postpone-rule-search.ts';
+} from '../../../proto/shared/text/search/postpone-rule-search.ts';
 import type { Matches, Postponement } from '../../client/client.ts';
 import type { GroupDescription } from '../../operations/group-description.ts';
 import {

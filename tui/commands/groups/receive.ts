@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
-import { onOneLine } from '../../../proto/text/json/json-format.ts';
+import { onOneLine } from '../../../proto/shared/text/json/json-format.ts';
 import type { Delivery } from '../../client/client.ts';
 import { Fetcher, payloadBytes } from '../../client/internal.ts';
 import { durationText } from '../../text/number-text.ts';

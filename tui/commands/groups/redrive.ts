@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { parseRatePerSecond } from '../../../proto/text/parse-rate.ts';
+import { parseRatePerSecond } from '../../../proto/shared/text/parse-rate.ts';
 import type { Matches, RedriveResult, RedriveStep, RetryOptions } from '../../client/client.ts';
 import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/number-text.ts';

@@ -1,6 +1,6 @@
 // The steps of `resend --waiting`, which replaces a message that consumers may receive at any
 // moment.
-import { searchTerm } from '../../../proto/text/search/search-term.ts';
+import { searchTerm } from '../../../proto/shared/text/search/search-term.ts';
 import type {
   BrowsedMessage,
   BrowseQuery,

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { CorrectionJson } from '../../../proto/http/messages.ts';
 import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
-import { compactJson, prettyJson } from '../../../proto/text/json/json-format.ts';
+import { compactJson, prettyJson } from '../../../proto/shared/text/json/json-format.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';

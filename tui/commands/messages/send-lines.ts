@@ -1,7 +1,7 @@
 import { existsSync, ReadStream, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
 import { countText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';

@@ -1,7 +1,11 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { messageOptions } from '../../../proto/options.ts';
-import { addressOfName, firstLevel, reservedTopic } from '../../../proto/text/topics/mqtt-names.ts';
+import {
+  addressOfName,
+  firstLevel,
+  reservedTopic,
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { type Argument, flag, optional, text } from '../option.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { messageOptions } from '../../../proto/options.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
 import { durationText } from '../../text/number-text.ts';
 import type { CommandContext } from '../command.ts';

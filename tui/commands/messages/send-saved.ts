@@ -2,7 +2,7 @@
 import { stat } from 'node:fs/promises';
 import { limits } from '../../../proto/limits.ts';
 import { copyHeadersOf } from '../../../proto/shared/moved-messages.ts';
-import { firstLevel } from '../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import {

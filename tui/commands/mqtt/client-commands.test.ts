@@ -6,7 +6,7 @@ import { replace } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { adminToken } from '../../../broker/test/rig/test-users.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { clientRows } from '../../../proto/diagnosis/client-causes.ts';
+import { clientRows } from '../../../proto/shared/diagnosis/client-causes.ts';
 import { type CommandRig, password, withCommands } from '../test/with-commands.ts';
 
 const settings = { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] };

@@ -1,4 +1,4 @@
-import { encodingOf, signatureBytes, utf16TextOf } from '../../../proto/text/text-file.ts';
+import { encodingOf, signatureBytes, utf16TextOf } from '../../../proto/shared/text/text-file.ts';
 import { usageError } from '../command-error.ts';
 
 const utf8Bom = Buffer.from('\ufeff');

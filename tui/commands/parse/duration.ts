@@ -1,4 +1,4 @@
-import { parseDurationMs } from '../../../proto/text/parse-time.ts';
+import { parseDurationMs } from '../../../proto/shared/text/parse-time.ts';
 import { usageError } from '../command-error.ts';
 
 /** Parses a duration such as `30s`, `5m`, `1h30m`, `250ms`, `2d` or `0` to whole milliseconds. */

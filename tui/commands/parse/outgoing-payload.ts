@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { isJsonContent, isNestedDeeper } from '../../../proto/text/json/json-scan.ts';
+import { isJsonContent, isNestedDeeper } from '../../../proto/shared/text/json/json-scan.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { usageError } from '../command-error.ts';
 

@@ -1,4 +1,4 @@
-import { parseByteSize } from '../../../proto/text/parse-size.ts';
+import { parseByteSize } from '../../../proto/shared/text/parse-size.ts';
 import { usageError } from '../command-error.ts';
 
 /** Parses a size such as `1048576`, `1MiB` or `1M` to a number of bytes. */

@@ -1,4 +1,4 @@
-import { parseTimeOrAge } from '../../../proto/text/parse-time.ts';
+import { parseTimeOrAge } from '../../../proto/shared/text/parse-time.ts';
 
 /**
  * Converts user input, such as a date or `2h` (two hours before `now`), to RFC 3339. Undefined if

@@ -6,7 +6,7 @@ import {
 } from '../../../proto/error-catalogue.ts';
 import { distrustReasons } from '../../../proto/http/broker-identity.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
-import { issuesText } from '../../../proto/text/pattern-descriptions.ts';
+import { issuesText } from '../../../proto/shared/text/pattern-descriptions.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
 import { connectionProblemOf } from './connection-problems.ts';

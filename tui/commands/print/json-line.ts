@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
-import { escapeForTerminal } from '../../../proto/text/json/escape-for-terminal.ts';
-import { onOneLine } from '../../../proto/text/json/json-format.ts';
-import { isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
+import { onOneLine } from '../../../proto/shared/text/json/json-format.ts';
+import { isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import { type PayloadJson, payloadBytes } from '../../client/internal.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { safeJson } from '../../text/safe-text.ts';

@@ -1,6 +1,6 @@
 // The settings of a node that name a CA. Each takes a file or PEM text.
-import { isDatabaseUrl } from '../../../proto/text/database-url.ts';
-import { brokenPemText, certificatesOf, isPemText } from '../../../proto/text/pem-text.ts';
+import { isDatabaseUrl } from '../../../proto/shared/text/database-url.ts';
+import { brokenPemText, certificatesOf, isPemText } from '../../../proto/shared/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
 import { type Env, expandHome } from './node-variables.ts';

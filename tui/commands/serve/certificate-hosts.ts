@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { fileTextOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import type { ServeSettings } from './node-options.ts';
 
 /** The host of a URL as a certificate names it: an IPv6 address has no brackets. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ClusterSettings } from '../../../broker/start/cluster-settings.ts';
 import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
 import { replicationFactorMax } from '../../../proto/shared/replication-factor.ts';
-import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { usageError } from '../command-error.ts';
 import type { ValuesOf } from '../option.ts';
 import { settingFlags } from './setting-flags.ts';

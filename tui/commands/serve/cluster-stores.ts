@@ -1,7 +1,7 @@
 // The stores of the cluster that `up --nodes` runs.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeDatabaseUrl } from '../../../proto/text/database-url.ts';
+import { nodeDatabaseUrl } from '../../../proto/shared/text/database-url.ts';
 import { unlessAborted } from '../../client/internal.ts';
 import { safeLines } from '../../text/safe-text.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';

@@ -7,9 +7,9 @@ import {
   settingTable,
   storeSettingTable,
 } from '../../../proto/node-settings.ts';
-import { isLoopbackHost } from '../../../proto/text/loopback.ts';
-import { isPemText } from '../../../proto/text/pem-text.ts';
-import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
+import { isLoopbackHost } from '../../../proto/shared/text/loopback.ts';
+import { isPemText } from '../../../proto/shared/text/pem-text.ts';
+import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { isWildcard, parseNodeAddress } from '../../client/internal.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';
 import { CommandError, usageError } from '../command-error.ts';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { adminPasswordVariable } from '../../../proto/node-settings.ts';
-import { fileTextOf, invalidLineOf, notTextMessage } from '../../../proto/text/text-file.ts';
+import { fileTextOf, invalidLineOf, notTextMessage } from '../../../proto/shared/text/text-file.ts';
 import { configDirectory } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
 import { parseSettings, type Setting } from './parse-settings.ts';

@@ -1,4 +1,4 @@
-import { withoutPemText } from '../../../proto/text/pem-text.ts';
+import { withoutPemText } from '../../../proto/shared/text/pem-text.ts';
 import { optionName } from '../../text/option-text.ts';
 import { withoutPassword } from '../storage/redact-password.ts';
 import { serveOptions } from '../up/serve-arguments.ts';

@@ -11,7 +11,7 @@ import {
   settingHeadings,
   settingTable,
 } from '../../../proto/node-settings.ts';
-import { withoutSecrets } from '../../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../../proto/shared/text/redact-secrets.ts';
 import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
 import { sortByHeading } from '../help-groups.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { fileTextOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, one } from '../option.ts';

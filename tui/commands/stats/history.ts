@@ -1,4 +1,4 @@
-import { measures, spanNames, timeMeasures } from '../../../proto/diagnosis/chart-spans.ts';
+import { measures, spanNames, timeMeasures } from '../../../proto/shared/diagnosis/chart-spans.ts';
 import type { History } from '../../client/client.ts';
 import { durationText } from '../../text/number-text.ts';
 import { safeText } from '../../text/safe-text.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/admin/copy-store.ts';
-import { fileTextOf } from '../../../proto/text/text-file.ts';
+import { fileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { bytesText, countText } from '../../text/number-text.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';

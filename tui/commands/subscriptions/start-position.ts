@@ -1,4 +1,4 @@
-import { parseStartPosition, startRule } from '../../../proto/text/parse-start-position.ts';
+import { parseStartPosition, startRule } from '../../../proto/shared/text/parse-start-position.ts';
 import type { SubscriptionStart } from '../../client/client.ts';
 import { usageError } from '../command-error.ts';
 import type { Option } from '../option.ts';

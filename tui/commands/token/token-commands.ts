@@ -1,6 +1,6 @@
 import { permissionsText } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
-import { tokenIdIn } from '../../../proto/text/access-key-id.ts';
+import { tokenIdIn } from '../../../proto/shared/text/access-key-id.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { omitUndefined } from '../../operations/omit-undefined.ts';

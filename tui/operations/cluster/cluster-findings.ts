@@ -1,15 +1,15 @@
 // The causes in a cluster's status, as `cluster status` and the screen show them. The rules and the
 // words are those of `chasqui why`.
 
-import type { ClusterHealth } from '../../../proto/diagnosis/cause-definition.ts';
-import { diskFullRow } from '../../../proto/diagnosis/cluster/disk-causes.ts';
-import { divergedReplicaRow } from '../../../proto/diagnosis/cluster/diverged-replicas.ts';
+import type { ClusterHealth } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { diskFullRow } from '../../../proto/shared/diagnosis/cluster/disk-causes.ts';
+import { divergedReplicaRow } from '../../../proto/shared/diagnosis/cluster/diverged-replicas.ts';
 import {
   describeCause,
   type FoundCause,
   findNodeCauses,
-} from '../../../proto/diagnosis/cluster/node-causes.ts';
-import { healthProblemRows } from '../../../proto/diagnosis/cluster/unhealthy-nodes.ts';
+} from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { healthProblemRows } from '../../../proto/shared/diagnosis/cluster/unhealthy-nodes.ts';
 import type { Cluster } from '../../client/client.ts';
 
 export interface ClusterFinding {

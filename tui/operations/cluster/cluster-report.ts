@@ -1,4 +1,4 @@
-import { flappingNodes } from '../../../proto/diagnosis/cluster/node-problems.ts';
+import { flappingNodes } from '../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import type { CallOptions, Chasqui, Cluster } from '../../client/client.ts';
 import { type ClusterFinding, causesIn, findingOf } from './cluster-findings.ts';
 

@@ -2,7 +2,7 @@
 // screen share.
 import { isStalled, remainingBytesOf } from '../../../proto/shared/replica-catch-up.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
-import { listText } from '../../../proto/text/join-words.ts';
+import { listText } from '../../../proto/shared/text/join-words.ts';
 import type { Cluster } from '../../client/client.ts';
 import {
   bytesText,

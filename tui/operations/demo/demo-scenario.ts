@@ -1,7 +1,7 @@
 // The scenario of the demo. A healthy shop runs, and then one thing goes wrong at a time. Each
 // chapter waits for its repair, and for the queue to be healthy again. The demo only causes the
 // trouble: the node finds it as it would any other.
-import { severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { severityOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import { abortableSleep } from './abortable-sleep.ts';

@@ -2,7 +2,7 @@ import {
   describeCause,
   type FoundCause,
   nodeRowOf,
-} from '../../../proto/diagnosis/cluster/node-causes.ts';
+} from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import { clusterCausesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type {
   BrokerCause,

@@ -1,8 +1,8 @@
 // Asks for a verdict with its comparison. A busy node reads its sample slowly, but knows the causes
 // at once.
 
-import type { MissingComparison } from '../../../proto/diagnosis/cause-definition.ts';
-import { withoutComparison } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+import type { MissingComparison } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { withoutComparison } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import type { CallOptions, Chasqui, Reason, WhyOptions } from '../../client/client.ts';
 import { hasErrorCode } from '../has-error-code.ts';
 

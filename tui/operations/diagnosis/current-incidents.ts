@@ -1,13 +1,13 @@
 // The broker's current incidents, as `chasqui why` and home list them.
 
-import { byHarm } from '../../../proto/diagnosis/cause-effects.ts';
-import { devicesText } from '../../../proto/diagnosis/client-causes.ts';
-import { type FoundCause, nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
-import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import { byHarm } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import { devicesText } from '../../../proto/shared/diagnosis/client-causes.ts';
+import { type FoundCause, nodeRowOf } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
   incidentGroupsOf,
   incidentsOf,
-} from '../../../proto/diagnosis/incidents/current-incidents.ts';
+} from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type {
   AffectedGroup,
   BrokerCause,

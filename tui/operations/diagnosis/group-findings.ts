@@ -9,14 +9,14 @@ import {
   comparedLines,
   findingLinesOf,
   type NamedGroup,
-} from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
-import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
-import type { FailureCause } from '../../../proto/diagnosis/comparison/failure-causes.ts';
-import { missingComparisonText } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { failedCountText } from '../../../proto/diagnosis/format-text.ts';
-import { messageCountOf, shortSentenceOf } from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
+import { nodeRowOf } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
+import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { missingComparisonText } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import { failedCountText } from '../../../proto/shared/diagnosis/format-text.ts';
+import { messageCountOf, shortSentenceOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 

@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause } from '../../../proto/diagnosis/comparison/failure-causes.ts';
-import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import type { FailureCause } from '../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import {
   incidentGroupsOf,
   incidentsOf,
-} from '../../../proto/diagnosis/incidents/current-incidents.ts';
+} from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, Reason } from '../../client/client.ts';
 import { buildIncidentReport } from './incident-report.ts';
 

@@ -4,20 +4,23 @@
 // The counts come from the list of incidents. The culprits come from a comparison, which is read
 // less often. So a culprit's sentence gives up its own count while the two differ.
 
-import { adviceOf, findingLinesOf } from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { missingComparisonText } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { withoutCount } from '../../../proto/diagnosis/comparison/sample-share-text.ts';
-import type { WaitFinding } from '../../../proto/diagnosis/comparison/wait-findings.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
+import { adviceOf, findingLinesOf } from '../../../proto/shared/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { missingComparisonText } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import { withoutCount } from '../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
+import type { WaitFinding } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+import { isThrottling } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import {
   capitalized,
   deadLetterCountText,
   splitFirstSentence,
-} from '../../../proto/diagnosis/format-text.ts';
-import { repairKeyOf, throttlingAdvice } from '../../../proto/diagnosis/groups/failure-advice.ts';
-import { queueRowOf } from '../../../proto/diagnosis/groups/verdict.ts';
-import { groupCount } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+} from '../../../proto/shared/diagnosis/format-text.ts';
+import {
+  repairKeyOf,
+  throttlingAdvice,
+} from '../../../proto/shared/diagnosis/groups/failure-advice.ts';
+import { queueRowOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import { groupCount } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { groupsText } from './broker-causes.ts';

@@ -1,12 +1,12 @@
 import { decodeUtf8 } from '../../../proto/shared/bytes.ts';
-import { payloadJson } from '../../../proto/text/json/json-in-base64.ts';
+import { payloadJson } from '../../../proto/shared/text/json/json-in-base64.ts';
 import {
   guessJsonTerm,
   jsonField,
   jsonPathOf,
   type ParsedTerm,
   termsOf,
-} from '../../../proto/text/search/search-term.ts';
+} from '../../../proto/shared/text/search/search-term.ts';
 import { type PayloadJson, payloadBytes } from '../../client/internal.ts';
 import { type PageRequest, paginate } from '../paginate.ts';
 

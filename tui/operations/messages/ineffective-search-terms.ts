@@ -4,7 +4,7 @@ import {
   type ParsedTerm,
   termsOf,
   withoutNegation,
-} from '../../../proto/text/search/search-term.ts';
+} from '../../../proto/shared/text/search/search-term.ts';
 import type { CallOptions, Matches } from '../../client/client.ts';
 import { type GroupMessages, matchPages } from '../../client/internal.ts';
 import { hasErrorCode } from '../has-error-code.ts';

@@ -2,8 +2,8 @@
 // REST API. The terminal UI writes such a file, and `--saved` sends it.
 import { limits } from '../../../proto/limits.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
-import { escapeForTerminal } from '../../../proto/text/json/escape-for-terminal.ts';
-import { findValues, isJsonContent } from '../../../proto/text/json/json-scan.ts';
+import { escapeForTerminal } from '../../../proto/shared/text/json/escape-for-terminal.ts';
+import { findValues, isJsonContent } from '../../../proto/shared/text/json/json-scan.ts';
 import type { OutgoingJson } from '../../client/client.ts';
 import { encodeMessage, isMapping } from '../../client/internal.ts';
 import { bytesText } from '../../text/number-text.ts';

@@ -1,11 +1,11 @@
 // The advice of a finding as the screen words it: its key comes first.
 
-import { adviceOf, anyQueue, prerequisiteOf } from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { missingComparisonText } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { culpritOf } from '../../../proto/diagnosis/comparison/wait-findings.ts';
-import { capitalized, splitFirstSentence } from '../../../proto/diagnosis/format-text.ts';
-import { type Reason, severityOf } from '../../../proto/diagnosis/groups/verdict.ts';
+import { adviceOf, anyQueue, prerequisiteOf } from '../../../proto/shared/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { missingComparisonText } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import { culpritOf } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+import { capitalized, splitFirstSentence } from '../../../proto/shared/diagnosis/format-text.ts';
+import { type Reason, severityOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { keysOf } from '../key-bindings.ts';
 
 /**

@@ -2,7 +2,7 @@ import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
-import type { WaitFinding } from '../../../proto/diagnosis/comparison/wait-findings.ts';
+import type { WaitFinding } from '../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Groups } from '../../client/resources/groups.ts';
 import { detailsOf, withScreen } from '../test/with-screen.ts';

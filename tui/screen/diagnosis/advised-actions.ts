@@ -1,10 +1,10 @@
 // The repair keys that depend on the verdict of a queue or subscription. Every view takes them from
 // here, so a key does the same wherever the advice names it.
 
-import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import type { AdvisedCommand } from '../../../proto/diagnosis/cause-definition.ts';
-import { isWaitReason } from '../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { isThrottling } from '../../../proto/diagnosis/error-pattern.ts';
+import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
+import type { AdvisedCommand } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { isWaitReason } from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import { isThrottling } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import type { Queue, Reason, Subscription } from '../../client/client.ts';
 import type { FormValues } from '../../commands/command-form.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';

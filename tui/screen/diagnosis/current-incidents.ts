@@ -1,6 +1,6 @@
 // The rows of "Needs attention": the incidents that the command `why` lists.
 
-import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { nodeRowOf } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import {
   effectOf,
   findingRankOf,
@@ -8,9 +8,9 @@ import {
   queueRowOf,
   severityOf,
   shortSentenceOf,
-} from '../../../proto/diagnosis/groups/verdict.ts';
-import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+} from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { incidentsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { BrokerCause, CurrentIncident, Reason } from '../../client/client.ts';
 import { causesIn } from '../../operations/cluster/cluster-findings.ts';
 import {

@@ -9,15 +9,15 @@ import * as assert from 'uvu/assert';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
 import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { readOnlyCommands } from '../../../broker/test/incidents/on-call.ts';
-import { adviceOf, commandLines, generalAdvice } from '../../../proto/diagnosis/advice.ts';
-import { fullAdviceText } from '../../../proto/diagnosis/cause-definition.ts';
-import { nodeRowOf, nodeRows } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { adviceOf, commandLines, generalAdvice } from '../../../proto/shared/diagnosis/advice.ts';
+import { fullAdviceText } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { nodeRowOf, nodeRows } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import {
   causes,
   queueRowOf,
   severityOf,
   shortSentenceOf,
-} from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { commandForms } from '../../commands/command-forms.ts';
 import { type CommandRig, withCommands } from '../../commands/test/with-commands.ts';

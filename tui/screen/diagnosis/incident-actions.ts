@@ -1,8 +1,8 @@
 // The keys of an incident. Each acts on the incident's own messages and queues.
 
-import type { AdvisedKey } from '../../../proto/diagnosis/cause-definition.ts';
-import { clientRowOf } from '../../../proto/diagnosis/client-causes.ts';
-import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
+import type { AdvisedKey } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { clientRowOf } from '../../../proto/shared/diagnosis/client-causes.ts';
+import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
 import { adviceOfBroker, groupNameOf } from '../../operations/diagnosis/group-findings.ts';

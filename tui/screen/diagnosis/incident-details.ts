@@ -1,11 +1,11 @@
 // The details of an incident: its fact, culprit and action, then evidence, an example and a curve.
 
 import { describeTrait } from '../../../broker/core/diagnosis/traits/trait-text.ts';
-import { commandLines, withoutPermission } from '../../../proto/diagnosis/advice.ts';
-import type { Advice } from '../../../proto/diagnosis/cause-definition.ts';
-import { queueRowOf } from '../../../proto/diagnosis/groups/verdict.ts';
-import { groupCount } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import { commandLines, withoutPermission } from '../../../proto/shared/diagnosis/advice.ts';
+import type { Advice } from '../../../proto/shared/diagnosis/cause-definition.ts';
+import { queueRowOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import { groupCount } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, BrokerCause } from '../../client/client.ts';
 import {
   causesInGroup,

@@ -1,4 +1,4 @@
-import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import { headlineOf, scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { commaCountText, dayText, minuteText } from '../../text/number-text.ts';
 import { List } from '../lists/list.ts';

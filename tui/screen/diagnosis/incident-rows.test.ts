@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withTotals } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import { withTotals } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { incidentsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup } from '../../client/client.ts';
 import { scopeText } from '../../operations/diagnosis/current-incidents.ts';
 import { type IncidentRow, refreshRows, withNextGroup } from './incident-rows.ts';

@@ -4,10 +4,10 @@
 // follows counts that keep changing. So a row gets its own id here, and passes it to the incident
 // that continues it. The cursor therefore stays on an incident for as long as that lasts.
 
-import { effects } from '../../../proto/diagnosis/cause-effects.ts';
-import { effectOf } from '../../../proto/diagnosis/groups/verdict.ts';
-import { groupCount, groupKey } from '../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentGroupsOf } from '../../../proto/diagnosis/incidents/current-incidents.ts';
+import { effects } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import { effectOf } from '../../../proto/shared/diagnosis/groups/verdict.ts';
+import { groupCount, groupKey } from '../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { incidentGroupsOf } from '../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup, BrokerCause, CurrentIncident } from '../../client/client.ts';
 import { causesInGroup } from '../../operations/diagnosis/current-incidents.ts';
 import { incidentStyle } from './verdict-style.ts';

@@ -3,7 +3,7 @@
 import {
   isComparable,
   withoutComparison,
-} from '../../../proto/diagnosis/comparison/missing-comparison.ts';
+} from '../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
 import type { Reason } from '../../client/client.ts';
 import { comparisonStateAfter } from '../../operations/diagnosis/compared-verdict.ts';
 import { type GroupName, groupClient } from '../messages/message.ts';

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { RefusedProgramTracker } from '../../../broker/router/diagnosis/refused-program-tracker.ts';
 import { MqttClientService } from '../../../broker/router/mqtt/client-service.ts';
-import type { ClientSymptom } from '../../../proto/diagnosis/client-causes.ts';
+import type { ClientSymptom } from '../../../proto/shared/diagnosis/client-causes.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
 

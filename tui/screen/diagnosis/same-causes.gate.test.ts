@@ -11,7 +11,7 @@ import { NodeRouter } from '../../../broker/router/node-router.ts';
 import { AdmissionQueue } from '../../../broker/runtime/admission-queue.ts';
 import { CredentialExpiryMonitor } from '../../../broker/runtime/time/credential-expiry-monitor.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { nodeRowOf } from '../../../proto/diagnosis/cluster/node-causes.ts';
+import { nodeRowOf } from '../../../proto/shared/diagnosis/cluster/node-causes.ts';
 import { type BrokerCause, connect } from '../../client/client.ts';
 import { withCommands } from '../../commands/test/with-commands.ts';
 import type { ClusterFinding } from '../../operations/cluster/cluster-findings.ts';

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { HarmClass } from '../../../proto/diagnosis/cause-effects.ts';
-import type { GroupHealth } from '../../../proto/diagnosis/groups/group-health.ts';
+import type { HarmClass } from '../../../proto/shared/diagnosis/cause-effects.ts';
+import type { GroupHealth } from '../../../proto/shared/diagnosis/groups/group-health.ts';
 import {
   causes,
   type Reason,
   type Severity,
   troubleScore,
   verdictOf,
-} from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { CurrentIncident } from '../../client/client.ts';
 import { incidentStyle, reasonStyle, troublesIn } from './verdict-style.ts';
 

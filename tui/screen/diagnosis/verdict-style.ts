@@ -1,5 +1,5 @@
-import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { effects, type HarmClass } from '../../../proto/diagnosis/cause-effects.ts';
+import { adviceOf, anyQueue } from '../../../proto/shared/diagnosis/advice.ts';
+import { effects, type HarmClass } from '../../../proto/shared/diagnosis/cause-effects.ts';
 import {
   causes,
   effectOf,
@@ -8,7 +8,7 @@ import {
   type Reason,
   type Severity,
   severityOf,
-} from '../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../proto/shared/diagnosis/groups/verdict.ts';
 import type { CurrentIncident, Queue, Subscription } from '../../client/client.ts';
 import type { KeyMeaning } from '../key-bindings.ts';
 import { isLeaderless } from '../messages/message.ts';

@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { InspectionSchedule } from '../../../broker/core/diagnosis/incidents/inspection-schedule.ts';
 import { LeaderSurvey } from '../../../broker/router/lists/leader-survey.ts';
-import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
+import { errorLine } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { withCommands } from '../../commands/test/with-commands.ts';
 import { detailsOf, TestScreen, withScreen } from '../test/with-screen.ts';

@@ -1,6 +1,10 @@
 // The field of a form that is bound to one topic. It asks for the part of an address or filter that
 // follows the topic, so no typed text can lead to another topic.
-import { firstLevel, reservedTopic, topicOfName } from '../../../proto/text/topics/mqtt-names.ts';
+import {
+  firstLevel,
+  reservedTopic,
+  topicOfName,
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import { FieldError } from '../../commands/command-form.ts';
 import { type FormField, formField } from './form.ts';
 

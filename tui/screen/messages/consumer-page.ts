@@ -1,7 +1,7 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { accessDeniedText } from '../../../proto/text/access-denied-text.ts';
+import { accessDeniedText } from '../../../proto/shared/text/access-denied-text.ts';
 import { hasErrorCode } from '../../operations/has-error-code.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';
 import { formatCommand } from '../../text/suggested-commands.ts';

@@ -1,5 +1,5 @@
-import { type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
-import { errorPhrase } from '../../../proto/diagnosis/format-text.ts';
+import { type ErrorGroup, groupByCause } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { errorPhrase } from '../../../proto/shared/diagnosis/format-text.ts';
 import { listedByName } from '../../commands/command-forms.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import { commaCountText, thousandsText } from '../../text/number-text.ts';

@@ -1,7 +1,11 @@
 // Keeps searches honest in a list with decoded payloads. A search reads the stored bytes, where it
 // finds none of the decoded fields. So `!json.state:paid` would select the paid orders too, and the
 // next key could delete them.
-import { jsonPathOf, type ParsedTerm, termsOf } from '../../../proto/text/search/search-term.ts';
+import {
+  jsonPathOf,
+  type ParsedTerm,
+  termsOf,
+} from '../../../proto/shared/text/search/search-term.ts';
 
 export const notSearchedText = 'A search cannot see decoded fields.';
 export const otherSearchText = 'Search by key or header.';

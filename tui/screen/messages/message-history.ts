@@ -2,7 +2,7 @@ import {
   matchesMqttFilter,
   nameOfAddress,
   parseShare,
-} from '../../../proto/text/topics/mqtt-names.ts';
+} from '../../../proto/shared/text/topics/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
 import { fetchResult } from '../../operations/messages/message-result.ts';
 import { readableResult } from '../../payloads/decoded-text.ts';

@@ -1,5 +1,5 @@
 import { deliveryOptions } from '../../../proto/options.ts';
-import { prettyJson } from '../../../proto/text/json/json-format.ts';
+import { prettyJson } from '../../../proto/shared/text/json/json-format.ts';
 import { bytesText } from '../../text/number-text.ts';
 import { optionSummary } from '../../text/option-text.ts';
 import { exportActions } from '../dialogs/export-actions.ts';

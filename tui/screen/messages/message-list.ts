@@ -1,6 +1,6 @@
-import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
-import { jobNameOf } from '../../../proto/text/job-name.ts';
-import { searchTerm } from '../../../proto/text/search/search-term.ts';
+import { causeIdOf } from '../../../proto/shared/diagnosis/error-pattern.ts';
+import { jobNameOf } from '../../../proto/shared/text/job-name.ts';
+import { searchTerm } from '../../../proto/shared/text/search/search-term.ts';
 import { deadReasonText } from '../../text/message-event-text.ts';
 import {
   bytesText,

@@ -1,5 +1,5 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
-import { withoutStackFrames } from '../../../proto/diagnosis/error-pattern.ts';
+import { withoutStackFrames } from '../../../proto/shared/diagnosis/error-pattern.ts';
 import type {
   BrowsedMessage,
   FinishedMessage,

@@ -1,4 +1,4 @@
-import { searchTerm } from '../../../proto/text/search/search-term.ts';
+import { searchTerm } from '../../../proto/shared/text/search/search-term.ts';
 import type { ListColumn } from '../lists/columns.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { ShownMessage } from './message.ts';

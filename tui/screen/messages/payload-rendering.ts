@@ -1,6 +1,6 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
-import { prettyJson } from '../../../proto/text/json/json-format.ts';
-import { jsonTokensOf } from '../../../proto/text/json/json-scan.ts';
+import { prettyJson } from '../../../proto/shared/text/json/json-format.ts';
+import { jsonTokensOf } from '../../../proto/shared/text/json/json-scan.ts';
 import { type DecodedPayload, decodingText } from '../../payloads/decode-payload.ts';
 import { isJsonDocument, isText } from '../../payloads/detect-text.ts';
 import { celeryTaskOf, unwrapPayload } from '../../text/unwrap-payload.ts';

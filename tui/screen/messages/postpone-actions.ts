@@ -1,4 +1,4 @@
-import { earlierRulesText } from '../../../proto/diagnosis/groups/postponed-messages.ts';
+import { earlierRulesText } from '../../../proto/shared/diagnosis/groups/postponed-messages.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
 import { thousandsText } from '../../text/number-text.ts';
 import { ruleText } from '../../text/postponement-text.ts';

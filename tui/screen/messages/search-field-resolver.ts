@@ -1,4 +1,4 @@
-import { guessJsonTerm, jsonField } from '../../../proto/text/search/search-term.ts';
+import { guessJsonTerm, jsonField } from '../../../proto/shared/text/search/search-term.ts';
 import { type Line, span } from '../terminal/styled-line.ts';
 import { notSearchedText, searchesPayloads, withNegationsRefused } from './decoded-search-guard.ts';
 import type { ShownMessage } from './message.ts';

@@ -1,5 +1,5 @@
-import type { ChartMeasure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.ts';
-import { formatRunTime } from '../../../proto/diagnosis/format-text.ts';
+import type { ChartMeasure, TimeMeasure } from '../../../proto/shared/diagnosis/chart-spans.ts';
+import { formatRunTime } from '../../../proto/shared/diagnosis/format-text.ts';
 import { sumOf } from '../../../proto/shared/sum.ts';
 import { shortNumberText, shortRateText } from '../../text/number-text.ts';
 import { clamp, type Size } from './box.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exactFileTextOf } from '../../../proto/text/text-file.ts';
+import { exactFileTextOf } from '../../../proto/shared/text/text-file.ts';
 import { safeLines } from '../../text/safe-text.ts';
 import type { Terminal } from '../screen.ts';
 

@@ -4,7 +4,7 @@ import {
   type ListSort,
   parseListSearch,
   trafficSecondsMax,
-} from '../../../proto/text/search/list-search.ts';
+} from '../../../proto/shared/text/search/list-search.ts';
 import {
   fetchListWindow,
   type ListedByNoun,

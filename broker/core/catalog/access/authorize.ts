@@ -5,12 +5,12 @@ import {
   type Permission,
   permissions,
 } from '../../../../proto/access-table.ts';
-import { accessDeniedText, noTokenText } from '../../../../proto/text/access-denied-text.ts';
+import { accessDeniedText, noTokenText } from '../../../../proto/shared/text/access-denied-text.ts';
 import {
   firstLevel,
   nameOfAddress,
   topicOfMqttFilter,
-} from '../../../../proto/text/topics/mqtt-names.ts';
+} from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { Levels } from '../../routing/topic-filter.ts';
 import { intersectFilter, patternCovers, patternLevels } from './address-grants.ts';

@@ -1,8 +1,8 @@
 // The rules for creating names on an open or closed broker, and for automatic topics.
 
 import { teamsFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import { accessDeniedText } from '../../../../proto/text/access-denied-text.ts';
-import { reservedTopic } from '../../../../proto/text/topics/mqtt-names.ts';
+import { accessDeniedText } from '../../../../proto/shared/text/access-denied-text.ts';
+import { reservedTopic } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
 import type { TopicRecord } from '../catalog-record.ts';
 import type { CatalogState } from '../catalog-state.ts';

@@ -11,13 +11,13 @@ import type {
   AccessExplanation,
   AccessQuery,
 } from '../../../../proto/http/access.ts';
-import { isAddressPattern } from '../../../../proto/text/topics/address-pattern.ts';
+import { isAddressPattern } from '../../../../proto/shared/text/topics/address-pattern.ts';
 import {
   addressOfName,
   firstLevel,
   nameOfAddress,
   reservedTopic,
-} from '../../../../proto/text/topics/mqtt-names.ts';
+} from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
 import { canonicalFiltersOf } from '../../routing/topic-filter.ts';
 import type { GroupRecord, TopicRecord } from '../catalog-record.ts';

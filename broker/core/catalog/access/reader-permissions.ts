@@ -8,7 +8,7 @@ import {
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../../proto/text/topics/mqtt-names.ts';
+} from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import { BrokerError } from '../../broker-error.ts';
 import {
   anyLevels,

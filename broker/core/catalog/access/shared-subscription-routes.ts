@@ -3,7 +3,7 @@
 
 import { limits } from '../../../../proto/limits.ts';
 import { mixedSharesFeatureLevel } from '../../../../proto/log/feature-level.ts';
-import { firstLevel } from '../../../../proto/text/topics/mqtt-names.ts';
+import { firstLevel } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import {
   anyLevels,
   canonicalFiltersOf,

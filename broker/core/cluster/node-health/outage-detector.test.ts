@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { healthProblemsOf } from '../../../../proto/diagnosis/cluster/node-problems.ts';
+import { healthProblemsOf } from '../../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import { type Heartbeat, OutageDetector } from './outage-detector.ts';
 
 const checkMs = 100;

@@ -1,4 +1,4 @@
-import type { NodeProblem } from '../../../../proto/diagnosis/cluster/node-problems.ts';
+import type { NodeProblem } from '../../../../proto/shared/diagnosis/cluster/node-problems.ts';
 import {
   explainedMs,
   type OutageSeries,

@@ -4,8 +4,8 @@
 // same time. A plain ring of them would cover milliseconds of a busy queue. So `thin` keeps three
 // kinds of rounds: the latest, the latest that have both acks and failures, and a sample of the
 // last day that gets sparser with age.
-import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
-import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
+import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts';
+import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { scatter } from '../failures/failure-sample.ts';
 import { FailedMessages, keepNewest, setNewest } from './failed-messages.ts';

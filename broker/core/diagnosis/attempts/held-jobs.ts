@@ -3,7 +3,7 @@
 // A service that stays throttled causes many short holds. Between two of them a worker tries the
 // next job, and the delay of a nacked job may outlast its hold, because repeated nacks back off. To
 // its owner, all of that is one wait. So the diagnosis follows the jobs, and not the single holds.
-import { workerName } from '../../../../proto/diagnosis/worker-name.ts';
+import { workerName } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { type Hold, holdEndOf } from '../../dispatch/limits/holds.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { causeIdOf } from '../../../../proto/shared/diagnosis/error-pattern.ts';
 import { runAllSteps } from '../../../../proto/shared/stepwise-work.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { AttemptHistory } from '../attempts/attempt-history.ts';

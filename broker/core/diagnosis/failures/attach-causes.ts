@@ -1,7 +1,7 @@
-import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
-import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
-import { findingRankOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { causeIdOf } from '../../../../proto/shared/diagnosis/error-pattern.ts';
+import { errorPhrase } from '../../../../proto/shared/diagnosis/format-text.ts';
+import { findingRankOf, type Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { MergedWorkers } from '../workers/merge-worker-reports.ts';
 import type { WorkerProblem } from '../workers/unhealthy-workers.ts';

@@ -2,8 +2,8 @@ import {
   type FailureCause,
   listedCausesMax,
   type SharedValue,
-} from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
+} from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { causeText, commonText, remarkText, sharedText } from '../finding-text.ts';

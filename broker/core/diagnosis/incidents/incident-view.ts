@@ -1,13 +1,20 @@
 // Turns the record of an incident into its REST form. The public words are made from the public
 // fields alone, so a value cannot reach them by mistake.
 
-import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { isWaitReason } from '../../../../proto/diagnosis/comparison/missing-comparison.ts';
-import { culpritsIn, starvationIn } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
-import { errorPhrase, formatRunTime, instantOf } from '../../../../proto/diagnosis/format-text.ts';
-import { queueRowOf, titleClauseOf } from '../../../../proto/diagnosis/groups/verdict.ts';
-import type { Incident } from '../../../../proto/diagnosis/incidents/incidents.ts';
-import { joinWords } from '../../../../proto/text/join-words.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { isWaitReason } from '../../../../proto/shared/diagnosis/comparison/missing-comparison.ts';
+import {
+  culpritsIn,
+  starvationIn,
+} from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+import {
+  errorPhrase,
+  formatRunTime,
+  instantOf,
+} from '../../../../proto/shared/diagnosis/format-text.ts';
+import { queueRowOf, titleClauseOf } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { Incident } from '../../../../proto/shared/diagnosis/incidents/incidents.ts';
+import { joinWords } from '../../../../proto/shared/text/join-words.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 import { withTraitPhrase } from '../traits/trait-text.ts';
 import { type Findings, findingsIn, statsIn, termsOfCause } from './stored-findings.ts';

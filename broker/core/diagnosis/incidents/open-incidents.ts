@@ -5,16 +5,23 @@ import {
   failedPercent,
   isDeadLettering,
   isFailing,
-} from '../../../../proto/diagnosis/groups/failed-attempts.ts';
-import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
-import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
-import { type Cause, type Reason, severityOf } from '../../../../proto/diagnosis/groups/verdict.ts';
+} from '../../../../proto/shared/diagnosis/groups/failed-attempts.ts';
+import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import {
+  changeDates,
+  type LoadChanges,
+} from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import {
+  type Cause,
+  type Reason,
+  severityOf,
+} from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import {
   groupLatenessOf,
   hasBacklog,
   unservedCounts,
   waitingCount,
-} from '../../../../proto/diagnosis/groups/waiting-messages.ts';
+} from '../../../../proto/shared/diagnosis/groups/waiting-messages.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { type IncidentKind, isOpen, type StoredIncident } from '../../groups/incident-records.ts';
 import { type EffectStart, lateSince, startsAfter } from './symptom-starts.ts';

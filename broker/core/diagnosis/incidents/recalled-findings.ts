@@ -1,7 +1,7 @@
 // Rewords the findings of a record for a live response, whose counts they must not contradict.
-import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { withoutCount } from '../../../../proto/diagnosis/comparison/sample-share-text.ts';
-import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { withoutCount } from '../../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
+import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 
 const asEarlier = <Finding extends { readonly sentence: string }>(finding: Finding): Finding => ({
   ...finding,

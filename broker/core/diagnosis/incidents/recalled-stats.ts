@@ -1,9 +1,9 @@
 // Gives a leader the stats of "before" that it never saw. Its own series of readings begins
 // inside the incident, so it would find nothing, or take the trouble for the usual state.
 
-import { msOf } from '../../../../proto/diagnosis/format-text.ts';
-import type { Symptoms } from '../../../../proto/diagnosis/groups/group-health.ts';
-import type { LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
+import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
+import type { Symptoms } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import { openIncident, type StoredIncident } from '../../groups/incident-records.ts';
 import { type PartitionWork, presentStats } from '../trends/detect-changes.ts';
 import { statsIn } from './stored-findings.ts';

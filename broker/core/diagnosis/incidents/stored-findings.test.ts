@@ -3,8 +3,8 @@ import * as assert from 'uvu/assert';
 import type {
   FailureCause,
   SickWorker,
-} from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
+} from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { encodeFindings, mergeFindings } from './stored-findings.ts';
 

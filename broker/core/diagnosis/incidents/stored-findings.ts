@@ -2,13 +2,13 @@
 // ever fades: messages leave the history, and a new leader knows no earlier run times. So an
 // inspection that names fewer culprits is taken to know less, and not to prove them innocent.
 
-import type { FailureCause } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
+import type { FailureCause } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
 import {
   changeDates,
   changeFacts,
   type LoadChanges,
-} from '../../../../proto/diagnosis/groups/load-changes.ts';
+} from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { StoredIncident } from '../../groups/incident-records.ts';
 

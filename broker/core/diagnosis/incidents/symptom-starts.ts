@@ -1,11 +1,11 @@
 // The start of each effect in a queue or subscription. A verdict cannot tell it: its dates are those
 // of the oldest or the newest message, and move on. Only late and failing queues have a record, so
 // the leader also remembers when a survey first saw each effect.
-import type { CauseEffect } from '../../../../proto/diagnosis/cause-effects.ts';
-import { msOf } from '../../../../proto/diagnosis/format-text.ts';
-import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
-import { effectOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
-import { groupLatenessOf } from '../../../../proto/diagnosis/groups/waiting-messages.ts';
+import type { CauseEffect } from '../../../../proto/shared/diagnosis/cause-effects.ts';
+import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
+import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import { effectOf, type Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
+import { groupLatenessOf } from '../../../../proto/shared/diagnosis/groups/waiting-messages.ts';
 
 /** Trouble that returns within this time continues its incident. */
 export const gapMsMax = 60_000;

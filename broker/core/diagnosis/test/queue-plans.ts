@@ -1,6 +1,6 @@
 // Plans for simulated queues: healthy ones, incidents that have no culprit, and incidents with a
 // planted culprit.
-import { instantOf } from '../../../../proto/diagnosis/format-text.ts';
+import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { between, type Random } from './random-queues.ts';
 import {
   type Content,

@@ -5,8 +5,8 @@ import {
   isSilent,
   type Lateness,
   latenessOf,
-} from '../../../../proto/diagnosis/groups/lateness.ts';
-import type { LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
+} from '../../../../proto/shared/diagnosis/groups/lateness.ts';
+import type { LoadChanges } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import { detectChanges } from '../trends/detect-changes.ts';
 import { PartitionTimings } from '../trends/group-timings.ts';
 import { waitSignalsOf, workerContactOf } from '../trends/lateness-signals.ts';

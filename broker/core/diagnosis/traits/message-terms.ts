@@ -4,7 +4,7 @@ import {
   type JsonStep,
   pathStepsOf,
   rangeTerm,
-} from '../../../../proto/text/search/search-term.ts';
+} from '../../../../proto/shared/text/search/search-term.ts';
 import type { Traits } from './message-traits.ts';
 
 export interface MessageTerms {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { stepBytes } from '../../../../proto/text/json/json-reader.ts';
+import { stepBytes } from '../../../../proto/shared/text/json/json-reader.ts';
 import { traitsOf } from './message-traits.ts';
 
 const many = <Item>(length: number, item: Item): Item[] => new Array<Item>(length).fill(item);

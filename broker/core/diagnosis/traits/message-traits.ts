@@ -1,14 +1,14 @@
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
 import { decodeUtf8 } from '../../../../proto/shared/bytes.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { jobNameHeader } from '../../../../proto/text/job-name.ts';
-import { childrenOf } from '../../../../proto/text/json/json-children.ts';
+import { jobNameHeader } from '../../../../proto/shared/text/job-name.ts';
+import { childrenOf } from '../../../../proto/shared/text/json/json-children.ts';
 import {
   mayBeBase64Json,
   payloadJson,
   unwrapInSteps,
-} from '../../../../proto/text/json/json-in-base64.ts';
-import { isJsonContent, trimmedJson } from '../../../../proto/text/json/json-scan.ts';
+} from '../../../../proto/shared/text/json/json-in-base64.ts';
+import { isJsonContent, trimmedJson } from '../../../../proto/shared/text/json/json-scan.ts';
 import {
   anyItem,
   exactTerm,
@@ -18,7 +18,7 @@ import {
   presenceTerm,
   type SearchField,
   searchTerm,
-} from '../../../../proto/text/search/search-term.ts';
+} from '../../../../proto/shared/text/search/search-term.ts';
 import { withoutPrivatePrefix } from '../../routing/topic-filter.ts';
 
 /**

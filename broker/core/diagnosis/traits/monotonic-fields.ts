@@ -1,5 +1,5 @@
 // Times and ids that merely grow set any two periods apart, and explain nothing.
-import { instantOf } from '../../../../proto/diagnosis/format-text.ts';
+import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { isValueTerm, type MessageTerms, valueIn } from './message-terms.ts';
 
 type Value = string | number;

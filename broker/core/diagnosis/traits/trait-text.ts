@@ -1,5 +1,5 @@
 // Puts a search term in words. A value keeps the term's escapes.
-import { formatCount } from '../../../../proto/diagnosis/format-text.ts';
+import { formatCount } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { fieldOf, isFieldTerm, isValueTerm, valueIn } from './message-terms.ts';
 
 const fieldWords = new Map([

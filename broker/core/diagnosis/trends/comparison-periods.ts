@@ -1,5 +1,5 @@
 // The periods of a series of readings that are compared: the trouble, and the time before it.
-import { isBacklog } from '../../../../proto/diagnosis/groups/lateness.ts';
+import { isBacklog } from '../../../../proto/shared/diagnosis/groups/lateness.ts';
 import { readingAt, type WorkReading, workBetween } from './work-time-series.ts';
 
 export interface ReadingPeriod {

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { changeLines } from '../../../../proto/diagnosis/groups/load-change-text.ts';
+import { changeLines } from '../../../../proto/shared/diagnosis/groups/load-change-text.ts';
 import {
   healthyQueues,
   incidentsWithCulprit,

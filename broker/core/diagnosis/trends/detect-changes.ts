@@ -5,8 +5,11 @@
 // seconds an hour later, and it ignores changes that left no backlog. Run time and workers are also
 // compared for the latest jobs, because they decide which advice is right now.
 
-import { instantOf } from '../../../../proto/diagnosis/format-text.ts';
-import { changeDates, type LoadChanges } from '../../../../proto/diagnosis/groups/load-changes.ts';
+import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
+import {
+  changeDates,
+  type LoadChanges,
+} from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import {
   backlogGrowthPeriod,

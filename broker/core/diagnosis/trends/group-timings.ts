@@ -1,6 +1,6 @@
 // A leader's memory of how long messages wait and run. It begins again with each leader.
 // Delivery uses it only to free waiting messages before they expire.
-import type { WorkerIdentity } from '../../../../proto/diagnosis/worker-name.ts';
+import type { WorkerIdentity } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import { RequeueTimes } from './requeue-times.ts';
 import { type GroupWorkState, type RunningJob, WorkTracker } from './work-tracker.ts';
 

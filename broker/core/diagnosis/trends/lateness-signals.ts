@@ -1,5 +1,8 @@
 // Turns a leader's timings into the signs by which lateness is judged.
-import type { BacklogWait, ConsumerContact } from '../../../../proto/diagnosis/groups/lateness.ts';
+import type {
+  BacklogWait,
+  ConsumerContact,
+} from '../../../../proto/shared/diagnosis/groups/lateness.ts';
 import { periodBefore } from './comparison-periods.ts';
 import { GroupTimings } from './group-timings.ts';
 import { mergeSeries, workBetween } from './work-time-series.ts';

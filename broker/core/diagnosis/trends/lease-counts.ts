@@ -1,9 +1,9 @@
-import type { LeaseTrend } from '../../../../proto/diagnosis/groups/lease-growth.ts';
+import type { LeaseTrend } from '../../../../proto/shared/diagnosis/groups/lease-growth.ts';
 import {
   type WorkerIdentity,
   workerLabel,
   workerName,
-} from '../../../../proto/diagnosis/worker-name.ts';
+} from '../../../../proto/shared/diagnosis/worker-name.ts';
 
 type Leases = { readonly size: number; values(): Iterable<WorkerIdentity> };
 

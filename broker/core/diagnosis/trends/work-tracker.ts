@@ -1,4 +1,4 @@
-import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
+import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Lease } from '../../dispatch/leases/lease.ts';
 import { setNewest } from '../attempts/failed-messages.ts';
 import type { PartitionWork, RunningJobs } from './detect-changes.ts';

@@ -1,6 +1,6 @@
 // Finds the traits that explain a rise of the arrivals.
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
-import { termsOf } from '../../../../proto/text/search/search-term.ts';
+import { termsOf } from '../../../../proto/shared/text/search/search-term.ts';
 import {
   hasTrait,
   lacksTrait,

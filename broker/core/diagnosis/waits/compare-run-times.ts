@@ -5,7 +5,7 @@
 // earlier jobs. It is named only if it has slowed down much more than the other jobs, or has become
 // much more common.
 
-import { noiseMs } from '../../../../proto/diagnosis/groups/load-changes.ts';
+import { noiseMs } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import { hasTrait, isValueTerm, lacksTrait, type MessageTerms } from '../traits/message-terms.ts';

@@ -2,8 +2,8 @@
 // who?
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { WaitFinding } from '../../../../proto/diagnosis/comparison/wait-findings.ts';
-import type { Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
+import type { WaitFinding } from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import { parseSearch } from '../../search/parse-search.ts';
 import { findingsIn, messageOf } from '../test/diagnose-simulated.ts';
 import {

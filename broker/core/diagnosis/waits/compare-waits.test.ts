@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { instantOf } from '../../../../proto/diagnosis/format-text.ts';
+import { instantOf } from '../../../../proto/shared/diagnosis/format-text.ts';
 import { findingsIn } from '../test/diagnose-simulated.ts';
 import { type Content, type QueuePlan, simulate, start } from '../test/simulated-queue.ts';
 import { questionOf, type WaitQuestion } from './wait-sample.ts';

@@ -1,13 +1,13 @@
 // Answers "who makes the messages wait?" from the samples of all partitions of a queue or
 // subscription.
 
-import type { SampleShare } from '../../../../proto/diagnosis/comparison/sample-share-text.ts';
+import type { SampleShare } from '../../../../proto/shared/diagnosis/comparison/sample-share-text.ts';
 import {
   culpritsIn,
   priorityTerm,
   type WaitFinding,
-} from '../../../../proto/diagnosis/comparison/wait-findings.ts';
-import { type WorkerIdentity, workerKey } from '../../../../proto/diagnosis/worker-name.ts';
+} from '../../../../proto/shared/diagnosis/comparison/wait-findings.ts';
+import { type WorkerIdentity, workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import {
   commonText,

@@ -1,10 +1,10 @@
 // The data with which a queue's waiting and running messages are compared with earlier ones.
 
-import { msOf } from '../../../../proto/diagnosis/format-text.ts';
-import { changesIn } from '../../../../proto/diagnosis/groups/load-changes.ts';
-import type { ReportedRule } from '../../../../proto/diagnosis/groups/postponed-messages.ts';
-import type { Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
-import type { WorkerIdentity } from '../../../../proto/diagnosis/worker-name.ts';
+import { msOf } from '../../../../proto/shared/diagnosis/format-text.ts';
+import { changesIn } from '../../../../proto/shared/diagnosis/groups/load-changes.ts';
+import type { ReportedRule } from '../../../../proto/shared/diagnosis/groups/postponed-messages.ts';
+import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { WorkerIdentity } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { RecordedAttempt } from '../attempts/attempt-history.ts';
 import { spreadIndexes } from '../failures/failure-sample.ts';

@@ -1,6 +1,6 @@
 // Joins the attempt histories that the leaders of a group's partitions have.
 
-import { workerKey } from '../../../../proto/diagnosis/worker-name.ts';
+import { workerKey } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
 import type { WorkerReport } from '../attempts/attempt-history.ts';
 import type { RecordedAttempt, RecordedCause } from '../attempts/group-attempts.ts';

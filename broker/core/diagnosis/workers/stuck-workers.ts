@@ -1,11 +1,11 @@
 // Finds the workers that hold jobs and finish none. That is a fact, and needs no test against
 // chance. It does not say whether they hang, were killed, or run long jobs.
-import { stuckAfter } from '../../../../proto/diagnosis/groups/wait-advice.ts';
+import { stuckAfter } from '../../../../proto/shared/diagnosis/groups/wait-advice.ts';
 import {
   type WorkerIdentity,
   workerKey,
   workerLabel,
-} from '../../../../proto/diagnosis/worker-name.ts';
+} from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { fieldOf, isValueTerm } from '../traits/message-terms.ts';
 import { findSuspectTraits, type SuspectTrait } from '../traits/suspect-traits.ts';

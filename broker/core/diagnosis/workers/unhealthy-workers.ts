@@ -1,8 +1,12 @@
 // Finds the workers that fail while others, at the same time, do not.
 
-import type { SickWorker } from '../../../../proto/diagnosis/comparison/failure-causes.ts';
-import { mergeErrors } from '../../../../proto/diagnosis/error-pattern.ts';
-import { formatAge, formatCount, instantOf } from '../../../../proto/diagnosis/format-text.ts';
+import type { SickWorker } from '../../../../proto/shared/diagnosis/comparison/failure-causes.ts';
+import { mergeErrors } from '../../../../proto/shared/diagnosis/error-pattern.ts';
+import {
+  formatAge,
+  formatCount,
+  instantOf,
+} from '../../../../proto/shared/diagnosis/format-text.ts';
 import type { Steps } from '../../../../proto/shared/stepwise-work.ts';
 import { lastFailurePeriod } from '../failures/failure-periods.ts';
 import { comparedCausesMax } from '../failures/failure-sample.ts';

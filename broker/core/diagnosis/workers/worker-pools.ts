@@ -4,7 +4,7 @@ import {
   type WorkerIdentity,
   workerHostOf,
   workerLabel,
-} from '../../../../proto/diagnosis/worker-name.ts';
+} from '../../../../proto/shared/diagnosis/worker-name.ts';
 
 /** One worker, or several that have a name, a host or the start of either in common. */
 export interface WorkerPool<Worker> {

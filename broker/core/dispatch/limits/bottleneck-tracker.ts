@@ -7,7 +7,7 @@
 // poll away, if consumers have lately waited for it for a tenth of the time, or if it allows
 // nothing now. The first such limit of `delivery-limits.ts` is named. Without one, the messages
 // wait for workers.
-import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
+import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { usesKeys } from '../../groups/order/delivery-lane.ts';
 import { readyCount } from '../../postpone/postponed-messages.ts';

@@ -1,4 +1,4 @@
-import { workerName } from '../../../../proto/diagnosis/worker-name.ts';
+import { workerName } from '../../../../proto/shared/diagnosis/worker-name.ts';
 import type { HoldResult, HoldScope } from '../../../../proto/holds.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';

@@ -1,5 +1,5 @@
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { parseRate } from '../../../../proto/text/parse-rate.ts';
+import { parseRate } from '../../../../proto/shared/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { DeadlineBuckets } from '../deadline-buckets.ts';
 import { Holds, wholeGroup } from './holds.ts';

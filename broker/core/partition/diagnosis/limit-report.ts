@@ -1,5 +1,5 @@
 // A leader's report on the limits and the held jobs of a group, for the diagnosis.
-import type { DeliveryLimit } from '../../../../proto/diagnosis/groups/delivery-limits.ts';
+import type { DeliveryLimit } from '../../../../proto/shared/diagnosis/groups/delivery-limits.ts';
 import { type HeldJob, probeMs } from '../../diagnosis/attempts/held-jobs.ts';
 import { LeaseTable } from '../../dispatch/leases/lease-table.ts';
 import { heldCount, keysOverLimit } from '../../dispatch/limits/delivery-limits.ts';

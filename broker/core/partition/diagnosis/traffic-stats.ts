@@ -1,6 +1,6 @@
-import type { RecentLoss } from '../../../../proto/diagnosis/groups/group-health.ts';
-import { lossRememberedMs } from '../../../../proto/diagnosis/groups/lost-messages.ts';
-import { sqsGivenBack } from '../../../../proto/diagnosis/sqs-workers.ts';
+import type { RecentLoss } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
+import { lossRememberedMs } from '../../../../proto/shared/diagnosis/groups/lost-messages.ts';
+import { sqsGivenBack } from '../../../../proto/shared/diagnosis/sqs-workers.ts';
 import { FailureRatio } from '../../diagnosis/attempts/failure-ratio.ts';
 import { AckLatencyHistogram } from '../../dispatch/ack-latency.ts';
 import type { GroupDispatcher } from '../../dispatch/group-dispatcher.ts';

@@ -1,4 +1,4 @@
-import { parseRate } from '../../../../proto/text/parse-rate.ts';
+import { parseRate } from '../../../../proto/shared/text/parse-rate.ts';
 import type { DeliveryGroup } from '../../groups/delivery-group.ts';
 import { meanAgeOf, safetyFactor } from '../../postpone/overdue-matches.ts';
 import type { LeaderContext } from '../leader-context.ts';

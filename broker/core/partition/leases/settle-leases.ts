@@ -1,4 +1,4 @@
-import { expiryErrorOf, isSqsConsumer } from '../../../../proto/diagnosis/sqs-workers.ts';
+import { expiryErrorOf, isSqsConsumer } from '../../../../proto/shared/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { limits } from '../../../../proto/limits.ts';
 import type { IEntry } from '../../../../proto/log/log-messages.ts';

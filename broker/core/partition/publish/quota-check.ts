@@ -1,5 +1,5 @@
 import type { IMessage } from '../../../../proto/log/log-messages.ts';
-import { reservedTopic } from '../../../../proto/text/topics/mqtt-names.ts';
+import { reservedTopic } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { DataPartitionState } from '../../groups/data-partition-state.ts';
 import { type DefinitionIdentity, shareOwner } from '../../groups/group-definition.ts';
 import type { OverQuota, RefusedOutcome } from '../partition-input.ts';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { isJsonContent } from '../../../../proto/text/json/json-scan.ts';
+import { isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
 import type { FeedMessage, FeedView } from '../../../router/feed/feed-types.ts';
 import type { SearchedPage } from '../../../router/lists/list-types.ts';
 import type {

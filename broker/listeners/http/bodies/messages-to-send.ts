@@ -1,8 +1,8 @@
 import type { OutgoingJson } from '../../../../proto/http/messages.ts';
 import { deliveryOptionsOf } from '../../../../proto/options.ts';
-import { isJsonContent } from '../../../../proto/text/json/json-scan.ts';
-import { parseTime } from '../../../../proto/text/parse-time.ts';
-import { type TraceName, traceHeadersOf } from '../../../../proto/text/trace-headers.ts';
+import { isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
+import { parseTime } from '../../../../proto/shared/text/parse-time.ts';
+import { type TraceName, traceHeadersOf } from '../../../../proto/shared/text/trace-headers.ts';
 import { contentTypeProblem, issuesMax, MessageBatch } from '../../../router/input-checks.ts';
 import type { MessageToSend } from '../../../router/messages/message-types.ts';
 

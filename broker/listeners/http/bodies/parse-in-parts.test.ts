@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findValues } from '../../../../proto/text/json/json-scan.ts';
+import { findValues } from '../../../../proto/shared/text/json/json-scan.ts';
 import { parseInParts } from './request-body.ts';
 
 const parse = (json: Buffer): unknown => JSON.parse(json.toString());

@@ -10,7 +10,7 @@ import {
   countParts,
   findValues,
   isNestedDeeper,
-} from '../../../../proto/text/json/json-scan.ts';
+} from '../../../../proto/shared/text/json/json-scan.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { MemoryBudget } from '../../../core/memory/memory-budget.ts';
 import { invalidField } from '../../../router/input-checks.ts';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { findValues, isJsonContent } from '../../../../proto/text/json/json-scan.ts';
+import { findValues, isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
 import type { EndedMessage, Ends } from '../../../router/messages/result-types.ts';
 
 /**

@@ -15,7 +15,7 @@ import {
   topicPaths,
   userPaths,
 } from '../../../../proto/http/paths.ts';
-import { withPatternInWords } from '../../../../proto/text/pattern-descriptions.ts';
+import { withPatternInWords } from '../../../../proto/shared/text/pattern-descriptions.ts';
 import { bodyChecker, pointer } from '../../../test/rig/openapi-checker.ts';
 import { withHttpEdge } from '../../../test/rig/with-http-edge.ts';
 

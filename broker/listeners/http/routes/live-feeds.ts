@@ -11,7 +11,7 @@ import {
 } from '../../../../proto/http/feeds.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { parseTime } from '../../../../proto/text/parse-time.ts';
+import { parseTime } from '../../../../proto/shared/text/parse-time.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf } from '../../../router/feed/feed-types.ts';

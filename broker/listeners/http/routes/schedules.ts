@@ -1,6 +1,6 @@
 import { Receipt } from '../../../../proto/http/messages.ts';
 import * as schemas from '../../../../proto/http/schedules.ts';
-import { isJsonContent } from '../../../../proto/text/json/json-scan.ts';
+import { isJsonContent } from '../../../../proto/shared/text/json/json-scan.ts';
 import { InvalidFields } from '../../../router/input-checks.ts';
 import type { ScheduleMessage, ScheduleView } from '../../../router/schedules/schedule-types.ts';
 import { type BodyMessage, toMessagesToSend } from '../bodies/messages-to-send.ts';

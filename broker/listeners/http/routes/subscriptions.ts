@@ -1,5 +1,5 @@
 import * as schemas from '../../../../proto/http/subscriptions.ts';
-import { parseTime } from '../../../../proto/text/parse-time.ts';
+import { parseTime } from '../../../../proto/shared/text/parse-time.ts';
 import type { SubscriptionView } from '../../../router/lists/view-types.ts';
 import { toInstant, withInstants } from '../bodies/timestamps.ts';
 import { routeDefiner } from '../define-route.ts';

@@ -1,6 +1,6 @@
 // The codec is our own, because `mqtt-packet` loses the order of user properties and hides invalid
 // UTF-8. The tests use that package as an independent reference.
-import { parseShare } from '../../../../proto/text/topics/mqtt-names.ts';
+import { parseShare } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import {
   type AckPacket,
   type ApplicationMessage,

@@ -1,4 +1,4 @@
-import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
+import { isDatabaseUrl } from '../../../../proto/shared/text/database-url.ts';
 import type { LocalNodes } from '../../../screen/broker-connection.ts';
 import { quoteWord } from '../../../text/shell-quote.ts';
 import { CommandError } from '../../command-error.ts';

@@ -1,6 +1,6 @@
 // Derives the addresses of each node of a local cluster from `--listen` and `--advertise`.
 import { isIP } from 'node:net';
-import { withoutSecrets } from '../../../../proto/text/redact-secrets.ts';
+import { withoutSecrets } from '../../../../proto/shared/text/redact-secrets.ts';
 import { isWildcard } from '../../../client/internal.ts';
 import { usageError } from '../../command-error.ts';
 import { hostOf, lacksHost } from '../../serve/certificate-hosts.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { isDatabaseUrl, nodeDatabaseUrl } from '../../../../proto/text/database-url.ts';
+import { isDatabaseUrl, nodeDatabaseUrl } from '../../../../proto/shared/text/database-url.ts';
 import { optionName } from '../../../text/option-text.ts';
 import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';

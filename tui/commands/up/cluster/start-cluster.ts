@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isDatabaseUrl } from '../../../../proto/text/database-url.ts';
+import { isDatabaseUrl } from '../../../../proto/shared/text/database-url.ts';
 import { readFileIfExists } from '../../../client/internal.ts';
 import type { LocalNodes } from '../../../screen/broker-connection.ts';
 import { formatCommand } from '../../../text/suggested-commands.ts';

@@ -1,8 +1,8 @@
 // A case for each row in the tables of causes. every-cause.gate.test.ts takes it through the
 // commands and the screen.
 import type { ClusterView } from '../../../../broker/router/cluster/cluster-view.ts';
-import type { ClusterHealth } from '../../../../proto/diagnosis/cause-definition.ts';
-import type { GroupHealth } from '../../../../proto/diagnosis/groups/group-health.ts';
+import type { ClusterHealth } from '../../../../proto/shared/diagnosis/cause-definition.ts';
+import type { GroupHealth } from '../../../../proto/shared/diagnosis/groups/group-health.ts';
 
 export const now = Date.parse('2030-01-01T12:00:00Z');
 const since = now - 120_000;

@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import { topicOfName } from '../../../../proto/text/topics/mqtt-names.ts';
+import { topicOfName } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { shortDurationText, slowRateText, thousandsText } from '../../../text/number-text.ts';

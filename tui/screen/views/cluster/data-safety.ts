@@ -1,7 +1,10 @@
-import { divergedReplicaRow } from '../../../../proto/diagnosis/cluster/diverged-replicas.ts';
-import { chosenRisk, refusesWrites } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
+import { divergedReplicaRow } from '../../../../proto/shared/diagnosis/cluster/diverged-replicas.ts';
+import {
+  chosenRisk,
+  refusesWrites,
+} from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { listText } from '../../../../proto/text/join-words.ts';
+import { listText } from '../../../../proto/shared/text/join-words.ts';
 import { causesIn } from '../../../operations/cluster/cluster-findings.ts';
 import { commaCountText } from '../../../text/number-text.ts';
 import { inSyncReplicas, partitionsByTrouble } from './partition-health.ts';

@@ -1,4 +1,4 @@
-import { refusesWrites } from '../../../../proto/diagnosis/cluster/replica-causes.ts';
+import { refusesWrites } from '../../../../proto/shared/diagnosis/cluster/replica-causes.ts';
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import type { ClusterReport } from '../../../operations/cluster/cluster-report.ts';
 import {

@@ -1,7 +1,7 @@
 // Logging in, registering, and connecting the screen to a context.
 
 import { limits } from '../../../../proto/limits.ts';
-import { nameProblem } from '../../../../proto/text/pattern-descriptions.ts';
+import { nameProblem } from '../../../../proto/shared/text/pattern-descriptions.ts';
 import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type FormValues } from '../../../commands/command-form.ts';

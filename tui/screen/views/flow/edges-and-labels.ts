@@ -1,7 +1,7 @@
 // Draws the edges and bars of the map, and their labels.
 
-import { errorPhrase } from '../../../../proto/diagnosis/format-text.ts';
-import { queueRowOf, type Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
+import { errorPhrase } from '../../../../proto/shared/diagnosis/format-text.ts';
+import { queueRowOf, type Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
 import { commaCountText, shortNumberText, shortRateText } from '../../../text/number-text.ts';
 import { timingText } from '../../../text/schedule-text.ts';

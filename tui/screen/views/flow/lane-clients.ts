@@ -1,7 +1,7 @@
 // The things outside the broker that the node knows of: senders, workers, schedules, MQTT devices
 // and subscribers.
 import { sumOf } from '../../../../proto/shared/sum.ts';
-import { topicOfMqttFilter } from '../../../../proto/text/topics/mqtt-names.ts';
+import { topicOfMqttFilter } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { Reason, Schedule, Topic } from '../../../client/client.ts';
 import { readComparison } from '../../diagnosis/message-comparison.ts';
 import { troublesIn } from '../../diagnosis/verdict-style.ts';

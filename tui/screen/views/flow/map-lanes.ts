@@ -1,7 +1,7 @@
 // The lanes of the map: which queues, topics and subscriptions it shows, and in which order.
 
-import type { Reason } from '../../../../proto/diagnosis/groups/verdict.ts';
-import type { ListSort } from '../../../../proto/text/search/list-search.ts';
+import type { Reason } from '../../../../proto/shared/diagnosis/groups/verdict.ts';
+import type { ListSort } from '../../../../proto/shared/text/search/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
 import { fetchListWindow, type ListedByNoun } from '../../../operations/lists-and-totals.ts';

@@ -7,8 +7,11 @@
 // The user's next key may still be meant for the incident that has ended. So that key changes
 // nothing, unless it does the same to the same queue as it would have done before.
 
-import { groupCount, groupKey } from '../../../../proto/diagnosis/incidents/affected-groups.ts';
-import { incidentGroupsOf } from '../../../../proto/diagnosis/incidents/current-incidents.ts';
+import {
+  groupCount,
+  groupKey,
+} from '../../../../proto/shared/diagnosis/incidents/affected-groups.ts';
+import { incidentGroupsOf } from '../../../../proto/shared/diagnosis/incidents/current-incidents.ts';
 import type { AffectedGroup } from '../../../client/client.ts';
 import { incidentRepairs, readGroup } from '../../diagnosis/incident-actions.ts';
 import type { IncidentList } from '../../diagnosis/incident-list.ts';

@@ -4,7 +4,7 @@ import {
   measures,
   spanNames,
   timeMeasures,
-} from '../../../../proto/diagnosis/chart-spans.ts';
+} from '../../../../proto/shared/diagnosis/chart-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasErrorCode } from '../../../operations/has-error-code.ts';
 import { shortNumberText, timeOfDayText } from '../../../text/number-text.ts';

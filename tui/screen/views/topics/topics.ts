@@ -1,5 +1,5 @@
 import { topicOptions } from '../../../../proto/options.ts';
-import { parseShare, topicOfMqttFilter } from '../../../../proto/text/topics/mqtt-names.ts';
+import { parseShare, topicOfMqttFilter } from '../../../../proto/shared/text/topics/mqtt-names.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
 import { unsettledCount } from '../../../operations/group-description.ts';
 import { countsText, hiddenText } from '../../../text/hidden-count-text.ts';
